@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { createToken, setPrincipal, setRole } from '@conclave/client/admin';
+import { createToken, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
 import {
   approveRelease,
   deleteConfig,
@@ -12,7 +12,7 @@ import {
   rollbackConfig,
   setConfigs,
 } from '@conclave/config';
-import { policyKey, releaseKey } from '@conclave/config/internal';
+import { policyKey, releaseKey, setNamespaceRoles } from '@conclave/config/internal';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 import type { Validate } from './review.ts';
@@ -74,6 +74,67 @@ test('the documented grants suffice for each party, from the first policy to the
     cluster.hosts.logs.map(({ fields }) => fields['principal']),
     ['ana'],
   );
+});
+
+/** Sets up the namespace `shop/`, and connects a principal with each of its roles. */
+async function setUpShop(cluster: ConfigCluster): Promise<Record<'app' | 'editor' | 'reviewer', Client>> {
+  await cluster.secure();
+  for (const _ of [1, 2]) await setNamespaceRoles(cluster.admin, 'shop/');
+  const connect = async (role: string): Promise<Client> =>
+    cluster.connect({ credentials: (await createToken(cluster.admin, role, { roles: [role] })).token });
+  const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
+  await manage(cluster.admin.namespace('shop/'), 'limits', { approval: 'shop-reviewer', rollout });
+  return {
+    app: await connect('shop-app'),
+    editor: await connect('shop-editor'),
+    reviewer: await connect('shop-reviewer'),
+  };
+}
+
+test('the roles of a namespace suffice for a rollout, and let people see the locks of the application', async () => {
+  await using cluster = await ConfigCluster.start();
+  const roles = await setUpShop(cluster);
+  const [app, ana] = [roles.app.namespace('shop/'), roles.editor.namespace('shop/')];
+  const web = await cluster.follow(app, { id: 'web' });
+  assert.equal((await listInstances(ana, 'limits')).length, 1);
+  await propose(ana, '2');
+  await refused(approve(ana), 'approval');
+  await approve(roles.reviewer.namespace('shop/'));
+  assert.deepEqual([(await cluster.ended(ana)).release.state, web.value], ['completed', 2]);
+  await rollbackConfig(ana, 'limits');
+
+  await app.lock('checkout');
+  await cluster.admin.lock('shopping');
+  const names: string[] = [];
+  for await (const { name } of listLocks(ana, { prefix: 'shop/' })) names.push(name);
+  assert.deepEqual(names, ['shop/checkout']);
+  await assert.rejects(listLocks(ana, { prefix: 'shop' }).next(), denied);
+});
+
+test('the roles of a namespace reach no policy and no other namespace, and its application no release', async () => {
+  await using cluster = await ConfigCluster.start();
+  const { app, editor: ana, reviewer } = await setUpShop(cluster);
+  await propose(ana.namespace('shop/'), '2');
+  await assert.rejects(approve(app.namespace('shop/')));
+  await assert.rejects(app.put(releaseKey(key), '{}'), denied);
+  await assert.rejects(rollbackConfig(app.namespace('shop/'), 'limits'), denied);
+  await refused(app.put(key, '3'), 'open-release');
+  await assert.rejects(ana.put(`conclave/instances/${key}@live/forged`, '{}'), denied);
+  for (const client of [app, ana, reviewer]) {
+    await assert.rejects(client.put(policyKey(key), '{}'), denied);
+    await assert.rejects(client.delete(policyKey(key)), denied);
+    for (const prefix of ['', 'conclave/policy/', 'conclave/release/', 'conclave/instances/'])
+      for (const other of ['shop2/config/limits', 'shop0config/limits', 'config/limits']) {
+        await assert.rejects(client.get(prefix + other), denied);
+        await assert.rejects(client.put(prefix + other, '{}'), denied);
+      }
+  }
+  await app.put('conclave/instances/shop/1', '');
+  await setQuota(cluster.admin, { prefix: 'shop/', keys: 2 });
+  await cluster.sleep(2_000);
+  await assert.rejects(app.put('conclave/instances/shop/2', ''), { code: 'LIMIT_EXCEEDED' });
+  for (const namespace of ['shop', 'conclave/', 'shop/config/'])
+    await assert.rejects(setNamespaceRoles(cluster.admin, namespace), /the namespace must/);
 });
 
 test('R3: the permission for a record gives no access to its document', async () => {

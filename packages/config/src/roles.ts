@@ -32,7 +32,11 @@ export async function setNamespaceRoles(
   const { reason: _, ...read } = write;
   if (namespace !== '') checkNamespace(namespace);
   const roleOf = (party: string): string => (name === '' ? party : `${name}-${party}`);
-  const names = { app: namespace === '' ? null : roleOf('app'), editor: roleOf('editor'), reviewer: roleOf('reviewer') };
+  const names = {
+    app: namespace === '' ? null : roleOf('app'),
+    editor: roleOf('editor'),
+    reviewer: roleOf('reviewer'),
+  };
   const editing = editorGrants(namespace);
   const roles = new Map([names.editor, names.reviewer].map((role) => [role, editing]));
   const scope = scopeOf(namespace);

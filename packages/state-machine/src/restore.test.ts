@@ -7,12 +7,13 @@ import {
   everything,
   expire,
   lock,
+  one,
   put,
   range,
   session,
   sessionOpen,
 } from '../testing/operations.ts';
-import { text } from '../testing/plain.ts';
+import { bytes, text } from '../testing/plain.ts';
 
 test('a restore ends all sessions and holds, advances fences, and compacts history', () => {
   const member = new MachineMember();
@@ -45,7 +46,7 @@ test('a restore ends all sessions and holds, advances fences, and compacts histo
     found.entries.map(({ key }) => text(key)),
     ['kept', 'keyed'],
   );
-  assert.equal(member.store.comparable().length, 2, 'the counters and the history digest');
+  assert.equal(member.store.comparable().length, 3, 'the counters, the history digest and the retention');
   assert.equal(member.store.versionCount, 2);
   // The client may have cached a write that the backup lacks, so `modifiedSince` is ignored.
   const known = machine.query(range(everything, { modifiedSince: before + 5 }));
@@ -55,4 +56,47 @@ test('a restore ends all sessions and holds, advances fences, and compacts histo
   assert.ok(opened?.type === 'sessionOpen' && opened.session > 2 ** 40, 'session IDs are not reused');
   const granted = member.do(acquire(lock('a')), session(opened.session, 1)).response;
   assert.ok(granted?.type === 'lockAcquire' && granted.state === 'held' && granted.fence > before + 2 ** 40);
+});
+
+test('restores keep the history of documents, and refuse the revisions that they have skipped', () => {
+  const member = new MachineMember();
+  const key = 'shop/config/limits';
+  const write = (value: string): number => {
+    member.do(put('other', value));
+    return member.do(put(key, value), { author: 'ann', reason: `to ${value}` }).revision;
+  };
+  const restore = (incarnation: number): void => {
+    member.machine.reincarnate(5, incarnation);
+    member.checkpoint();
+    while (!member.machine.sweep(10).done);
+    member.checkpoint();
+    member.restart();
+  };
+  const readAt = (revision: number, name = key): string | undefined => {
+    const found = member.machine.query(range(one(name), { revision }));
+    if (found.type === 'error') return found.code;
+    return found.type === 'range' ? text(found.entries[0]?.value ?? bytes('')) : undefined;
+  };
+  const [first, second] = [write('1'), write('2')];
+  restore(2);
+  const start = member.machine.revision;
+  const third = write('3');
+  restore(3);
+  // The jump of the revision exceeds the limit on revisions, which must not end extended history.
+  member.do({ type: 'retentionApply' });
+  write('4');
+  member.do({ type: 'retentionApply' });
+  while (!member.machine.sweep(10).done);
+
+  const found = member.machine.query({ type: 'history', key: bytes(key), before: null, limit: 0 });
+  assert.deepEqual(found.type === 'history' && found.changes.map(({ author, reason }) => `${author} ${reason}`), [
+    'ann to 4',
+    'ann to 3',
+    'ann to 2',
+    'ann to 1',
+  ]);
+  assert.deepEqual([readAt(first), readAt(second), readAt(start), readAt(third)], ['1', '2', '2', '3']);
+  for (const lost of [second + 1, start - 1, third + 1]) assert.equal(readAt(lost), 'COMPACTED');
+  assert.equal(readAt(third, 'other'), 'COMPACTED');
+  assert.throws(() => member.machine.history(third, 1e6), { code: 'COMPACTED' });
 });

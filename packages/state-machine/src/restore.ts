@@ -3,7 +3,7 @@ import { commitRevision } from './apply.ts';
 import { ApplyContext } from './apply-context.ts';
 import { revisionsPerIncarnation, unknownFlow } from './bounds.ts';
 import { invariant } from './errors.ts';
-import { RetentionRecord } from './keys/retention.ts';
+import { retainAcrossRestore } from './keys/retention.ts';
 import { cancelWaiting, endDelay, grantWaiting, locksOf } from './locks/grant.ts';
 import { ClusterRecord } from './members.ts';
 import { RepairRecord } from './repair.ts';
@@ -14,11 +14,13 @@ import type { State } from './state.ts';
 /**
  * Turns a restored backup into the state of a new cluster. All sessions and leases end. The revision, and therefore
  * every new fence, jumps past anything that an earlier incarnation can have issued. Old history becomes compacted, so
- * that no watch resumes across the restore. The level, the access rules, their mode and the quotas are kept.
+ * that no watch resumes across the restore. Extended history stays readable, so that documents can be rolled back. The
+ * level, the access rules, their mode, the quotas and the retention rules are kept.
  */
 export function reincarnate(state: State, wallTimeMs: number, incarnation: number, revokeTokens: boolean): void {
   const { counters } = state;
   invariant(incarnation > counters.incarnation, `incarnation ${incarnation} cannot follow ${counters.incarnation}`);
+  const backupRevision = counters.revision;
   const waiting = [...state.leases.values()].flatMap(({ session }) =>
     [...(session?.requests.values() ?? [])].filter(({ isWaiting }) => isWaiting),
   );
@@ -40,13 +42,10 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
   const rules = restoredRules(state.rules.current, revokeTokens);
   if (rules !== state.rules.current) state.tracker.markDirty(state.rules);
   state.rules.current = rules;
-  // Retention rules are reset like the other cluster settings.
-  state.tracker.markDeleted(state.retention);
-  Object.assign(state.retention, new RetentionRecord());
   counters.revision += revisionsPerIncarnation * (incarnation - counters.incarnation);
   // A lease ID that a client got from the old cluster must not match a new lease.
   counters.nextLease += revisionsPerIncarnation * (incarnation - counters.incarnation);
-  counters.compacted = counters.revision;
+  retainAcrossRestore(state, backupRevision);
   counters.incarnation = incarnation;
 }
 

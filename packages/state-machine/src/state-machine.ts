@@ -22,7 +22,7 @@ import { allUserKeys, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
-import { isRetentionDue } from './keys/retention.ts';
+import { documentsFrom, isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
@@ -114,6 +114,11 @@ export class StateMachine {
   /** The oldest revision that can be read and watched from. */
   get compacted(): Revision {
     return this.#state.counters.compacted;
+  }
+
+  /** The oldest revision at which documents can be read, or `null` if they have no extended retention. */
+  get documentsFrom(): Revision | null {
+    return documentsFrom(this.#state);
   }
 
   /** Grows by one with each put or deleted key. It differs between members, and a snapshot resets it. */

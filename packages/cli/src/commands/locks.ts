@@ -20,7 +20,7 @@ import {
 } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, integer, toggle, withDefault } from '../command-line/flag.ts';
-import { AccessDenied, NegativeResult, UsageError } from '../exit.ts';
+import { NegativeResult, UsageError } from '../exit.ts';
 import { namespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnce } from '../output.ts';
 import { fetchSessions, formatMetadata, type Sessions } from '../session-metadata.ts';
@@ -51,19 +51,10 @@ const list = command({
   flags: lockFlags,
   async run(flags) {
     const prefix = Buffer.from(flags.namespace ?? '');
-    const start = prefix.length === 0 ? {} : { after: prefix };
     const listings: LockListing[] = [];
     const sessions = await withClient(flags, async ({ call, client }) => {
-      const permission = `${flags.kind}s read` as const;
-      if (!(await whoami(client, call)).allows(permission))
-        throw new AccessDenied(
-          `listing needs the grant \`${permission} *\`, even in a namespace. ` +
-            `With a narrower one, use \`conclave locks inspect NAME\``,
-        );
-      for await (const listing of listLocks(client, { ...start, kind: flags.kind, ...call })) {
-        if (!prefix.equals(listing.nameBytes.subarray(0, prefix.length))) break;
+      for await (const listing of listLocks(client, { prefix, kind: flags.kind, ...call }))
         listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
-      }
       if (listings.length === 0) await checkNamespace(flags, { call, client });
       const holders = listings.flatMap(({ holder }) => holder ?? []);
       return fetchSessions({ call, client }, holders);

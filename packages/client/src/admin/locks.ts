@@ -106,6 +106,8 @@ export interface InspectLockOptions extends CallOptions {
 export interface ListLocksOptions extends InspectLockOptions {
   /** Lists only names that sort after this one. Default: all names. */
   readonly after?: Key;
+  /** Lists only names that start with this, so a grant on the prefix is enough. Default: all names. */
+  readonly prefix?: Key;
 }
 
 /** Options for `revokeLock`. */
@@ -122,7 +124,7 @@ export interface RevokeLockOptions extends InspectLockOptions, WriteOptions {
 }
 
 const kindRules: Rules<InspectLockOptions> = { ...callRules, kind: oneOf('lock', 'election', 'semaphore') };
-const listRules: Rules<ListLocksOptions> = { ...kindRules, after: textOrBytes };
+const listRules: Rules<ListLocksOptions> = { ...kindRules, after: textOrBytes, prefix: textOrBytes };
 const revokeRules: Rules<RevokeLockOptions> = {
   ...kindRules,
   ...writeRules,
@@ -154,10 +156,11 @@ export async function* listLocks(
   options: ListLocksOptions = {},
 ): AsyncGenerator<LockListing, void, void> {
   checkOptions(options, listRules);
-  const { after: start, kind = 'lock', ...call } = options;
+  const { after: start, kind = 'lock', prefix: text = '', ...call } = options;
+  const prefix = text.length === 0 ? null : toBytes(text, 'prefix');
   let after: Uint8Array | null = start === undefined ? null : toBytes(start, 'after');
   for (;;) {
-    const page: LockListResult = await perform(client, { type: 'locks', kind, after, limit: 0 }, call);
+    const page: LockListResult = await perform(client, { type: 'locks', kind, after, limit: 0, prefix }, call);
     for (const summary of page.locks) yield toListing(summary);
     after = page.locks.at(-1)?.name.name ?? null;
     if (!page.more || after === null) return;

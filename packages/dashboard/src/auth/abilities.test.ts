@@ -42,8 +42,10 @@ test('a grant for all keys covers binary prefixes but not reserved keys', () => 
   assert.deepEqual([may.readKey('0x0061'), may.writeKey('0x0061')], [false, false]);
 });
 
-test('a kind of lock is listed only if the user may read all of its names', () => {
+test('locks are listed under the prefixes that the user may read', () => {
   const may = granting({ 'locks read': [range('shop/', 'shop0')], 'elections read': [range('')] });
   assert.deepEqual([may.listedLockKinds, may.unlistedLockKinds], [['election'], ['lock']]);
+  assert.deepEqual([may.lockPrefixes('lock'), may.lockPrefixes('election')], [[parseKey('shop/')], [parseKey('')]]);
+  assert.deepEqual(granting({ 'locks read': [range('deploy', 'deploy\0')] }).lockPrefixes('lock'), []);
   assert.deepEqual([may.readLock('lock', 'shop/1'), may.revokeLock('lock', 'shop/1')], [true, false]);
 });

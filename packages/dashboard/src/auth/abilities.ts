@@ -28,6 +28,8 @@ export interface Abilities {
   readonly jobNamespaces: readonly string[];
   /** The outermost namespaces in which the user may create documents. */
   readonly documentNamespaces: readonly string[];
+  /** Returns the outermost prefixes under which the user may list locks, in order. */
+  lockPrefixes(kind: LockKind): readonly Uint8Array[];
   readLock(kind: LockKind, name: string): boolean;
   revokeLock(kind: LockKind, name: string): boolean;
   readKey(key: string): boolean;
@@ -63,10 +65,17 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
     revokeSessions: covers('sessions revoke'),
     listedLockKinds: readableKinds.filter((kind) => covers(`${kind}s read`)),
     unlistedLockKinds: readableKinds.filter((kind) => !covers(`${kind}s read`)),
-    jobNamespaces: [...new Set(['', ...namespaces])].filter((namespace) => readPrefix(`${namespace}jobs/`)),
+    jobNamespaces: [...new Set(['', ...namespaces])].filter(
+      (namespace) => !namespace.startsWith('conclave/') && readPrefix(`${namespace}jobs/`),
+    ),
     documentNamespaces: [...new Set(['', ...writable])].filter(
       (namespace) => !namespace.startsWith('conclave/') && writesSeveral(`${namespace}config/`),
     ),
+    lockPrefixes: (kind) =>
+      identity
+        .ranges(`${kind}s read`)
+        .filter((range) => contains(range, prefixRange(formatKey(range.from))))
+        .map(({ from }) => from),
     readLock: (kind, name) => covers(`${kind}s read`, exactRange(name)),
     revokeLock: (kind, name) => covers(`${kind}s revoke`, exactRange(name)),
     readKey: (key) => (isReserved(key) ? isAdmin : covers('keys read', exactRange(key))),

@@ -42,7 +42,7 @@ test('only one of several concurrent invocations runs the command, and all repor
   await using client = await cluster.connect();
   await waitFor(
     async () => {
-      const { locks } = await perform(client, { type: 'locks', kind: 'lock', after: null, limit: 0 });
+      const { locks } = await perform(client, { type: 'locks', kind: 'lock', after: null, limit: 0, prefix: null });
       return locks.some(({ holding, waiting }) => holding === 1 && waiting === 2);
     },
     waitTimeoutMs,

@@ -1,8 +1,9 @@
+// Follows the configuration guides on a secured cluster, in a namespace, as an editor and a reviewer.
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, type TestContext, test } from 'node:test';
-import { listInstances } from '@conclave/config';
+import { type TestContext, test } from 'node:test';
+import { listConfigHistory, listInstances } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
 import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -11,9 +12,6 @@ import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
-
-const cluster = await SecureCluster.start();
-after(async () => cluster[Symbol.asyncDispose]());
 
 const quote = (words: readonly string[]): string => words.map((word) => `'${word}'`).join(' ');
 const prelude = `
@@ -27,23 +25,76 @@ function normalize(line: string): string {
   return line.replaceAll(/(revision +)\d+/g, '$1N').replaceAll(/ +/g, ' ');
 }
 
+const readGuide = (name: string): string => readFileSync(join(root, `docs/guides/${name}.md`), 'utf8');
+const sectionOf = (name: string, heading: string): string =>
+  readGuide(name)
+    .split(/^## /m)
+    .find((section) => section.startsWith(heading)) ?? assert.fail(`${name}.md has no section ${heading}`);
+const setup = sectionOf('releases', 'Set up an application');
+
 test('every command in docs/guides/releases.md works and prints what the guide shows', async (context) => {
-  await followGuide('releases', context);
-  assert.equal((await cluster.admin.get('config/limits'))?.text(), '{"perSecond":200}\n');
+  const shop = (await follow(readGuide('releases'), context)).admin.namespace('shop/');
+  assert.equal((await shop.get('config/limits'))?.text(), '{"perSecond":200}\n');
+  assert.equal((await listConfigHistory(shop, 'limits')).revisions.at(-1)?.author, 'ann');
 });
 
 test('every command in docs/guides/secrets.md works too', { skip: requires('age') }, async (context) => {
-  await followGuide('secrets', context);
+  await follow(setup + readGuide('secrets'), context);
 });
 
-async function followGuide(name: string, context: TestContext): Promise<void> {
+test('docs/guides/environments.md promotes a change and rolls it back', async (context) => {
+  await follow(readGuide('environments'), context);
+});
+
+test('docs/guides/environment-variables.md moves settings into a document', async (context) => {
+  await follow(setup + readGuide('environment-variables'), context);
+});
+
+test('an editor can run the examples in docs/guides/configuration.md', async (context) => {
+  const examples = readGuide('configuration').matchAll(/```ts\n([^]*?)```\s+prints\s+(```text\n[^]*?```)/g);
+  const steps = Array.from(examples, ([, code, output]) => {
+    return `${fence('ts', `// example.ts\n${code}`)}${fence('sh', 'npx tsx example.ts\n')}${output}\n`;
+  });
+  assert.ok(steps.length > 0, 'the guide has no examples');
+  await follow(setup + steps.join(''), context);
+});
+
+test('an editor can define the flag of docs/guides/flags.md, and the application can read it', async (context) => {
+  const blockOf = (heading: string, language: string): string =>
+    new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(sectionOf('flags', heading))?.[1] ?? '';
+  const commands = [
+    `echo '${blockOf('Define a flag', 'json')}' > flags.json`,
+    blockOf('Define a flag', 'sh').replace('--flagd', '--flagd --token-file "$ADMIN"'),
+    'CONCLAVE_TOKEN_FILE=api.token npx tsx checkout.ts\n',
+  ];
+  const program = blockOf('Read it on a server', 'ts').replace('connect()', "connect({ namespace: 'shop/' })");
+  const output = blockOf('Read it on a server', 'text');
+  await follow(setup + fence('ts', program) + fence('sh', commands.join('\n')) + fence('text', output), context);
+});
+
+function fence(language: string, code: string): string {
+  return `\`\`\`${language}\n${code}\`\`\`\n\n`;
+}
+
+/** Saves the programs of a guide and runs its commands on a new cluster. The reader starts as the admin. */
+async function follow(guide: string, context: TestContext): Promise<SecureCluster> {
+  const cluster = await SecureCluster.start();
+  const children: Child[] = [];
+  context.after(async () => {
+    for (const child of children) await child[Symbol.asyncDispose]();
+    await cluster[Symbol.asyncDispose]();
+  });
+  // From source, the validator can take longer to start than a command waits.
+  await cluster.admin.put('conclave/policy/config/warm-up', '{"schema":true}', { timeoutMs: waitTimeoutMs });
   const cwd = temporaryDirectory().path;
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(join(root, 'packages'), join(cwd, 'node_modules/@conclave'));
   symlinkSync(join(root, 'node_modules/zod'), join(cwd, 'node_modules/zod'));
+  symlinkSync(join(root, 'packages/openfeature/node_modules/@openfeature'), join(cwd, 'node_modules/@openfeature'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  const guide = readFileSync(join(root, `docs/guides/${name}.md`), 'utf8');
   const printed: string[] = [];
+  /** Each block has its own shell, which repeats the earlier `export` commands. */
+  const exported: string[] = [];
   const blocks = /```(?<language>ts|sh|yaml)\n(?<code>[^]*?)```(?:\n\n```text\n(?<output>[^]*?)```)?/g;
   for (const { groups: { code = '', language, output = '' } = {} } of guide.matchAll(blocks)) {
     if (language === 'ts') {
@@ -56,12 +107,13 @@ async function followGuide(name: string, context: TestContext): Promise<void> {
         .match(/--if-revision \d+/g)
         ?.at(-1) ?? '';
     const commands = language === 'yaml' ? (code.match(/npx conclave .*/g) ?? []).join('\n') : code;
-    const script = prelude + commands.replace(/--if-revision \d+/, proposal);
+    const script = [prelude, ...exported, commands.replace(/--if-revision \d+/, proposal)].join('\n');
+    exported.push(...(code.match(/^export .*/gm) ?? []));
     const child = new Child(['-ec', script], { cwd, env: cluster.environment, program: 'sh' });
-    context.after(async () => child[Symbol.asyncDispose]());
+    children.push(child);
     if (code.endsWith('&\n')) {
       const hasStarted = async (): Promise<boolean> =>
-        child.lines.length >= 3 && (await listInstances(cluster.admin, 'limits')).length === 3;
+        child.lines.length >= 3 && (await listInstances(cluster.admin.namespace('shop/'), 'limits')).length === 3;
       await waitFor(hasStarted, waitTimeoutMs, () => child.output());
     } else {
       const expected = code.includes('# Exits with 1') ? 1 : 0;
@@ -72,4 +124,5 @@ async function followGuide(name: string, context: TestContext): Promise<void> {
       assert.ok(lines.map(normalize).includes(normalize(line)), `${code} did not print\n${line}\n${child.output()}`);
     printed.push(...lines);
   }
+  return cluster;
 }

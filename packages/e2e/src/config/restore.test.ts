@@ -3,7 +3,14 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';
-import { inspectRelease, instance, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
+import {
+  inspectRelease,
+  instance,
+  listConfigHistory,
+  rollbackConfig,
+  setConfigs,
+  updatePolicy,
+} from '@conclave/config';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -17,7 +24,7 @@ async function succeed(...args: readonly string[]): Promise<void> {
   assert.equal(code, 0, stderr);
 }
 
-test('a restore rolls back the release that was rolling, and keeps policies and instances working', async () => {
+test('a restore rolls back the release that was rolling, and keeps policies, instances and history', async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
   await using client = await cluster.connect();
   const rollout = { steps: ['100%'], bakeMs: 600_000, maxFailedPercent: 0 };
@@ -29,11 +36,16 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
       waitTimeoutMs,
       () => `the instance has ${String(config.value)}`,
     );
+  const shop = client.namespace('shop/');
+  for (const text of ['"good"', '"bad"']) await setConfigs(shop, [{ name: 'banner', text }], { reason: text });
   await setConfigs(client, [{ name: 'limits', text: '2' }]);
   await shows(2);
 
   const [file, data] = [join(cluster.directory.path, 'backup'), cluster.directoryOf(1)];
   await succeed('snapshot', 'save', file, '--data', data);
+  const { stdout } = await runConclave(['snapshot', 'inspect', file]);
+  assert.match(stdout, /^history +a restore keeps that of documents from revision 0,/m);
+  const lost = await shop.put('config/banner', '"lost"');
   // Neither the controller nor the validator keeps a member from stopping.
   cluster.member(1).signal('SIGTERM');
   assert.equal((await cluster.member(1).waitForExit(waitTimeoutMs)).code, 0);
@@ -51,4 +63,11 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
   await shows(3);
   await rollbackConfig(operator, 'limits');
   await shows(1);
+
+  const restored = operator.namespace('shop/');
+  const reasons = (await listConfigHistory(restored, 'banner')).revisions.map(({ reason }) => reason);
+  assert.deepEqual(reasons, ['"bad"', '"good"']);
+  await assert.rejects(rollbackConfig(restored, 'banner', { to: lost.revision }), /was lost in a restore/);
+  await rollbackConfig(restored, 'banner');
+  assert.equal((await restored.get('config/banner'))?.text(), '"good"');
 });

@@ -169,6 +169,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   await visit(page, 'events', 'shop/banner');
   await expectText(page, 'config/shop');
   await visit(page, 'locks', 'Find by name');
+  await expectText(page.getByRole('region', { name: 'Locks, elections and semaphores' }), 'shop/checkout');
   await page.getByLabel('Name of the lock').fill('shop/checkout');
   await button(page, 'Show').click();
   await expectText(page, 'No waiters');

@@ -157,7 +157,11 @@ const operations: Cases<ClientOperation> = {
     ...kinds.map((kind) => [observers(kind), () => ({ name: named(kind, inside) })] as const),
     [staff, () => ({ name: named('lock', outside) })],
   ],
-  locks: kinds.map((kind) => [staff, () => ({ ...page, kind })]),
+  locks: [
+    ...kinds.map((kind) => [staff, () => ({ ...page, kind, prefix: null })] as const),
+    ...kinds.map((kind) => [observers(kind), () => ({ ...page, kind, prefix: bytes('app/') })] as const),
+    [staff, () => ({ ...page, kind: 'lock', prefix: bytes('app') })],
+  ],
   lockRequest: byOwner(inspectors, (session) => ({ session, sequence: 1 })),
   compact: [[operators, () => ({ revision: 1, keepExtended: false })]],
   retentionSet: [

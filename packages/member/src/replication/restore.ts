@@ -56,7 +56,7 @@ export async function restoreState(
   const machine = await loadState({ state });
   machine.reincarnate(head.savedAtMs, incarnation, { revokeTokens });
   await writeState(state, machine, configuration);
-  // Revisions from before the restore cannot be read or watched, so their history is deleted now.
+  // Only extended history can be read after a restore, so the rest is deleted now.
   while (!machine.sweep(sweepBatchRecords).done) await writeState(state, machine, configuration);
   await writeState(state, machine, configuration);
   return machine;
@@ -132,6 +132,8 @@ export interface StateContents {
   readonly revision: number;
   /** The oldest revision that can be read. */
   readonly compacted: number;
+  /** The oldest revision at which documents can be read after a restore, or `null` if their history ends there. */
+  readonly documentsFrom: number | null;
   readonly incarnation: number;
   readonly level: number;
   readonly keys: number;
@@ -142,6 +144,6 @@ export interface StateContents {
 }
 
 export function contentsOf(machine: StateMachine): StateContents {
-  const { applied, compacted, counts, incarnation, level, revision } = machine;
-  return { applied: applied.index, revision, compacted, incarnation, level, ...counts };
+  const { applied, compacted, counts, documentsFrom, incarnation, level, revision } = machine;
+  return { applied: applied.index, revision, compacted, documentsFrom, incarnation, level, ...counts };
 }

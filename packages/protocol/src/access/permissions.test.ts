@@ -33,3 +33,21 @@ test('a described grant cannot inject lines or quotes into a log', () => {
   const range = { key: Uint8Array.of(0x0a, 0x22, 0x2f), end: Uint8Array.of(0x0a, 0x22, 0x30) };
   assert.equal(describeGrant({ permission: 'keys read', range }), String.raw`keys read on the prefix "\x0a\x22/"`);
 });
+
+test('only a grant on a whole namespace covers the records of its documents', () => {
+  const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
+  const reading = (from: string, to: string): Permissions =>
+    new Permissions([{ permission: 'keys read', range: { key: encode(from), end: encode(to) } }]);
+  const release = { key: encode('conclave/release/shop/config/a'), end: null };
+  const [namespace, documents, wider] = [
+    reading('shop/', 'shop0'),
+    reading('shop/config/', 'shop/config0'),
+    reading('r', 'u'),
+  ];
+  assert.deepEqual(
+    [namespace, documents, wider].map((one) => one.allows('keys read', release)),
+    [true, false, false],
+  );
+  // Replacing the grant with the wider range is a revocation.
+  assert.deepEqual([wider.includes(namespace.grants), namespace.includes(documents.grants)], [false, true]);
+});

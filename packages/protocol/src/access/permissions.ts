@@ -80,7 +80,9 @@ export class Permissions {
     this.grants = grants;
     this.isAdmin = grants.some(({ permission }) => permission === 'admin');
     this.mayChange = grants.some(({ permission }) => !permission.endsWith(' read'));
-    const sorted = grants.flatMap(withRecords).toSorted((a, b) => compareBytes(a.range?.key ?? unbounded, b.range?.key ?? unbounded));
+    const sorted = grants
+      .flatMap(withRecords)
+      .toSorted((a, b) => compareBytes(a.range?.key ?? unbounded, b.range?.key ?? unbounded));
     for (const { permission, range } of sorted) {
       this.#append(permission, toInterval(range));
       const weaker = implied[permission];

@@ -3,7 +3,7 @@
 import type { LeaseId } from '../fields.ts';
 import type { ClientMessage } from '../messages/message.ts';
 import type { WatchCreate } from '../messages/watches.ts';
-import { electionsIn, isReservedKey, type KeyRange } from '../operations/keys.ts';
+import { electionsIn, endOfPrefix, isReservedKey, type KeyRange } from '../operations/keys.ts';
 import type { LockKind, LockName } from '../operations/locks.ts';
 import type { ClientOperation } from '../operations/operation.ts';
 import type { Grant, Permission } from '../operations/rules.ts';
@@ -68,7 +68,10 @@ const operations: Table<ClientOperation> = {
   sessionExtend: nothing,
   lockRevoke: (sender, { name }) => onLock(sender, 'revoke', name),
   lock: (sender, { name }) => onLock(sender, 'read', name),
-  locks: (sender, { kind }) => all(sender, lockPermissions[kind].read),
+  locks: (sender, { kind, prefix }) =>
+    prefix === null
+      ? all(sender, lockPermissions[kind].read)
+      : scoped(sender, lockPermissions[kind].read, prefix, endOfPrefix(prefix)),
   lockRequest: inspectSession,
 
   members: clusterRead,

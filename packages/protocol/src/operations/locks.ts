@@ -285,7 +285,13 @@ export const LockSummary = struct({
 
 /** Lists the locks that are held, awaited or delayed, by name. */
 export interface LockList extends Infer<typeof LockList> {}
-export const LockList = variant('locks', 36, { kind: LockKind, after: nullable(nameBytes), limit: pageLimit });
+export const LockList = variant('locks', 36, {
+  kind: LockKind,
+  after: nullable(nameBytes),
+  limit: pageLimit,
+  /** Lists only the names that start with it. */
+  prefix: nullable(nameBytes),
+});
 
 export interface LockListResult extends Infer<typeof LockListResult> {}
 export const LockListResult = variant('locks', 36, { locks: list(LockSummary, limits.maxListEntries), more: boolean });

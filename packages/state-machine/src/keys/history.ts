@@ -1,6 +1,5 @@
 // Reads past changes: by revision for watches, and by key for the `history` query.
 import {
-  compareBytes,
   type HistoryQuery,
   type HistoryResult,
   type KeyChange,
@@ -14,13 +13,13 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { maxWholeRevisionBytes, overheadBytes } from '../bounds.ts';
-import { allUserKeys, type Span, spanOf } from '../encoding/key-bytes.ts';
+import { allUserKeys, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
 import { eventBytes, keyEvent } from './events.ts';
 import { checkReadable } from './range.ts';
-import { describeRetention, oldestReadable } from './retention.ts';
+import { describeRetention, matchPrefix, oldestReadable } from './retention.ts';
 
 /** Versions that one step reads, possibly from disk. */
 const versionsPerStep = 16;
@@ -170,7 +169,7 @@ export function* queryHistoryInSteps(state: State, { before, key, limit }: Histo
 function retentionFor(state: State, key: Uint8Array | null): Retention {
   const retention = describeRetention(state);
   if (key === null) return retention;
-  const covers = (prefix: Uint8Array): boolean => compareBytes(prefix, key.subarray(0, prefix.length)) === 0;
+  const covers = (prefix: Uint8Array): boolean => matchPrefix(toLatin1(prefix), toLatin1(key)) !== null;
   return { ...retention, extendedPrefixes: retention.extendedPrefixes.filter(covers) };
 }
 

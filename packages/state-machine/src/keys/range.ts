@@ -58,6 +58,11 @@ function* readFirst(state: State, operation: Range, first: FirstByRevision, revi
 function readableRevision(state: State, { range, revision }: Range): Revision {
   if (revision === null) return state.counters.revision;
   checkReadable(state, revision, oldestReadable(state, spanOf(range)));
+  const gap = state.retention.gaps.find(({ after, before }) => after < revision && revision < before);
+  if (gap !== undefined) {
+    const message = `revision ${revision} was lost in a restore, whose backup ends at revision ${gap.after}`;
+    throw new ProtocolError('COMPACTED', message, 'not-applied', { oldest: gap.before, revision });
+  }
   return revision;
 }
 

@@ -184,6 +184,21 @@ test('a compaction with keepExtended spares extended history, even before the fi
   assert.deepEqual(readOld(), ['COMPACTED', 'COMPACTED']);
 });
 
+test('documents keep their history in every namespace, unlike their instances and the runs of jobs', () => {
+  const member = new MachineMember();
+  const documents = ['shop/config/a', 'prod/shop/config/a', 'shop:config/a'];
+  const others = ['shop/a', 'conclave/instances/shop/config/a@live/1', 'shop/jobs/runs/sync-config/1'];
+  for (const value of ['old', 'new']) member.do(txn([...documents, ...others].map((key) => put(key, value))));
+  member.do(compact(3, true));
+  member.checkpoint();
+  while (!member.machine.sweep(3).done);
+  for (const key of documents) assert.equal(readAt(member, key, 2), 'old', key);
+  for (const key of others) assert.equal(readAt(member, key, 2), 'COMPACTED', key);
+  const listAt = (from: string, to: string): string =>
+    member.machine.query(range(between(from, to), { revision: 2 })).type;
+  assert.deepEqual([listAt('shop/config/', 'shop/config0'), listAt('shop/config/', 'shop0')], ['range', 'error']);
+});
+
 test('an old range of extended-retention keys is complete when only lock grants are left uncompacted', () => {
   const member = new MachineMember();
   member.do(rules({ ageMs: 0, revisions: 16 }));

@@ -28,6 +28,12 @@ export interface ExtendedPrefix {
   readonly from: Revision;
 }
 
+/** The revisions that a restore has skipped. The old cluster may have used them for writes that the backup lacks. */
+interface Gap {
+  readonly after: Revision;
+  readonly before: Revision;
+}
+
 const dayMs = 86_400_000;
 
 /**
@@ -59,6 +65,8 @@ export class RetentionRecord implements StoredRecord {
   countedBytes = 0;
   /** The compacted revision for extended-retention keys. */
   extendedFrom: Revision = 0;
+  /** At most one for each incarnation. */
+  gaps: readonly Gap[] = [];
 }
 
 /** The parts of the state that retention uses. */
@@ -86,6 +94,7 @@ export const retentionTable: Table<RetentionState> = defineTable({
     counted: uint,
     countedBytes: uint,
     extendedFrom: uint,
+    gaps: list(struct({ after: uint, before: uint })),
   }),
   load: ({ retention }, row) => Object.assign(retention, row, { isActive: true }),
 });
@@ -94,6 +103,7 @@ export const retentionTable: Table<RetentionState> = defineTable({
 const defaultExtendedPrefixes = [configKeys.policy, configKeys.release, configKeys.document];
 
 const auditPrefix = '\u0000a';
+const jobRuns = 'jobs/runs/';
 
 /**
  * Gives audit records extended retention from now on, whatever prefixes are configured. Otherwise ordinary writes would
@@ -206,17 +216,49 @@ function setPrefixes({ counters, retention }: RetentionState, names: ReadonlySet
 }
 
 export function hasExtendedRetention({ prefixes }: Pick<RetentionRecord, 'prefixes'>, key: string): boolean {
-  return prefixes.some(({ text }) => key.startsWith(text));
+  return prefixes.some(({ text }) => matchPrefix(text, key) !== null);
+}
+
+/**
+ * Returns the start of `key` that gives it the extended retention of `prefix`, or `null`. `config/` applies in every
+ * namespace. Instances and the runs of jobs can have it in their keys too, and would push documents out of the history.
+ */
+export function matchPrefix(prefix: string, key: string): string | null {
+  if (prefix !== configKeys.document) return key.startsWith(prefix) ? prefix : null;
+  const offset = key.indexOf(prefix);
+  if (offset === -1) return null;
+  const start = key.slice(0, offset + prefix.length);
+  return start.startsWith(configKeys.instances) || start.includes(jobRuns) ? null : start;
 }
 
 /** Returns the oldest revision at which all keys in the span can be read. */
 export function oldestReadable({ counters: { compacted }, retention }: RetentionState, { high, low }: Span): Revision {
   let oldest = compacted;
   for (const { from, text } of retention.prefixes) {
-    if (low.startsWith(text) && high <= prefixEnd(text))
-      oldest = Math.min(oldest, Math.max(from, retention.extendedFrom));
+    const start = matchPrefix(text, low);
+    if (start !== null && high <= prefixEnd(start)) oldest = Math.min(oldest, Math.max(from, retention.extendedFrom));
   }
   return oldest;
+}
+
+/** Returns the oldest revision at which documents can be read, or `null` if they have no extended retention. */
+export function documentsFrom(state: RetentionState): Revision | null {
+  const { document } = configKeys;
+  if (state.retention.isActive && !hasExtendedRetention(state.retention, document)) return null;
+  return oldestReadable(state, { low: document, high: prefixEnd(document) });
+}
+
+/**
+ * Compacts all but the extended history of a restored state, whose revision has jumped ahead of `backupRevision`. The
+ * rules stay, because the defaults could end that history at once.
+ */
+export function retainAcrossRestore(state: RetentionState, backupRevision: Revision): void {
+  activateRetention(state);
+  const { counters, retention } = state;
+  const earlier = retention.gaps.filter(({ before }) => before > retention.extendedFrom);
+  retention.gaps = [...earlier, { after: backupRevision, before: counters.revision }];
+  retention.samples = [];
+  counters.compacted = counters.revision;
 }
 
 /** The revision at a point in cluster time. Samples translate an age, a change count or a size into a revision. */

@@ -325,18 +325,23 @@ test('locks are listed in the order of their names, page by page', () => {
   const member = withSessions(1);
   for (const [i, name] of ['b', 'a', 'c', 'ab'].entries()) requestLock(member, 1, i + 1, lock(name));
   member.do(acquire(election('a')), session(1, 5));
-  const page = (after: string | null): unknown => {
+  const page = (after: string | null, prefix?: string): unknown => {
     const found = member.machine.query({
       type: 'locks',
       kind: 'lock',
       after: after === null ? null : bytes(after),
       limit: 2,
+      prefix: prefix === undefined ? null : bytes(prefix),
     });
     return found.type === 'locks' && [found.locks.map(({ name }) => text(name.name)), found.more];
   };
   assert.deepEqual(page(null), [['a', 'ab'], true]);
   assert.deepEqual(page('ab'), [['b', 'c'], false]);
   assert.deepEqual(page('c'), [[], false]);
+  assert.deepEqual(page(null, 'a'), [['a', 'ab'], false]);
+  assert.deepEqual(page('a', 'a'), [['ab'], false]);
+  assert.deepEqual(page('a', 'b'), [['b'], false]);
+  assert.deepEqual(page('b', 'a'), [[], false]);
 });
 
 test('election keys are visible only when requested explicitly', () => {

@@ -44,12 +44,12 @@ export function queryLockRequest(state: State, query: LockRequestQuery): LockReq
   return { type: 'lockRequest', request: request === undefined ? null : requestState(request) };
 }
 
-export function listLocks(state: State, { kind, after, limit }: LockList): LockListResult {
+export function listLocks(state: State, { kind, after, limit, prefix: names }: LockList): LockListResult {
   const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
-  const prefix = kindPrefixes[kind];
+  const prefix = kindPrefixes[kind] + (names === null ? '' : toLatin1(names));
   const locks: LockSummary[] = [];
-  const start = after === null ? prefix : `${prefix + toLatin1(after)}\u0000`;
-  for (const [key, lock] of state.locks.entries(start)) {
+  const next = after === null ? prefix : `${kindPrefixes[kind] + toLatin1(after)}\u0000`;
+  for (const [key, lock] of state.locks.entries(next > prefix ? next : prefix)) {
     if (!key.startsWith(prefix)) break;
     if (locks.length === max) return { type: 'locks', locks, more: true };
     locks.push(summarizeLock(lock));

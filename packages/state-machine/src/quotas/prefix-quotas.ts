@@ -1,7 +1,15 @@
 // Quotas on key prefixes. Counting a million existing keys at once would stall the log, so a new quota counts
 // them over several entries. Its cursor is replicated, so all members reject the same writes in the meantime.
 
-import { type PrefixLimit, type PrefixResource, type PrefixUsage, ProtocolError, printable } from '@conclave/protocol';
+import {
+  configKeys,
+  isNamespace,
+  type PrefixLimit,
+  type PrefixResource,
+  type PrefixUsage,
+  ProtocolError,
+  printable,
+} from '@conclave/protocol';
 import { emergencyOverdraft } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
@@ -33,7 +41,8 @@ export function keyGrowth(
 
 class PrefixQuota {
   readonly prefix: string;
-  readonly span: Span;
+  /** Disjoint and in order. The instances of a namespace count too, because its grant lets a client write them. */
+  readonly spans: readonly Span[];
   readonly limits: Record<PrefixResource, number | null> = { keys: null, bytes: null };
   /** Covers exactly the keys before `cursor`. */
   readonly used: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
@@ -44,12 +53,13 @@ class PrefixQuota {
 
   constructor(prefix: string) {
     this.prefix = prefix;
-    this.span = prefix === '' ? allUserKeys : { low: prefix, high: prefixEnd(prefix) };
-    this.cursor = this.span.low;
+    const prefixes = isNamespace(prefix) ? [prefix, configKeys.instances + prefix].toSorted() : [prefix];
+    this.spans = prefixes.map((low) => (low === '' ? allUserKeys : { low, high: prefixEnd(low) }));
+    this.cursor = this.spans[0]!.low;
   }
 
   covers(key: string): boolean {
-    return key >= this.span.low && key < this.span.high;
+    return this.spans.some(({ high, low }) => key >= low && key < high);
   }
 
   /** The error omits the usage, which would reveal the sizes of values that the writer may not read. */
@@ -114,7 +124,8 @@ export class PrefixQuotas implements StoredRecord {
     let left = maxKeys;
     for (const quota of this.quotas) {
       if (quota.cursor === null || left === 0) continue;
-      const isComplete = store.scan({ low: quota.cursor, high: quota.span.high }, (version) => {
+      const { cursor } = quota;
+      const visit = (version: Version): boolean => {
         const key = store.key(version);
         quota.cursor = key;
         if (left === 0) return false;
@@ -122,7 +133,10 @@ export class PrefixQuotas implements StoredRecord {
         quota.used.keys += 1;
         quota.used.bytes += key.length + store.valueBytes(version);
         return true;
-      });
+      };
+      const isComplete = quota.spans.every(
+        ({ high, low }) => cursor >= high || store.scan({ low: cursor > low ? cursor : low, high }, visit),
+      );
       if (isComplete) quota.cursor = null;
       quota.baseline = { ...quota.used };
       this.#tracker.markDirty(this);

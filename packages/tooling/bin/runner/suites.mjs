@@ -63,6 +63,7 @@ export const suites = [
     inputs: [
       'packages/cli/src/commands/config/',
       ...sources('config', 'openfeature'),
+      ...docs('guides/configuration', 'guides/environment-variables', 'guides/environments'),
       ...docs('guides/flags', 'guides/releases', 'guides/render', 'guides/secrets'),
     ],
   },

@@ -12,18 +12,18 @@ import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
 import { LockDetail } from './lock-detail.tsx';
 import { LockLookup } from './lock-lookup.tsx';
-import { kinds, listsAllLocks, useLocks, useLocksWhere } from './queries.ts';
+import { kinds, listsAllLocks, listsAnyLocks, useLocks, useLocksWhere } from './queries.ts';
 
 /** Lists the locks, elections and semaphores in use, next to the details of the selected one. */
 export function LockList(): JSX.Element {
   const { kind: kindName = '', lock = null } = route.value.query;
   const kind = Object.hasOwn(kinds, kindName) ? (kindName as keyof typeof kinds) : 'lock';
-  const { listedLockKinds, unlistedLockKinds } = may.value;
+  const { unlistedLockKinds } = may.value;
   return (
     <div class={lock === null ? 'stack' : 'split has-selection'}>
       <div class="stack choices">
         {unlistedLockKinds.length === 0 ? null : <LockLookup />}
-        {listedLockKinds.length === 0 ? null : <LocksInUse kind={kind} lock={lock} />}
+        {listsAnyLocks() ? <LocksInUse kind={kind} lock={lock} /> : null}
       </div>
       {lock === null ? null : may.value.readLock(kind, lock) ? (
         <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} />

@@ -13,13 +13,18 @@ export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
 const kindOrder = ['election', 'semaphore', 'lock'] as const;
 
-/** Lists the locks of every kind that the user may list. Replaces `name` with the unambiguous form from `formatKey`. */
+/** Lists the locks that the user may list. Replaces `name` with the unambiguous form from `formatKey`. */
 async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
   for (const kind of kindOrder.slice(after === null ? 0 : kindOrder.indexOf(after.kind))) {
-    if (!may.peek().listedLockKinds.includes(kind)) continue;
     const options = kind === after?.kind ? { kind, after: after.nameBytes } : { kind };
-    for await (const lock of listLocks(client, options)) yield { ...lock, name: formatKey(lock.nameBytes) };
+    for (const prefix of may.peek().lockPrefixes(kind))
+      for await (const lock of listLocks(client, { ...options, prefix }))
+        yield { ...lock, name: formatKey(lock.nameBytes) };
   }
+}
+
+export function listsAnyLocks(): boolean {
+  return kindOrder.some((kind) => may.value.lockPrefixes(kind).length > 0);
 }
 
 export function listsAllLocks(): boolean {
