@@ -46,7 +46,10 @@ export async function setNamespaceRoles(
     (role) => roles.has(role.name) && role.grants.join() !== roles.get(role.name)?.join(),
   );
   if (taken !== undefined)
-    throw new ConclaveError('INVALID_ARGUMENT', `role ${taken.name} exists with other grants: choose another name`);
+    throw new ConclaveError(
+      'INVALID_ARGUMENT',
+      `role ${taken.name} exists with other grants: choose another role prefix`,
+    );
   for (const [role, grants] of roles) await setRole(client, role, grants, write);
   return names;
 }

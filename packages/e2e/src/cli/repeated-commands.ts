@@ -159,7 +159,7 @@ const config: readonly Step[] = [
   },
   { script: 'conclave config rollback limit --to $ID', before: async () => setId(writeTwice('limit')) },
   { script: 'conclave config edit limit --yes' },
-  { script: 'conclave config roles --name shop --namespace shop/' },
+  { script: 'conclave config roles --role-prefix shop --namespace shop/' },
   {
     script: `conclave config policy db --recipient ${await identityToRecipient(identity)}`,
     before: async () => client.put('config/db', '{}'),

@@ -38,7 +38,7 @@ const asReviewer = await signIn(
   'keys read conclave/policy/shop/config/',
   'keys read conclave/instances/shop/config/',
 );
-const asApplication = await signIn('application', 'keys read,write shop/');
+const asApplication = await signIn('application', 'keys read,write shop/config/');
 
 async function signIn(name: string, ...grants: string[]): Promise<Record<string, string>> {
   writeFileSync(join(cwd, name), await cluster.tokenFor(name, ...grants));

@@ -42,8 +42,11 @@ test('config roles can run twice, and never replaces the roles of another namesp
   const before = await listRoles(admin);
   const { code, stderr } = await config('roles --namespace a/b/');
   assert.deepEqual([code, await listRoles(admin)], [2, before]);
-  assert.match(stderr, /role a-b-\w+ exists with other grants: choose another name/);
-  assert.match((await config('roles --namespace a/b/ --name ab')).stdout, /^roles ab-app, ab-editor and ab-reviewer /);
+  assert.match(stderr, /role a-b-\w+ exists with other grants: choose another role prefix/);
+  assert.match(
+    (await config('roles --namespace a/b/ --role-prefix ab')).stdout,
+    /^roles ab-app, ab-editor and ab-reviewer /,
+  );
 });
 
 test('a policy cannot have a setting that would have no effect, or too many authors', async () => {

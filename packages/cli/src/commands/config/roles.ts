@@ -16,12 +16,12 @@ export const roles: Command = command({
   ],
   json: '{app,editor,reviewer}',
   flags: {
-    name: { ...text('NAME', 'start of the names of the roles'), defaultHelp: 'the words of the namespace' },
+    rolePrefix: { ...text('NAME', 'start of the names of the roles'), defaultHelp: 'the words of the namespace' },
     reason,
     ...documentFlags,
   },
   async run(flags) {
-    const { name, namespace = '' } = flags;
+    const { namespace = '', rolePrefix: name } = flags;
     const names = await withClient(flags, async ({ call, client }) =>
       setNamespaceRoles(client, namespace, { ...call, name }),
     );
