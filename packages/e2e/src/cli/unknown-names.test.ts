@@ -208,7 +208,7 @@ for (const [line, code, expected] of [
   ['list orders/opne', 0, /no key starts with orders\/opne in the namespace shop\/\. Did you mean orders\/open\?/],
   ['watch banner', null, /there is no key banner in the namespace shop\//],
   ['config history absent', 1, /document absent not found/],
-  ['locks list', 7, /needs the grant `locks read \*`.*conclave locks inspect/],
+  ['locks list --namespace billing/', 7, /locks read on the prefix "billing\/"/],
   [
     'config policy prices --approval shpo --people github --allow-author bliling',
     0,
