@@ -1,12 +1,12 @@
 // The leader must keep neither JSON whose shape a client chooses as objects, nor a copy of every record's key.
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Client } from '@conclave/client';
 import { grantLease } from '@conclave/client/admin';
 import { livePrefix, policyKey, readFleet, releaseKey } from '@conclave/config/internal';
+import { Random } from '@conclave/member/in-memory';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { Controller } from './controller.ts';
 import { parsePolicyLazily } from './record-shapes.ts';
@@ -69,7 +69,7 @@ test('the controller and its census keep no keys of waiting or rolling releases'
   const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
   const { clock, stats, timers } = member;
   const createCensus = () => new ReleaseCensus(stats);
-  const random = { fraction: Math.random, bytes: (length: number) => randomBytes(length) };
+  const random = new Random(1).source();
   const controllers = [0, 1].map(
     () => new Controller({ clock, timers, random, log, member: () => member, createCensus }),
   );
