@@ -50,6 +50,17 @@ export interface DocumentDiff {
  * @throws `NOT_FOUND` if the document existed at neither.
  */
 export async function diffConfig(client: Client, name: string, options: DiffOptions = {}): Promise<DocumentDiff> {
+  const { after, before, from, to } = await readVersions(client, name, options);
+  return { from, to, differences: differences(before, after) };
+}
+
+/** The two texts that `diffConfig` compares. */
+export interface Versions extends Omit<DocumentDiff, 'differences'> {
+  readonly before: string | null;
+  readonly after: string | null;
+}
+
+export async function readVersions(client: Client, name: string, options: DiffOptions): Promise<Versions> {
   checkClient(client);
   checkOptions(options, diffRules);
   const { from, to, ...call } = options;
@@ -63,8 +74,8 @@ export async function diffConfig(client: Client, name: string, options: DiffOpti
     throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
   const before = await readAt(from ?? (after?.modRevision ?? 1) - 1);
   if (after === null && before === null) throw new ConclaveError('NOT_FOUND', `config ${name}: there was no document`);
-  const changes = differences(toComparableText(before), toComparableText(after));
-  return { from: before?.modRevision ?? null, to: after?.modRevision ?? null, differences: changes };
+  const texts = { before: toComparableText(before), after: toComparableText(after) };
+  return { from: before?.modRevision ?? null, to: after?.modRevision ?? null, ...texts };
 }
 
 /** Values that are not valid UTF-8 are compared as `data:` URLs (RFC 2397). */

@@ -2,11 +2,17 @@
 
 export { configKeys, isEncrypted, secretPaths } from '@conclave/protocol';
 export * from './approval.ts';
+export * from './changes.ts';
 export { differences } from './difference.ts';
 export * from './document-history.ts';
 export { type PolicyResult, replaceDocument } from './documents.ts';
+export { type Condition, inputFor, operators, parseValue } from './flags/conditions.ts';
+export type { ChangedLine } from './flags/flag-changes.ts';
+export * from './flags/flags.ts';
+export { type Outcome, type Rule, type Split, type Targeting, weightsPerPercent, withShare } from './flags/rules.ts';
 export * from './fleet.ts';
-export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './json-text.ts';
+export { readVersions } from './history.ts';
+export { childrenOf, compactText, fieldsOf, type JsonNode, locateJson, textOf } from './json-text.ts';
 export { whyNoKillSwitch } from './kill-switch.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';

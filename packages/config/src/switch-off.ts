@@ -1,6 +1,6 @@
 // What "off" means for a flag in flagd's format. Clients write this text, and members accept no other from a kill
 // switch. It is edited in place, because parsing and printing would round long numbers and lose the formatting.
-import { childrenOf, compactText, type JsonNode, locateJson, textOf } from './json-text.ts';
+import { compactText, fieldsOf, type JsonNode, locateJson, stringOf, textOf } from './json-text.ts';
 
 /**
  * Returns the document with one flag switched off, or `null` if it has no such flag. Returns `text` itself if the flag
@@ -35,12 +35,4 @@ export function withFlagOff(text: string, name: string): string | null {
 
 export function flagsOf(text: string): ReadonlyMap<string, JsonNode> {
   return fieldsOf(fieldsOf(locateJson(text)).get('flags'));
-}
-
-function fieldsOf(node: JsonNode | undefined): ReadonlyMap<string, JsonNode> {
-  return node?.kind === 'object' ? (childrenOf(node) as ReadonlyMap<string, JsonNode>) : new Map();
-}
-
-function stringOf(node: JsonNode | undefined): string | null {
-  return node?.source[node.start] === '"' ? (JSON.parse(textOf(node)) as string) : null;
 }

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEdit } from './auth/kept-edits.ts';
 import { refreshNow } from './cluster/polling.ts';
 import { ReasonField, toReasonOption } from './design/controls.tsx';
 import { Dialog, type DialogProps } from './design/dialog.tsx';
 
-export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit' | 'disabled'> {
+export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'> {
   readonly change: (options: { readonly reason?: string }) => Promise<unknown>;
   readonly needsReason?: boolean;
   readonly defaultReason?: string;
@@ -12,14 +12,14 @@ export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit' | 'disab
 
 /** Confirms a change to the cluster, and asks for the reason to record with it. */
 export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
-  const { change, children, defaultReason = '', needsReason = false, ...dialog } = props;
-  const [reason, setReason] = useState(defaultReason);
+  const { change, children, defaultReason = '', disabled = false, needsReason = false, ...dialog } = props;
+  const [reason, setReason] = useEdit(`reason ${location.hash} ${dialog.title}`, defaultReason);
   const submit = async (): Promise<void> => {
     await change(toReasonOption(reason));
     refreshNow();
   };
   return (
-    <Dialog {...dialog} disabled={needsReason && reason.trim() === ''} onSubmit={submit}>
+    <Dialog {...dialog} disabled={disabled || (needsReason && reason.trim() === '')} onSubmit={submit}>
       {children}
       <ReasonField value={reason} onInput={setReason} />
     </Dialog>

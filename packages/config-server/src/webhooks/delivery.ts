@@ -3,6 +3,7 @@ import { type Environment, findProblems, sleep, unwrap } from '@conclave/client/
 import type { Logger, Member } from '@conclave/member';
 import { AlarmChanges } from './alarm-changes.ts';
 import { type Backlog, isExpired, readBacklog, type Subscription } from './backlog.ts';
+import { withChanges } from './change-summary.ts';
 import { type Cursor, cursorKey, readCursor } from './cursor.ts';
 import { formatBody, refusalGap, type WebhookEvent } from './events.ts';
 
@@ -104,7 +105,8 @@ export class Delivery {
     if (!(await this.#fillBacklog(client, cursor))) return;
     const { end, pending } = this.#backlog;
     const [next] = pending;
-    if (next !== undefined) await this.#deliver(next.event);
+    if (next !== undefined)
+      await this.#deliver(await withChanges(client, next.event, this.webhook.prefix, { signal: this.#signal }));
     pending.shift();
     const position = (pending.length === 0 ? end : null) ?? next?.position ?? cursor.position;
     await this.#save(client, { ...cursor, position });

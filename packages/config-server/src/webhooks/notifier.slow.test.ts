@@ -115,6 +115,33 @@ test('a change that skips its release counts as forced, whatever its reason says
   );
 });
 
+test('events name the flags and paths that change, and quote no value or condition', async () => {
+  const receiver = new Receiver({ events: ['release.proposed', 'release.rolled-back', 'policy.changed'] });
+  await using world = await start(1, receiver);
+  const { client, cluster } = world;
+  const text = (token: string, targeting: object): string => {
+    const sale = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off', targeting };
+    return JSON.stringify({ flags: { sale }, token });
+  };
+  const [first, second] = [text('a', {}), text('hunter2', { if: [{ '==': [{ var: 'name' }, 'hunter2'] }, 'on'] })];
+  await setConfigs(client, [{ name: 'limits', text: first }], { force: true });
+  await setConfigs(client, [{ name: 'limits', text: second }]);
+  await rollbackConfig(client, 'limits');
+  await setConfigs(client, [{ name: 'limits', text: second }], { force: true });
+  await cluster.sleep(10_000);
+  const changes = 'sale switched on (1 rule, then off for everyone else); /token changed.';
+  assert.deepEqual(
+    receiver.summaries.map((summary) => /(Changes|Not released): .*/.exec(summary)?.[0]),
+    [
+      'Changes: sale created (off for everyone).',
+      `Changes: ${changes}`,
+      `Not released: ${changes}`,
+      `Changes: ${changes}`,
+    ],
+  );
+  assert.doesNotMatch(JSON.stringify(receiver.attempts), /hunter2/);
+});
+
 test('a release of several documents is one event, and a prefix selects among them', async () => {
   const events = ['release.proposed'] as const;
   const all = new Receiver({ name: 'all', events });

@@ -8,6 +8,7 @@ import { Dialog } from '../design/dialog.tsx';
 import { Callout, Failure } from '../design/feedback.tsx';
 import { formatError } from '../design/format.ts';
 import { useSubmit } from '../design/use-submit.ts';
+import { edits, keepEdits } from './kept-edits.ts';
 import { listProviders, redirectTo, signInFailure } from './provider.ts';
 import { credentials, forgetToken, switchToken } from './token.ts';
 import { refusal, user } from './user.ts';
@@ -22,6 +23,7 @@ async function signIn(text: string): Promise<void> {
     if (!ConclaveError.is(error, 'UNAUTHENTICATED')) throw error;
     throw new Error('This token was refused. It may be incomplete, expired or revoked.', { cause: error });
   }
+  keepEdits();
   switchToken(token);
 }
 
@@ -78,7 +80,12 @@ function WhySignedOut(): JSX.Element | null {
     const reason = refusal.value?.message.replace(/^wss?:\S+ /, '');
     return <Callout tone="bad">You have signed in, but the cluster refused you: {reason}</Callout>;
   }
-  return <Callout tone="warn">You were signed out because your token has expired or your access was revoked.</Callout>;
+  return (
+    <Callout tone="warn">
+      You were signed out because your token has expired or your access was revoked.
+      {edits.size > 0 ? ' Sign in again in this tab to continue your edit.' : null}
+    </Callout>
+  );
 }
 
 /** Signs in to a cluster that does not require it, or replaces a token that is about to expire. */
@@ -135,6 +142,7 @@ interface ProviderButtonsProps {
 function ProviderButtons({ isPrimary, offer: { problem, providers } }: ProviderButtonsProps): JSX.Element | null {
   const [error, setError] = useState<unknown>(null);
   const start = async (provider: Provider): Promise<void> => {
+    keepEdits();
     await redirectTo(provider, 'assign');
     forgetToken();
   };

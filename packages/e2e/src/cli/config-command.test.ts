@@ -69,6 +69,7 @@ test('config history, diff and rollback work across a member restart', {
   });
   const { stdout } = await run('diff', 'limits', '--from', `${second}`, '--to', `${first}`);
   assert.equal(stdout, '~ /perSecond  "many" → 5\n- /x  1');
+  assert.match((await run('history', 'limits', '--limit', '1')).stdout, /a mistake +\/perSecond changed; \/x added$/);
 
   const { changed, restored, revision } = await json('rollback', 'limits', '--to', `${first}`, '--reason', 'as before');
   assert.deepEqual([changed, restored, Number(revision) > second], [true, first, true]);

@@ -1,29 +1,18 @@
 // The Configuration page. The tests share one member and a tab for each person, and depend on running in order.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
+import { createToken } from '@conclave/client/admin';
 import { inspectConfig, instance, listInstances, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
-import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
-import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import type { BrowserContext, Locator, Page } from 'playwright-core';
-import {
-  buildDashboard,
-  checkAppearance,
-  desktop,
-  editorText,
-  expectText,
-  phone,
-  replaceText,
-  saveScreenshot,
-  submitToken,
-} from './harness.ts';
+import type { Locator, Page } from 'playwright-core';
+import { checkAppearance, editorText, expectText, phone, replaceText, saveScreenshot } from './harness.ts';
+import { button, confirm, startTeam, type Team, waitTimeoutMs } from './team.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
-const waitTimeoutMs = 60_000;
 
 const key = 'shop/config/limits';
 const limits = (perSecond: number | string): string =>
@@ -32,67 +21,35 @@ const limits = (perSecond: number | string): string =>
 const stored = (perSecond: number): string => limits(perSecond).replaceAll('\n', '\r\n');
 const schema = { properties: { perSecond: { type: 'integer' } } };
 
+let team: Team;
 let cluster: SecureCluster;
-let browser: BrowserContext;
-let url: string;
+/** The client of another editor. */
 let shop: Client;
-/** Owns the namespace `shop/`, and can read nothing else. */
+/** An editor. */
 let alice: Page;
-/** Has the role `reviewer`, which covers one document and cannot write its policy. */
 let reviewer: Page;
-/** The uncaught errors of each tab, and the responses that name a missing permission. */
-const problems: string[][] = [];
+/** Only policies, force and the list of all namespaces need the admin. */
+let admin: Page;
 
 before(async () => {
   if (skip !== false) return;
-  cluster = await SecureCluster.start({ member: { dashboard: await buildDashboard() } });
-  browser = await openBrowser(join(cluster.directory.path, 'profile'), ['--ignore-certificate-errors']);
-  url = `https://127.0.0.1:${cluster.member(1).clientPort}/`;
-  shop = cluster.admin.namespace('shop/');
+  team = await startTeam();
+  ({ cluster } = team);
   await cluster.admin.put('config/logging', '{"level":"info"}', { reason: 'less noise' });
   await cluster.admin.put('search/config/ranking', '{"freshness":0.4}', { reason: 'prefer newer results' });
   await cluster.admin.put('search/config/synonyms', '{}', { reason: 'reset after the reindex' });
-  await updatePolicy(shop, 'limits', () => ({ schema }), { initialText: stored(10) });
-  const owned = ['shop/', 'conclave/policy/shop/', 'conclave/release/shop/', 'conclave/instances/shop/'];
-  alice = await openTab(await cluster.tokenFor('alice', ...owned.map((prefix) => `keys read,write ${prefix}`)));
-  const writes = [key, `conclave/release/${key}`].map((name) => `keys read,write ${name}`);
-  const reads = [`keys read conclave/policy/${key}`, `keys read conclave/instances/${key}@*`];
-  reviewer = await openTab(await cluster.tokenFor('reviewer', ...writes, ...reads));
+  await updatePolicy(team.owner, 'limits', () => ({ schema }), { initialText: stored(10) });
+  const { token } = await createToken(cluster.admin, 'carol', { roles: ['shop-editor'] });
+  shop = (await cluster.connect(token)).namespace('shop/');
+  alice = (await team.join('alice', ['shop-editor'], 'config')).page;
+  reviewer = (await team.join('reviewer', ['shop-reviewer'], 'config')).page;
+  admin = await team.openTab(cluster.adminToken, `config?key=${key}`);
 });
 
-after(async () => {
-  await browser?.close();
-  await cluster?.[Symbol.asyncDispose]();
-});
-
-async function openTab(token: string): Promise<Page> {
-  const page = await browser.newPage();
-  page.setDefaultTimeout(waitTimeoutMs);
-  await page.setViewportSize(desktop);
-  const errors = await collectPageErrors(page);
-  problems.push(errors);
-  page.on('websocket', (socket) =>
-    socket.on('framereceived', ({ payload }) => {
-      if (payload.includes('permission')) errors.push(payload.toString());
-    }),
-  );
-  await page.goto(`${url}#/config`);
-  await submitToken(page, token);
-  await rows(page).first().waitFor();
-  return page;
-}
+after(async () => team?.[Symbol.asyncDispose]());
 
 function rows(page: Page): Locator {
   return page.getByRole('region', { name: 'Documents' }).getByRole('link');
-}
-
-function button(where: Page | Locator, name: string | RegExp): Locator {
-  return where.getByRole('button', { name, exact: typeof name === 'string' });
-}
-
-async function confirm(page: Page, action: string): Promise<void> {
-  await button(page.getByRole('dialog'), action).click();
-  await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
 
 async function expectState(page: Page, state: string): Promise<void> {
@@ -145,18 +102,19 @@ test('an edit survives a syntax error, a refusal, another page and a concurrent 
   assert.equal(await textOf('limits'), stored(12));
 });
 
-test('an owner edits the policy, and sees where it is wrong', options, async () => {
-  await button(alice, 'Policy').click();
-  await button(alice, 'Edit policy').click();
+test('only the admin edits the policy, and sees where it is wrong', options, async () => {
+  for (const page of [alice, admin]) await button(page, 'Policy').click();
+  await expectText(alice, 'Read-only');
+  await button(admin, 'Edit policy').click();
   const save = async (steps: readonly string[]): Promise<void> => {
-    const policy = { schema, approval: 'reviewer', rollout: { steps, bakeMs: 0, maxFailedPercent: 5 } };
-    await replaceText(alice.getByLabel('New value'), JSON.stringify(policy, null, 2));
-    await button(alice, 'Save').click();
+    const policy = { schema, approval: 'shop-reviewer', rollout: { steps, bakeMs: 0, maxFailedPercent: 5 } };
+    await replaceText(admin.getByLabel('New value'), JSON.stringify(policy, null, 2));
+    await button(admin, 'Save').click();
   };
   await save(['canary', '100%']);
-  await expectText(alice.locator('.problem-line'), '"canary"');
+  await expectText(admin.locator('.problem-line'), '"canary"');
   await save(['tier=canary', '50%', '100%']);
-  await expectText(alice, 'by a second principal with the role reviewer');
+  await expectText(alice, 'by a second principal with the role shop-reviewer');
   await checkAppearance(alice, 'config-policy');
 });
 
@@ -171,9 +129,9 @@ test('an approval or a rejection applies only to the release that was shown', op
   await button(reviewer, 'Approve').click();
   await rollbackConfig(shop, 'limits');
   await setConfigs(shop, [{ name: 'limits', text: stored(666) }]);
-  await expectText(reviewer, '"perSecond": 666');
+  await expectText(reviewer, '/perSecond: 666');
   const dialog = reviewer.getByRole('dialog');
-  await expectText(dialog, '"perSecond": 50');
+  await expectText(dialog, '/perSecond: 50');
   await button(dialog, 'Approve').click();
   await expectText(dialog, 'nothing was approved');
   await confirm(reviewer, 'Cancel');
@@ -182,7 +140,7 @@ test('an approval or a rejection applies only to the release that was shown', op
   // The padding makes the value too large for a line diff.
   await setConfigs(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
   await expectText(reviewer, '/perSecond: 777');
-  await expectText(dialog, '"perSecond": 666');
+  await expectText(dialog, '/perSecond: 666');
   await button(dialog, 'Reject').click();
   await expectText(dialog, 'nothing was done');
   await confirm(reviewer, 'Cancel');
@@ -209,7 +167,7 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
       if (tier === 'main' && config.value.perSecond > 100) throw new Error('error rate is 14%, limit is 1%');
     };
     const rollout = instance({ id: `api-${i}`, labels: { tier }, health });
-    const config = await shop.config('limits', schemaOf(validate), { rollout });
+    const config = await team.app.config('limits', schemaOf(validate), { rollout });
   }
   // This canary never reports, which holds the rollout at its first step.
   const presence = JSON.stringify({ bucket: 0, labels: { tier: 'canary' } });
@@ -228,7 +186,7 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   await button(reviewer, 'Roll back').click();
   await rollbackConfig(shop, 'limits');
   await setConfigs(shop, [{ name: 'limits', text: stored(21) }]);
-  await expectText(reviewer, '"perSecond": 21');
+  await expectText(reviewer, '/perSecond: 21');
   await button(reviewer.getByRole('dialog'), 'Roll back').click();
   await expectText(reviewer.getByRole('dialog'), 'nothing was rolled back');
   await confirm(reviewer, 'Cancel');
@@ -247,11 +205,8 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   await slow.close();
   await expectState(reviewer, 'Rolled back');
   await expectText(reviewer.getByRole('listitem'), 'error rate is 14%');
-  const admin = await openTab(cluster.adminToken);
-  await rows(admin).filter({ hasText: 'Rolled back' }).click();
-  await expectState(admin, 'Rolled back');
-  await checkAppearance(admin, 'config-rolled-back');
-  await admin.close();
+  await expectState(alice, 'Rolled back');
+  await checkAppearance(alice, 'config-rolled-back');
 
   await button(alice, 'Revise').click();
   assert.equal(await editorText(alice.getByLabel('New value')), limits(500));
@@ -269,8 +224,8 @@ test('the history lists failed and rejected releases with their changes, and fol
   await button(alice, /Rolled back summer sale alice/).click();
   const failed = alice.getByRole('listitem').filter({ hasText: 'summer sale' });
   await expectText(failed, 'error rate is 14%');
-  await expectText(failed.locator('.removed'), '"perSecond": 12');
-  await expectText(failed.locator('.added'), '"perSecond": 500');
+  await expectText(failed.locator('.removed'), '/perSecond: 12');
+  await expectText(failed.locator('.added'), '/perSecond: 500');
   assert.match(await failed.innerText(), /Approved by\s+reviewer/);
   assert.equal(await button(failed, 'Restore this revision').count(), 0);
   await button(alice, /Rejected a first try/).waitFor();
@@ -290,28 +245,27 @@ test('a restore proposes a release, which then tops the list of all namespaces',
   await expectState(reviewer, 'Proposed');
 
   await cluster.admin.put('config/logging', '{"level":"debug"}', { reason: 'incident 4711' });
-  const admin = await openTab(cluster.adminToken);
+  await expectText(rows(admin).nth(1), 'root: incident 4711');
+  await rows(admin).filter({ hasText: 'Proposed' }).waitFor();
   assert.deepEqual(await rows(admin).locator('strong').allInnerTexts(), [
     key,
     'config/logging',
     'search/config/synonyms',
     'search/config/ranking',
   ]);
-  await expectText(rows(admin).nth(1), 'root: incident 4711');
   await checkAppearance(admin, 'config');
 
   // The member that served the page may be down by the time the editor is needed.
   await admin.route(/codemirror/, async (route) => route.fulfill({ contentType: 'text/javascript', body: 'throw 1' }));
-  await rows(admin).nth(1).click();
+  await admin.reload();
+  await rows(admin).filter({ hasText: 'config/logging' }).click();
   await button(admin, 'Edit').click();
   await admin.locator('textarea').fill('{"level":"warn"}');
   await button(admin, 'Save').click();
   await expectText(admin, 'Saved config/logging');
-  await admin.close();
 });
 
 test('a new document replaces no other, and JSON on one line is edited indented', options, async () => {
-  assert.equal(await button(reviewer, 'New document').count(), 0);
   await button(alice, 'New document').click();
   const dialog = alice.getByRole('dialog');
   const refusals = [
@@ -355,29 +309,33 @@ test('an instance that rejects the stable value is shown with its reason', optio
   await shop.put('config/pool', '1');
   const validate = (value: unknown) => (value === 1 ? { value } : { issues: [{ message: 'the pool is too large' }] });
   const rollout = instance({ id: 'worker-1' });
-  await using pool = await shop.config('pool', schemaOf(validate), { rollout });
+  await using pool = await team.app.config('pool', schemaOf(validate), { rollout });
   pool.on('invalid', () => {});
   await shop.put('config/pool', '2');
   await rows(alice).filter({ hasText: 'pool' }).click();
   await expectText(alice.getByRole('listitem'), /worker-1 .*the pool is too large/);
 });
 
-test('a phone switches a flag by a release and by force', options, async () => {
+test('a phone switches a flag on by a release, and the admin by force', options, async () => {
   const flags =
-    '{"flags": {"beta": {"state": "ENABLED", "variants": {"on": true, "off": false}, "defaultVariant": "on"}}}';
-  await updatePolicy(shop, 'flags', () => ({ schema: 'flagd', approval: 'reviewer' }), { initialText: flags });
+    '{"flags": {"beta": {"state": "ENABLED", "variants": {"on": true, "off": false}, "defaultVariant": "off"}}}';
+  await updatePolicy(team.owner, 'flags', () => ({ schema: 'flagd', approval: 'shop-reviewer' }), {
+    initialText: flags,
+  });
   await rows(alice).filter({ hasText: 'flags' }).click();
   await alice.setViewportSize(phone);
   await alice.getByRole('switch').click();
   await confirm(alice, 'Propose');
   await expectState(alice, 'Proposed');
   assert.equal(await textOf('flags'), flags);
-  await button(alice, 'Value').click();
-  await alice.getByRole('switch').click();
-  await alice.getByLabel('Emergency').check();
-  await checkAppearance(alice, 'config-force');
-  await confirm(alice, 'Force now');
+  await rows(admin).filter({ hasText: 'flags' }).click();
+  await admin.getByRole('heading', { name: 'shop/config/flags' }).waitFor();
+  await button(admin, 'Value').click();
+  await admin.getByRole('switch').click();
+  await admin.getByLabel('Emergency').check();
+  await checkAppearance(admin, 'config-force');
+  await confirm(admin, 'Force now');
   const { release, text } = await inspectConfig(shop, 'flags');
-  assert.deepEqual([release?.state, text], ['rolled-back', flags.replace('"on"}', '"off"}')]);
-  assert.deepEqual(problems.flat(), []);
+  assert.deepEqual([release?.state, text], ['rolled-back', flags.replace('"off"}', '"on"}')]);
+  assert.deepEqual(team.problems.flat(), []);
 });

@@ -208,7 +208,7 @@ test('Keys: edits a document, detects a conflict and restores an old revision', 
 
   await button('History').click();
   await panel.getByRole('button', { name: /more is needed/ }).click();
-  await expectText(panel, '"max": 10');
+  await expectText(panel, '/max: 10');
   await saveScreenshot(page, 'history');
   await button('Restore this revision').click();
   await confirm('it was enough', 'Restore');

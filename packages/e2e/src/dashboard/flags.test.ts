@@ -1,16 +1,15 @@
-// The flags of a document, changed in Chromium and read by an application's provider. The tests run in order.
+// The flags of a document, changed by an editor and read by an application's provider. The tests run in order.
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
+import { createToken, listTokens, revokeToken } from '@conclave/client/admin';
 import { inspectConfig, updatePolicy } from '@conclave/config';
-import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
-import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
-import { type TemporaryDirectory, temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { ConclaveProvider } from '@conclave/openfeature/server';
 import { type EvaluationContext, OpenFeature } from '@openfeature/server-sdk';
-import type { BrowserContext, Locator, Page } from 'playwright-core';
-import { buildDashboard, checkAppearance, desktop, expectText } from './harness.ts';
+import type { Locator, Page } from 'playwright-core';
+import { checkAppearance, editorText, expectText, replaceText, submitToken } from './harness.ts';
+import { startTeam, type Team } from './team.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -27,34 +26,19 @@ const original = `{"flags": {
 }}`;
 const users = Array.from({ length: 400 }, (_, i) => ({ targetingKey: `büyer-${i}` }));
 
-let cluster: ProcessCluster;
+let team: Team;
+/** The editor's client and tab. */
 let client: Client;
-let profile: TemporaryDirectory;
-let browser: BrowserContext;
 let page: Page;
-let pageErrors: string[];
 
 before(async () => {
   if (skip !== false) return;
-  await buildDashboard();
-  profile = temporaryDirectory();
-  cluster = await ProcessCluster.start({ members: 1 });
-  client = await cluster.connect();
-  await updatePolicy(client, 'flags', () => ({ schema: 'flagd' }), { initialText: original });
-  browser = await openBrowser(profile.path);
-  page = await browser.newPage();
-  page.setDefaultTimeout(60_000);
-  await page.setViewportSize(desktop);
-  pageErrors = await collectPageErrors(page);
-  await page.goto(`${cluster.endpoint(1).replace('ws:', 'http:')}/#/config?key=config/flags`);
+  team = await startTeam();
+  await updatePolicy(team.owner, 'flags', () => ({ schema: 'flagd' }), { initialText: original });
+  ({ client, page } = await team.join('alice', ['shop-editor'], 'config?key=shop/config/flags'));
 });
 
-after(async () => {
-  await browser?.close();
-  await client?.close();
-  await cluster?.[Symbol.asyncDispose]();
-  profile?.[Symbol.dispose]();
-});
+after(async () => team?.[Symbol.asyncDispose]());
 
 // A dialog that a failed test left open would block the following ones.
 afterEach(async () => page?.keyboard.press('Escape'));
@@ -72,7 +56,7 @@ async function confirm(action: string): Promise<void> {
 
 /** Returns those for whom a newly started application turns the flag on. Its code defaults to `true`. */
 async function enabledFor<T extends EvaluationContext>(flag: string, contexts: readonly T[]): Promise<T[]> {
-  await OpenFeature.setProviderAndWait(new ConclaveProvider(client, 'flags'));
+  await OpenFeature.setProviderAndWait(new ConclaveProvider(team.app, 'flags'));
   const flags = OpenFeature.getClient();
   const values = await Promise.all(contexts.map(async (context) => flags.getBooleanValue(flag, true, context)));
   await OpenFeature.clearProviders();
@@ -181,9 +165,82 @@ test('a form does not overwrite a concurrent change to its flag', options, async
   await page.getByLabel('Percent for on').fill('90');
   const switchedOff = (await storedText()).replace('"defaultVariant": "on"', '"defaultVariant": "off"');
   await client.put('config/flags', switchedOff);
-  await expectText(dialog(), 'Someone else has changed this flag.');
-  await button('Save', dialog()).click();
-  await expectText(dialog(), 'Nothing was written.');
-  assert.equal(await storedText(), switchedOff);
-  assert.deepEqual(pageErrors, []);
+  await expectText(dialog(), 'This flag has changed meanwhile.');
+  assert.equal(await button('Save', dialog()).isDisabled(), true);
+});
+
+test('a form creates a flag, takes a pasted list, and retires the flag', options, async () => {
+  const earlier = await storedText();
+  await button('New flag').click();
+  const name = dialog().getByRole('textbox', { name: 'Name' });
+  await name.fill('dark-mode');
+  await expectText(dialog(), 'The flag dark-mode already exists.');
+  await name.fill('gift-cards');
+  await page.getByLabel('Description').fill('Sold from December');
+  await checkAppearance(page, 'flags-new');
+  await confirm('Create');
+  await button('Rules: gift-cards').click();
+  await button('Add rule').click();
+  await page.getByLabel('Attribute').fill('targetingKey');
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await page.evaluate(`navigator.clipboard.writeText(${JSON.stringify('ana\r\n 7,\n\nNew York\n')})`);
+  await page.getByLabel('Value', { exact: true }).press('ControlOrMeta+v');
+  await expectText(dialog(), 'If targetingKey is one of ana, 7, New York: on');
+  await confirm('Save');
+  const listed = ['ana', '7', 'New York'].map((targetingKey) => ({ targetingKey }));
+  assert.deepEqual(await enabledFor('gift-cards', [...listed, { targetingKey: 'bo' }]), listed);
+  await button('Retire: gift-cards').click();
+  await checkAppearance(page, 'flags-retire');
+  await confirm('Retire');
+  assert.equal(await storedText(), earlier);
+  await button('History').click();
+  await expectText(page, 'gift-cards retired');
+  await page.getByRole('button', { name: 'gift-cards switched on' }).click();
+  await expectText(page.locator('.added'), 'If targetingKey is one of');
+  await checkAppearance(page, 'flags-history');
+  await button('Value').click();
+});
+
+test('an edit survives the end of a sign-in, but only for its author', options, async () => {
+  const { admin } = team.cluster;
+  const signInAgain = async (from: string, to: string): Promise<void> => {
+    for (const { id, principal } of await listTokens(admin)) if (principal === from) await revokeToken(admin, id);
+    await expectText(page, 'Sign in again in this tab to continue your edit.');
+    await submitToken(page, (await createToken(admin, to, { roles: ['shop-editor'] })).token);
+    await page.getByRole('heading', { name: 'shop/config/flags' }).waitFor();
+    assert.equal(await page.evaluate("sessionStorage.getItem('conclave.edits')"), null);
+  };
+  await button('Rules: new-checkout').click();
+  await page.getByLabel('Percent for on').fill('70');
+  await page.getByLabel('Reason').fill('most users');
+  await signInAgain('alice', 'alice');
+  assert.equal(await page.getByLabel('Reason').inputValue(), 'most users');
+  await confirm('Save');
+  await expectText(row('new-checkout'), '70% get on');
+
+  await button('Edit').click();
+  await replaceText(page.getByLabel('New value'), '{"flags": unfinished');
+  await signInAgain('alice', 'alice');
+  await page.locator('.cm-line').waitFor();
+  assert.equal(await editorText(page.getByLabel('New value')), '{"flags": unfinished');
+  assert.equal(await page.getByText('The key was changed').count(), 0);
+  await signInAgain('alice', 'bo');
+  await row('new-checkout').waitFor();
+  assert.doesNotMatch(await page.content(), /unfinished/);
+});
+
+test('a policy can forbid the kill switch, and an open release is explained before a refusal', options, async () => {
+  await updatePolicy(team.owner, 'flags', () => ({ schema: 'flagd', approval: 'shop-reviewer', killSwitch: false }));
+  await row('new-checkout').getByRole('switch').click();
+  await expectText(dialog(), 'The policy forbids the kill switch');
+  await checkAppearance(page, 'flags-forbidden');
+  await confirm('Propose');
+  await expectText(page, 'new-checkout switched off');
+  await checkAppearance(page, 'flags-release');
+  await button('Value').click();
+  await row('fast-search').getByRole('switch').click();
+  await expectText(dialog(), 'A release by bo is open.');
+  assert.equal(await button('Propose', dialog()).isDisabled(), true);
+  await checkAppearance(page, 'flags-blocked');
+  assert.deepEqual(team.problems.flat(), []);
 });

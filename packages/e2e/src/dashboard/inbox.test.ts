@@ -1,77 +1,41 @@
 // The inbox and the navigation. The tests share one member and a tab for each person, and depend on running in order.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { cron, once } from '@conclave/client/jobs';
 import { approveRelease, inspectRelease, instance, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
-import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
-import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
-import type { BrowserContext, Locator, Page } from 'playwright-core';
+import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import type { Locator, Page } from 'playwright-core';
 import { z } from 'zod';
-import { buildDashboard, checkAppearance, desktop, expectText, phone, submitToken } from './harness.ts';
+import { checkAppearance, expectText, phone } from './harness.ts';
+import { type Person, startTeam, type Team } from './team.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
-const waitTimeoutMs = 60_000;
 const nothing = 'Nothing is waiting for you';
 
-interface Person {
-  readonly page: Page;
-  /** Works in the namespace `shop/`. */
-  readonly client: Client;
-}
-
+let team: Team;
 let cluster: SecureCluster;
-let browser: BrowserContext;
+/** The application. */
 let shop: Client;
-/** Both own the namespace `shop/`, and can read nothing else. Only the reviewer may approve. */
 let alice: Person;
 let reviewer: Person;
-/** The uncaught errors of each tab, and the responses that name a missing permission. */
-const problems: string[][] = [];
 
 before(async () => {
   if (skip !== false) return;
-  cluster = await SecureCluster.start({ member: { dashboard: await buildDashboard() } });
-  browser = await openBrowser(join(cluster.directory.path, 'profile'), ['--ignore-certificate-errors']);
-  shop = cluster.admin.namespace('shop/');
-  for (const name of ['limits', 'prices', 'taxes']) await manage(shop, name);
-  const prefixes = ['shop/', 'conclave/policy/shop/', 'conclave/release/shop/', 'conclave/instances/shop/'];
-  const signIn = async (name: string): Promise<Person> => {
-    const token = await cluster.tokenFor(name, ...prefixes.map((prefix) => `keys read,write ${prefix}`));
-    return { page: await openTab(token), client: (await cluster.connect(token)).namespace('shop/') };
-  };
-  alice = await signIn('alice');
-  reviewer = await signIn('reviewer');
+  team = await startTeam();
+  ({ app: shop, cluster } = team);
+  for (const name of ['limits', 'prices', 'taxes']) await manage(team.owner, name);
+  alice = await team.join('alice', ['shop-editor'], '');
+  reviewer = await team.join('reviewer', ['shop-reviewer'], '');
 });
 
-after(async () => {
-  await browser?.close();
-  await cluster?.[Symbol.asyncDispose]();
-});
+after(async () => team?.[Symbol.asyncDispose]());
 
 async function manage(client: Client, name: string): Promise<void> {
   const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
-  await updatePolicy(client, name, () => ({ approval: 'reviewer', rollout }), { initialText: '1' });
-}
-
-async function openTab(token: string): Promise<Page> {
-  const page = await browser.newPage();
-  page.setDefaultTimeout(waitTimeoutMs);
-  await page.setViewportSize(desktop);
-  const errors = await collectPageErrors(page);
-  problems.push(errors);
-  page.on('websocket', (socket) =>
-    socket.on('framereceived', ({ payload }) => {
-      if (payload.includes('permission')) errors.push(payload.toString());
-    }),
-  );
-  await page.goto(`https://127.0.0.1:${cluster.member(1).clientPort}/`);
-  await submitToken(page, token);
-  await page.getByRole('heading', { name: 'Inbox' }).waitFor();
-  return page;
+  await updatePolicy(client, name, () => ({ approval: 'shop-reviewer', rollout }), { initialText: '1' });
 }
 
 function section(page: Page, name: string): Locator {
@@ -95,7 +59,7 @@ test('a proposal waits only for those who may approve all of it, and counts once
   const record = { state: 'proposed', documents: across, text: '2', author: 'root', reason: null };
   const then = across.map((key) => ({ put: `conclave/release/${key}`, value: JSON.stringify(record) }));
   await cluster.admin.txn({ then });
-  await manage(shop, 'banner');
+  await manage(team.owner, 'banner');
   await setConfigs(reviewer.client, [{ name: 'banner', text: '2' }]);
   const changes = ['limits', 'prices'].map((name) => ({ name, text: '2' }));
   await setConfigs(alice.client, changes, { reason: 'summer sale' });
@@ -125,7 +89,7 @@ test('a failed release stays until its document changes', options, async () => {
   await approveRelease(reviewer.client, 'limits', { ifRevision });
   await expectText(section(reviewer.page, 'Failed releases'), /1 of 1 instances .* api-1/);
   assert.deepEqual(await titles(reviewer.page, 'Failed releases'), ['shop/config/limits']);
-  await setConfigs(shop, [{ name: 'limits', text: '3' }], { force: true });
+  await setConfigs(team.owner, [{ name: 'limits', text: '3' }], { force: true });
   await expectText(reviewer.page, nothing);
 });
 
@@ -158,7 +122,7 @@ test('a job is listed while it fails or nobody runs it, and returns after it was
   await page.reload();
   await navigationLink(page, 'Jobs 2').waitFor();
   await section(page, 'Failing jobs').getByRole('link', { name: 'shop/report' }).click();
-  await expectText(section(page, 'report'), 'Overdue');
+  await expectText(section(page, 'report'), 'No instances');
 });
 
 test('hundreds of completed releases and finished jobs hide no older proposal', options, async () => {
@@ -185,7 +149,7 @@ test('hundreds of completed releases and finished jobs hide no older proposal', 
 });
 
 test('on a phone, the menu shows the count, reaches every page, and closes', options, async () => {
-  const page = await openTab(cluster.adminToken);
+  const page = await team.openTab(cluster.adminToken, '');
   await expectText(section(page, 'Failing jobs'), 'shop/report');
   await page.setViewportSize(phone);
   assert.equal(await page.getByRole('navigation').isVisible(), false);
@@ -201,5 +165,5 @@ test('on a phone, the menu shows the count, reaches every page, and closes', opt
   await navigationLink(page, 'Services').click();
   await page.getByRole('navigation').waitFor({ state: 'hidden' });
   await expectText(page, 'No services announced');
-  assert.deepEqual(problems.flat(), []);
+  assert.deepEqual(team.problems.flat(), []);
 });

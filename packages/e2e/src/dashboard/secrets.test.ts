@@ -59,7 +59,8 @@ test('a secret is encrypted in the browser, and shown only as changed', options,
   await enter('Replace /password', password);
   await checkAppearance(page, 'config-secret-dialog');
   await submit('Propose');
-  await expectText(page, '"password": (new secret)');
+  await expectText(page, '/password: (new secret)');
+  await page.getByText('Changes to the JSON').click();
   await expectText(page, '"key": (secret)');
   await checkAppearance(page, 'config-secret-release');
 

@@ -6,7 +6,7 @@ import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
 import { exitCode, NegativeResult } from '../../exit.ts';
 import { formatCount, printJson, printLine } from '../../output.ts';
-import { jsonDifference, printDifferences } from './differences.ts';
+import { jsonDifference, printChanges, printDifferences } from './differences.ts';
 import { type Folder, fileOf } from './directory.ts';
 import { type DocumentFlags, documentFlags, mayRead } from './document.ts';
 import { documentsPrefix } from './listing.ts';
@@ -138,14 +138,14 @@ async function findMissing(
 }
 
 function printPlan(changes: readonly Change[], missing: readonly string[]): void {
-  for (const { name, policy, value } of changes) {
+  for (const { name, policy, stored, value } of changes) {
     if (policy !== null) {
       printLine(`write the policy of ${name}`);
       printDifferences(policy.differences, '  ');
     }
     if (value !== null) {
       printLine(`${headings[value.action]} ${name}`);
-      printDifferences(value.differences, '  ');
+      printChanges(value.action === 'withdraw' ? (stored.release?.text ?? null) : stored.text, value.text, '  ');
     }
   }
   for (const path of missing) printLine(`only in the cluster, where it stays: ${path}`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDifference } from './differences.ts';
+import { formatChanges, formatDifference } from './differences.ts';
 
 function format(previous: string, value: string): string[] {
   const texts = { previousText: JSON.stringify(previous), valueText: JSON.stringify(value) };
@@ -16,4 +16,15 @@ test('a change in a text of several lines leaves out the equal lines before and 
 
 test('a change in a text of one line takes one line', () => {
   assert.deepEqual(format('a\n', 'b\n'), ['~ (all)  "a\\n" → "b\\n"']);
+});
+
+test('a flag is described in words, and any other field by its path', () => {
+  const text = (defaultVariant: string, n: number): string =>
+    JSON.stringify({ flags: { sale: { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant } }, n });
+  assert.deepEqual(formatChanges(text('on', 1), text('off', 2)), [
+    'flag sale switched off',
+    '  - Everyone: on',
+    '  + Everyone: off',
+    '~ /n  1 → 2',
+  ]);
 });

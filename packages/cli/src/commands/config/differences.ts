@@ -1,5 +1,5 @@
 import type { Difference } from '@conclave/config';
-import { abbreviateSecrets, isEncrypted } from '@conclave/config/internal';
+import { abbreviateSecrets, describeChanges, isEncrypted } from '@conclave/config/internal';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -12,9 +12,28 @@ export function jsonDifference(difference: Difference): object {
   }
 }
 
-export function printDifferences(differences: readonly Difference[], indent = ''): void {
-  for (const line of differences.flatMap(formatDifference)) printLine(indent + line);
-  if (differences.length === 0) printLine(`${indent}no changes in content`);
+export function printDifferences(differences: readonly Difference[], indent: string): void {
+  printLines(differences.flatMap(formatDifference), indent);
+}
+
+export function printChanges(before: string | null, after: string | null, indent = ''): void {
+  printLines(formatChanges(before, after), indent);
+}
+
+function printLines(lines: readonly string[], indent: string): void {
+  for (const line of lines.length > 0 ? lines : ['no changes in content']) printLine(indent + line);
+}
+
+const marks = { added: '+', removed: '-', same: ' ' } as const;
+
+/** Returns the lines that describe each changed flag in words, and every other change by its path. */
+export function formatChanges(before: string | null, after: string | null): string[] {
+  const { flags, others } = describeChanges(before, after);
+  const described = flags.flatMap(({ action, lines, name }) => [
+    `flag ${name} ${action}`,
+    ...lines.map(({ kind, line }) => `  ${marks[kind]} ${abbreviateSecrets(line)}`),
+  ]);
+  return [...described, ...others.flatMap(formatDifference)];
 }
 
 /** Returns the lines that describe a difference. */

@@ -5,14 +5,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ConclaveError } from '@conclave/client';
 import { documentKey } from '@conclave/client/internal';
-import { differences } from '@conclave/config/internal';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { confirm, yes } from '../../confirm.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { escapeControls, formatError, printError, quoteForShell, report } from '../../output.ts';
 import { forwardSignals } from '../../signals.ts';
-import { formatDifference } from './differences.ts';
+import { formatChanges } from './differences.ts';
 import { documentFlags, formatCommand, parseJson, withDocument } from './document.ts';
 import { force, reportWrite, write } from './values.ts';
 
@@ -83,6 +82,6 @@ async function runEditor(file: string): Promise<void> {
 }
 
 async function confirmChanges(base: string | null, text: string): Promise<void> {
-  for (const line of differences(base, text).flatMap(formatDifference)) printError(line);
+  for (const line of formatChanges(base, text)) printError(line);
   if (!(await confirm('Save these changes?'))) throw new UsageError('not confirmed, so nothing changed');
 }

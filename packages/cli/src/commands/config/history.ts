@@ -1,12 +1,20 @@
-import type { KeyRevision } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import { unwrap } from '@conclave/client/internal';
-import { diffConfig } from '@conclave/config';
-import { abbreviateSecrets, type FailedRelease, keyOf, listDocumentHistory } from '@conclave/config/internal';
+import {
+  abbreviateSecrets,
+  describeChanges,
+  differences,
+  type FailedRelease,
+  keyOf,
+  listDocumentHistory,
+  readVersions,
+  summarizeChanges,
+} from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
 import { type Cell, formatValue, jsonValue, printError, printJson, printLine, printTable } from '../../output.ts';
-import { formatDifference, jsonDifference } from './differences.ts';
+import { formatChanges, formatDifference, jsonDifference } from './differences.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
 import { formatReason } from './reversals.ts';
 
@@ -30,13 +38,24 @@ export const history: Command = command({
   },
   async run(flags, name) {
     const { before, limit } = flags;
-    const { compacted, next, revisions } = await withDocument(flags, name, async ({ call, client }) =>
-      listDocumentHistory(unwrap(client).root, keyOf(client, name), { ...call, ...given({ before, limit }) }),
-    );
+    const { compacted, next, older, revisions } = await withDocument(flags, name, async ({ call, client }) => {
+      const [root, key] = [unwrap(client).root, keyOf(client, name)];
+      const page = await listDocumentHistory(root, key, { ...call, ...given({ before, limit }) });
+      // The last row of a page is compared with a value on a later page.
+      const rest =
+        page.next === null ? null : await listKeyHistory(root, key, { ...call, before: page.next, limit: 1 });
+      return { ...page, older: rest?.revisions ?? [] };
+    });
     if (flags.json) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
     else {
-      if (revisions.length > 0)
-        printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
+      const written = [...revisions, ...older].filter((item) => 'entry' in item);
+      const rows = revisions.map((item) =>
+        formatRow(
+          item,
+          written.find(({ revision }) => revision < item.revision),
+        ),
+      );
+      if (rows.length > 0) printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'CHANGE'], ...rows]);
       if (next !== null) printError(`for older revisions, use --before ${next}`);
       if (compacted !== null) printError(`history before revision ${compacted} has been compacted`);
     }
@@ -54,12 +73,12 @@ export const diff: Command = command({
   arguments: ['NAME'],
   flags: { from: integer('N', 'base revision', 1), to: integer('N', 'target revision', 1), ...documentFlags },
   async run(flags, name) {
-    const result = await withDocument(flags, name, async ({ call, client }) =>
-      diffConfig(client, name, { ...call, ...given({ from: flags.from, to: flags.to }) }),
+    const { after, before, from, to } = await withDocument(flags, name, async ({ call, client }) =>
+      readVersions(client, name, { ...call, ...given({ from: flags.from, to: flags.to }) }),
     );
-    if (flags.json) return printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
-    printError(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
-    for (const line of result.differences.flatMap(formatDifference)) printLine(line);
+    if (flags.json) return printJson({ name, from, to, differences: differences(before, after).map(jsonDifference) });
+    printError(`config ${name}: from ${from ?? '(none)'} to ${to ?? '(none)'}`);
+    for (const line of formatChanges(before, after)) printLine(line);
   },
 });
 
@@ -77,15 +96,28 @@ function jsonChange(item: KeyRevision | FailedRelease): object {
   return entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
 }
 
-function formatRow(item: KeyRevision | FailedRelease): Cell[] {
+function formatRow(item: KeyRevision | FailedRelease, previous: KeyRevision | undefined): Cell[] {
   const { author, revision, time } = item;
   const reason = formatReason(item);
   const origin = [revision, time?.toISOString() ?? null, author];
   if (!('release' in item))
-    return [...origin, reason, item.entry === null ? '(deleted)' : truncate(formatValue(item.entry.value))];
+    return [
+      ...origin,
+      reason,
+      item.entry === null ? '(deleted)' : formatChange(previous, formatValue(item.entry.value)),
+    ];
   const { approver, outcome, text } = item.release;
   const story = [reason, approver && `approved by ${approver}`, outcome].filter(Boolean).join('; ');
-  return [...origin, story, `(not released) ${truncate(text)}`];
+  return [...origin, story, `(not released) ${formatChange(previous, text)}`];
+}
+
+/** Returns the value itself if there is no earlier one, or if it was replaced as a whole. */
+function formatChange(previous: KeyRevision | undefined, text: string): string {
+  const changes = describeChanges(previous?.entry ? formatValue(previous.entry.value) : null, text);
+  const [only, second] = changes.others;
+  if (changes.flags.length === 0 && only !== undefined && only.path !== '' && second === undefined)
+    return truncate(formatDifference(only).join(' '));
+  return summarizeChanges(changes) ?? truncate(text);
 }
 
 /** Truncates a value for a terminal. Piped output is left intact. */

@@ -6,7 +6,7 @@ import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
 import { type Cell, printError, printLine, printTable } from '../../output.ts';
-import { jsonDifference, printDifferences } from './differences.ts';
+import { jsonDifference, printChanges } from './differences.ts';
 import { formatCommand } from './document.ts';
 
 const progressMs = 500;
@@ -67,7 +67,7 @@ export function printRelease(status: ReleaseStatus): void {
   for (const { base, candidate, key, progress } of status.documents) {
     printLine('');
     printLine(key);
-    printDifferences(differences(base, candidate), '  ');
+    printChanges(base, candidate, '  ');
     if (progress === null) continue;
     const { departures, failed, live, maxDepartures, passed, pending, selected } = progress;
     const left = departures === 0 ? '' : `, ${departures} left (the limit is ${maxDepartures})`;

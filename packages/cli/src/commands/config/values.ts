@@ -1,13 +1,13 @@
 import { buffer } from 'node:stream/consumers';
 import { documentKey } from '@conclave/client/internal';
-import { type DocumentChange, deleteConfig, diffConfig, inspectRelease, setConfigs } from '@conclave/config';
-import { differences } from '@conclave/config/internal';
+import { type DocumentChange, deleteConfig, inspectRelease, setConfigs } from '@conclave/config';
+import { differences, readVersions } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
 import { formatError, jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
-import { printDifferences } from './differences.ts';
+import { printChanges } from './differences.ts';
 import { type DocumentFlags, documentFlags, formatCommand, notFound, parseJson, withDocument } from './document.ts';
 import { printNextSteps } from './release-status.ts';
 
@@ -99,13 +99,13 @@ export async function reportWrite(
   try {
     const status = proposed ? await inspectRelease(client, name, { ...call, revision }) : null;
     if (status !== null) {
-      for (const { base, candidate } of status.documents) printDifferences(differences(base, candidate));
+      for (const { base, candidate } of status.documents) printChanges(base, candidate);
       return printNextSteps(flags, name, status);
     }
-    const diff = await diffConfig(client, name, { ...call, to: revision });
-    printDifferences(diff.differences);
-    if (diff.from !== null && diff.differences.length > 0)
-      printLine(`to undo: ${formatCommand(flags, 'rollback', name, '--to', diff.from)}`);
+    const { after, before, from } = await readVersions(client, name, { ...call, to: revision });
+    printChanges(before, after);
+    if (from !== null && differences(before, after).length > 0)
+      printLine(`to undo: ${formatCommand(flags, 'rollback', name, '--to', from)}`);
   } catch (error) {
     // The write succeeded, even if this principal may not read the document.
     printError(`conclave config: cannot show the changes: ${formatError(error)}`);

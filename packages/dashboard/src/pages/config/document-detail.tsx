@@ -28,6 +28,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
   const [value, policyRecord, releaseRecord] = [useEntry(key), useEntry(document.policy), useEntry(document.release)];
   const entry = value?.entry ?? null;
   const policy = (policyRecord?.entry?.json() as Policy | undefined) ?? null;
+  const release = (releaseRecord?.entry?.json() ?? null) as Release | null;
   const { show = '' } = route.value.query;
   const section = Object.hasOwn(sections, show) ? (show as Section) : 'value';
   const content = (): JSX.Element => {
@@ -40,7 +41,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
     if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
     if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} isJsonOnly />;
     return policy?.schema === 'flagd' && entry !== null ? (
-      <FlagTable name={key} entry={entry} />
+      <FlagTable document={document} entry={entry} policy={policy} release={release} />
     ) : (
       <>
         <DocumentValue live={value} />
@@ -80,14 +81,14 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           value={section}
           onChange={(next) => navigate('config', { key, show: next })}
         />
-        {section !== 'release' && isOpen((releaseRecord?.entry?.json() ?? null) as Release | null) ? (
+        {section !== 'release' && isOpen(release) ? (
           <Callout tone="warn">A release is open. The document keeps its stable value until that completes.</Callout>
         ) : null}
         {section !== 'value' && value?.entry === null && !releaseRecord?.entry ? (
           <Callout tone="warn">There is no document {key}.</Callout>
         ) : null}
         {policy !== null && (section === 'policy' || section === 'release') ? (
-          <PolicyNames document={document} policy={policy} />
+          <PolicyNames document={document} policy={policy} isVerbose={section === 'policy'} />
         ) : null}
         {may.value.readPrefix(document.instances) ? <RejectingInstances document={document} /> : null}
         {content()}
@@ -151,6 +152,12 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
             </p>
           )}
         </dd>
+        {schema === 'flagd' ? (
+          <>
+            <dt>Kill switch</dt>
+            <dd>{policy.killSwitch === false ? 'forbidden' : 'any editor can switch a flag off at once'}</dd>
+          </>
+        ) : null}
       </dl>
       <DocumentValue live={live} />
     </>

@@ -10,10 +10,12 @@ import type { Document } from './document.ts';
 interface PolicyNamesProps {
   readonly document: Document;
   readonly policy: Policy;
+  /** Also says which names the user may not check. */
+  readonly isVerbose: boolean;
 }
 
 /** Warns about the names in a policy that match nothing. */
-export function PolicyNames({ document, policy }: PolicyNamesProps): JSX.Element {
+export function PolicyNames({ document, isVerbose, policy }: PolicyNamesProps): JSX.Element {
   const { allowedAuthors, approval, people, rollout } = policy;
   const steps = may.value.readPrefix(document.instances) ? (rollout?.steps ?? []) : [];
   async function* findApprovers(signal: AbortSignal): AsyncGenerator<NameProblem, void, void> {
@@ -35,7 +37,7 @@ export function PolicyNames({ document, policy }: PolicyNamesProps): JSX.Element
           {toSentence(text)}
         </Callout>
       ))}
-      {unchecked === undefined ? null : <p class="muted">{toSentence(unchecked.text)}</p>}
+      {unchecked === undefined || !isVerbose ? null : <p class="muted">{toSentence(unchecked.text)}</p>}
     </>
   );
 }

@@ -1,6 +1,5 @@
+import { type Flag, hasRules, type Outcome, type Rule } from '@conclave/config/internal';
 import type { JSX } from 'preact';
-import { type Flag, hasRules } from './flags.ts';
-import type { Outcome, Rule } from './rules.ts';
 
 const maxValueLength = 60;
 

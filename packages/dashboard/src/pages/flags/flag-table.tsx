@@ -1,40 +1,34 @@
-import type { Entry } from '@conclave/client';
-import { textOf } from '@conclave/config/internal';
+import { type Flag, readFlags, textOf } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { useEdit } from '../../auth/kept-edits.ts';
 import { may } from '../../auth/user.ts';
 import { RowAction, SearchBox } from '../../design/controls.tsx';
-import { Callout, Empty, Failure } from '../../design/feedback.tsx';
-import { SaveDialog } from '../keys/saving.tsx';
+import { Empty, Failure } from '../../design/feedback.tsx';
+import { Icon } from '../../design/icon.tsx';
+import { FlagDialog, type FlagDocument, type Opened } from './flag-dialogs.tsx';
 import { FlagSummary, Variant } from './flag-summary.tsx';
-import { type Flag, readFlags, switchFlag, withTargeting } from './flags.ts';
-import { TargetingEditor } from './rule-editor.tsx';
 import { evaluate, type TestUser, TestUserFields, useEngine } from './test-user.tsx';
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-const encoder = new TextEncoder();
 
-/** A flag and its document, as they were when the user opened a dialog. */
-interface Opened {
-  readonly dialog: 'switch' | 'edit';
-  readonly flag: Flag;
-  readonly entry: Entry;
-}
-
-export function FlagTable({ entry, name }: { readonly name: string; readonly entry: Entry }): JSX.Element {
+export function FlagTable(props: FlagDocument): JSX.Element {
+  const { document, entry } = props;
   const text = useMemo(() => decoder.decode(entry.value), [entry]);
   const flags = useMemo(() => readFlags(text), [text]);
   const [searchText, setSearchText] = useState('');
-  const [opened, setOpened] = useState<Opened | null>(null);
+  const [opened, setOpened] = useEdit<Opened | null>(`flag dialog ${document.key}`, null);
+  const open = (dialog: Exclude<Opened['dialog'], 'create'>, { name, node }: Flag): void =>
+    setOpened({ dialog, name, json: textOf(node) });
   const [user, setUser] = useState<TestUser | null>(null);
   const { engine, error } = useEngine(user === null ? null : text.replace(/^\ufeff/, ''));
-  const mayWrite = may.value.writeKey(name);
+  const mayWrite = may.value.writeKey(document.key);
   const shown = flags.filter((flag) =>
     `${flag.name} ${flag.description ?? ''}`.toLowerCase().includes(searchText.toLowerCase()),
   );
   return (
     <>
-      <div class="toolbar">
+      <div class="toolbar flag-tools">
         <SearchBox class="grow" label="Search flags" onSearch={setSearchText} />
         <button
           type="button"
@@ -44,6 +38,12 @@ export function FlagTable({ entry, name }: { readonly name: string; readonly ent
         >
           Test a user
         </button>
+        {mayWrite && (
+          <button type="button" class="button" onClick={() => setOpened({ dialog: 'create' })}>
+            <Icon name="add" />
+            New flag
+          </button>
+        )}
       </div>
       {user && <TestUserFields text={text} user={user} onChange={setUser} />}
       <Failure error={error} />
@@ -58,7 +58,7 @@ export function FlagTable({ entry, name }: { readonly name: string; readonly ent
               aria-label={flag.name}
               aria-checked={flag.state === 'on'}
               disabled={!mayWrite}
-              onClick={() => setOpened({ dialog: 'switch', flag, entry })}
+              onClick={() => open(flag.state === 'on' ? 'off' : 'on', flag)}
             />
             <div class="flag-summary">
               <h3 class="mono">
@@ -73,65 +73,15 @@ export function FlagTable({ entry, name }: { readonly name: string; readonly ent
               )}
             </div>
             {mayWrite && (
-              <RowAction text="Rules" subject={flag.name} onClick={() => setOpened({ dialog: 'edit', flag, entry })} />
+              <div class="flag-actions">
+                <RowAction text="Rules" subject={flag.name} onClick={() => open('rules', flag)} />
+                <RowAction text="Retire" subject={flag.name} onClick={() => open('retire', flag)} />
+              </div>
             )}
           </li>
         ))}
       </ul>
-      {opened && <FlagDialog name={name} entry={entry} flags={flags} opened={opened} onClose={() => setOpened(null)} />}
+      {opened && <FlagDialog {...props} text={text} flags={flags} opened={opened} onClose={() => setOpened(null)} />}
     </>
-  );
-}
-
-interface FlagDialogProps {
-  readonly name: string;
-  readonly entry: Entry;
-  readonly flags: readonly Flag[];
-  readonly opened: Opened;
-  readonly onClose: () => void;
-}
-
-function FlagDialog({ entry, flags, name, onClose, opened }: FlagDialogProps): JSX.Element {
-  const [targeting, setTargeting] = useState(opened.flag.targeting);
-  const isSwitch = opened.dialog === 'switch';
-  const isOn = opened.flag.state !== 'on';
-  // The change applies to the live document, so it keeps changes to other flags. If this flag has changed, the form
-  // stays on the old revision, and saving fails. Only switching off, which is urgent and keeps the rules, goes ahead.
-  const live = flags.find((flag) => flag.name === opened.flag.name);
-  const isLive = ({ node }: Flag): boolean => live !== undefined && textOf(live.node) === textOf(node);
-  const isCurrent = live !== undefined && ((isSwitch && !isOn) || isLive(opened.flag));
-  const base = isCurrent ? { flag: live, entry } : opened;
-  const flag = useMemo(
-    () => (isSwitch ? switchFlag(base.flag, isOn) : withTargeting(base.flag, targeting)),
-    [base.flag, targeting],
-  );
-  const action = isSwitch ? `Switch ${isOn ? 'on' : 'off'}` : 'Save';
-  const title = isSwitch ? `${action} ${flag.name}?` : `Rules of ${flag.name}`;
-  const value = encoder.encode(flag.node.source);
-  return (
-    <SaveDialog
-      title={title}
-      action={action}
-      name={name}
-      entry={base.entry}
-      value={value}
-      isDiffFolded
-      onClose={onClose}
-    >
-      {isSwitch ? (
-        <FlagSummary flag={flag} />
-      ) : (
-        <TargetingEditor flag={flag} value={targeting} onChange={setTargeting} />
-      )}
-      {isSwitch && flag.state === 'disabled' ? (
-        <Callout tone="warn">This disables the flag. Each application gets the default that its code passes.</Callout>
-      ) : null}
-      {!isSwitch && (flag.state === 'disabled' || base.flag.kept !== undefined) ? (
-        <Callout tone="plain">The flag stays off. These rules apply once you switch it on.</Callout>
-      ) : null}
-      {isCurrent || isLive(flag) ? null : (
-        <Callout tone="bad">Someone else has changed this flag. Cancel, and open it again.</Callout>
-      )}
-    </SaveDialog>
   );
 }

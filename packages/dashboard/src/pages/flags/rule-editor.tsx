@@ -1,9 +1,19 @@
+import {
+  type Condition,
+  type Flag,
+  inputFor,
+  type Outcome,
+  operators,
+  type Rule,
+  type Split,
+  type Targeting,
+  weightsPerPercent,
+  withShare,
+} from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { Icon } from '../../design/icon.tsx';
-import { type Condition, inputFor, operators } from './conditions.ts';
 import { describeVariant } from './flag-summary.tsx';
-import type { Flag } from './flags.ts';
-import { type Outcome, type Rule, type Split, type Targeting, weightsPerPercent, withShare } from './rules.ts';
+import { pasteAsList } from './pasted-list.ts';
 
 interface EditorProps<T> {
   readonly flag: Flag;
@@ -106,11 +116,25 @@ function RuleEditor(props: EditorProps<Rule> & { readonly onMoveUp: (() => void)
   );
 }
 
+/** The operator that takes several values in place of one. */
+const listOperators: Readonly<Record<string, string>> = {
+  is: 'is one of',
+  'is one of': 'is one of',
+  'is not': 'is none of',
+  'is none of': 'is none of',
+};
+
 function ConditionEditor({ onChange, value }: Omit<EditorProps<Condition>, 'flag'>): JSX.Element {
   const bind = (field: keyof Condition): { value: string; onInput: (event: Event) => void } => ({
     value: value[field],
     onInput: ({ target }) => onChange({ ...value, [field]: (target as HTMLInputElement).value }),
   });
+  const paste = (event: ClipboardEvent): void => {
+    const operator = listOperators[value.operator];
+    if (operator === undefined) return;
+    const text = pasteAsList(event);
+    if (text !== null) onChange({ ...value, operator, text });
+  };
   const input = { class: 'input', required: true, autocapitalize: 'off' } as const;
   return (
     <div>
@@ -120,7 +144,7 @@ function ConditionEditor({ onChange, value }: Omit<EditorProps<Condition>, 'flag
           <option key={operator}>{operator}</option>
         ))}
       </select>
-      <input {...input} aria-label="Value" {...inputFor(value.operator)} {...bind('text')} />
+      <input {...input} aria-label="Value" {...inputFor(value.operator)} {...bind('text')} onPaste={paste} />
     </div>
   );
 }

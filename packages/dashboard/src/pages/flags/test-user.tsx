@@ -1,9 +1,8 @@
+import { type Flag, parseValue } from '@conclave/config/internal';
 import type { loadFlags } from '@conclave/openfeature/internal';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { TextField } from '../../design/controls.tsx';
-import { parseValue } from './conditions.ts';
-import type { Flag } from './flags.ts';
 
 /** The entered text for each attribute of a user. */
 export type TestUser = ReadonlyMap<string, string>;

@@ -2,12 +2,13 @@ import type { KeyEntry } from '@conclave/client';
 import type { AccessInfo } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
 import type { Policy, Release } from '@conclave/config';
-import { configKeys, endingOf, isOpen, whyNotApprover } from '@conclave/config/internal';
+import { configKeys, endingOf, isOpen, type ReleaseRecord, whyNotApprover } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { author, client } from '../../cluster/connection.ts';
 import { hrefTo } from '../../router.ts';
 import { type Document, documentAt } from '../config/document.ts';
 import { badgeOf } from '../config/state-badge.tsx';
+import { summarize } from '../keys/changed-fields.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
@@ -20,7 +21,8 @@ export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
   const keepIfNewer = async (record: KeyEntry): Promise<KeyEntry | null> => {
     const key = record.keyBytes.subarray(configKeys.release.length);
     const [stored] = (await client.list({ key }, { keysOnly: true, consistency: 'local', signal })).entries;
-    return stored !== undefined && stored.modRevision < record.modRevision ? record : null;
+    if (stored === undefined || stored.modRevision > record.modRevision) return null;
+    return stored.modRevision < record.modRevision || (await isAmended(record, signal)) ? record : null;
   };
   const findUnfinished = cachedReader(keepIfNewer);
   const readItems = cachedReader(async (record) => readItem(record, user, signal));
@@ -38,6 +40,13 @@ export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
     const items = [...Map.groupBy(current, ({ group }) => group).values()].flatMap(([first]) => first?.item ?? []);
     return { items, isPartial: more || unfinished.length > maxRecords };
   };
+}
+
+/** A kill switch writes a document together with its open release. The policy is read first, because it is small. */
+async function isAmended({ keyBytes }: KeyEntry, signal: AbortSignal): Promise<boolean> {
+  const read = async (key: Uint8Array): Promise<unknown> => (await client.get(key, { signal }))?.json() ?? null;
+  const policy = (await read(parseKey((documentOf(keyBytes) as Document).policy))) as Policy | null;
+  return policy?.schema === 'flagd' && isOpen((await read(keyBytes)) as Release | null);
 }
 
 function documentOf(recordKey: Uint8Array): Document | null {
@@ -64,10 +73,12 @@ async function readItem(record: KeyEntry, user: AccessInfo, signal: AbortSignal)
   const document = documentOf(record.keyBytes);
   const [latest] = (await listKeyHistory(client, record.keyBytes, { limit: 1, signal })).revisions;
   if (document === null || !latest?.entry) return null;
-  const release = latest.entry.json() as Release;
-  const { documents, outcome, reason } = release;
+  const release = latest.entry.json() as ReleaseRecord;
+  const { documents, outcome, reason, text } = release;
   const section = await chooseSection(document, release, user, signal);
   if (section === null) return null;
+  const stable = await client.get(parseKey(document.key), { signal });
+  const summary = summarize(stable?.value, new TextEncoder().encode(text));
   const item: Item = {
     section,
     revision: latest.revision,
@@ -75,7 +86,9 @@ async function readItem(record: KeyEntry, user: AccessInfo, signal: AbortSignal)
     title: documents.length === 1 ? document.key : `${document.key} and ${documents.length - 1} more`,
     href: hrefTo('config', { key: document.key, show: 'release' }),
     badge: badgeOf(release),
-    lines: [`${release.author ?? 'unknown'}${reason === null ? '' : `: ${reason}`}`, ...(outcome ? [outcome] : [])],
+    lines: [`${release.author ?? 'unknown'}${reason === null ? '' : `: ${reason}`}`, summary, outcome].filter(
+      (line) => typeof line === 'string',
+    ),
   };
   return { record, group: `${latest.revision} ${documents[0]}`, item };
 }

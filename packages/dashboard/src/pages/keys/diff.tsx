@@ -1,6 +1,7 @@
 import { abbreviateSecrets } from '@conclave/config/internal';
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
 import { changedFields, type Row } from './changed-fields.ts';
 import { detectView, formatValue, prettyJson } from './value.ts';
 
@@ -15,13 +16,42 @@ export interface DiffProps {
   readonly after: Uint8Array | null;
 }
 
-/** Shows a line diff. JSON is pretty-printed first, so formatting changes are ignored. Large JSON goes by field. */
+/** Shows flags in words and other JSON by path. Any other value gets a line diff. */
 export function Diff({ after, before }: DiffProps): JSX.Element {
-  const rows = changedLines(before, after) ?? changedFields(before, after);
+  const groups = useMemo(() => changedFields(before, after), [before, after]);
+  const [isOpen, setOpen] = useState(false);
+  if (groups === null || groups.length === 0) return <LineDiff before={before} after={after} />;
+  return (
+    <div class="changes">
+      {groups.map(({ flag, rows }, index) => (
+        <div key={index}>
+          {flag && (
+            <p>
+              <strong class="mono">{flag.name}</strong> {flag.action}
+            </p>
+          )}
+          {rows.length > 0 ? <Rows rows={rows} /> : null}
+        </div>
+      ))}
+      <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+        <summary class="muted">Changes to the JSON</summary>
+        {isOpen ? <LineDiff before={before} after={after} /> : null}
+      </details>
+    </div>
+  );
+}
+
+/** JSON is pretty-printed first, so formatting changes are ignored. */
+function LineDiff({ after, before }: DiffProps): JSX.Element {
+  const rows = changedLines(before, after);
   if (rows === null) return <p class="muted">The values are too large or differ too much to compare.</p>;
   if (rows.every(({ kind }) => kind === 'same' || kind === 'gap')) {
     return <p class="muted">{isEqual(before, after) ? 'No difference.' : 'Only the formatting is different.'}</p>;
   }
+  return <Rows rows={rows} />;
+}
+
+function Rows({ rows }: { readonly rows: readonly Row[] }): JSX.Element {
   const marks: Readonly<Record<string, string>> = { added: '+', removed: '−' };
   // A line with an unchanged secret can differ by its comma.
   const removed = rows.flatMap(({ kind, line }) => (kind === 'removed' ? line : [])).join();

@@ -1,9 +1,12 @@
-// Unsaved edits live outside the editor, so they survive a visit to another key or page. They are never stored in the
-// browser, because a value can be a secret.
+// Unsaved edits live outside the editor, so they survive a visit to another key or page. Those of documents and
+// policies also survive a sign-in. Others are never stored in the browser, because their values can be secrets.
 import type { Entry } from '@conclave/client';
 import { configKeys } from '@conclave/config/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
+import { areEditsKept, edits, restored } from '../../auth/kept-edits.ts';
+import { client } from '../../cluster/connection.ts';
 import { type Editable, toEditable, toIndented } from './editable.ts';
+import { parseKey } from './key-name.ts';
 
 export interface Draft {
   /** The entry that the user has seen and means to replace. */
@@ -35,9 +38,37 @@ export function setDraft(name: string, draft: Draft | null): void {
   if (draft === null) next.delete(name);
   else next.set(name, draft);
   current.value = next;
+  if (draft === null || !name.includes(configKeys.document) || draft.editable.notation !== 'text') {
+    edits.delete(editPrefix + name);
+    return;
+  }
+  const { base, editable, reason } = draft;
+  edits.set(editPrefix + name, { revision: base?.modRevision ?? 0, text: editable.text, reason } satisfies KeptDraft);
 }
 
+const editPrefix = 'draft ';
+
+interface KeptDraft {
+  readonly revision: number;
+  readonly text: string;
+  readonly reason: string;
+}
+
+async function restoreDraft(name: string, { reason, revision, text }: KeptDraft): Promise<void> {
+  const entry = await client.get(parseKey(name)).catch(() => null);
+  const editable = toIndented(entry?.value ?? new Uint8Array(0));
+  // Without a base, the editor warns that the key has changed.
+  const base = entry?.modRevision === revision ? entry : null;
+  setDraft(name, { base, editable: { ...editable, notation: 'text', text }, initialText: editable.text, reason });
+}
+
+void restored.then(() => {
+  for (const [id, kept] of edits)
+    if (id.startsWith(editPrefix)) void restoreDraft(id.slice(editPrefix.length), kept as KeptDraft);
+});
+
 addEventListener('beforeunload', (event) => {
-  const isChanged = ({ editable, initialText }: Draft): boolean => editable.text !== initialText;
-  if ([...current.value.values()].some(isChanged)) event.preventDefault();
+  const isLost = ([name, { editable, initialText }]: [string, Draft]): boolean =>
+    editable.text !== initialText && !(areEditsKept() && edits.has(editPrefix + name));
+  if ([...current.value].some(isLost)) event.preventDefault();
 });

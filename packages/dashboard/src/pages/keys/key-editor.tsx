@@ -37,7 +37,7 @@ function DraftForm({
   const { base, editable, reason } = draft;
   const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
   const setEditable = (next: Editable): void => update({ editable: next });
-  const { action, isManaged, notice, save } = useSaving(name, 'Save');
+  const { action, isBlocked, isManaged, notice, save } = useSaving(name, 'Save');
   const [submittedText, setSubmittedText] = useState<string | null>(null);
   const [refusedNotation, setRefusedNotation] = useState<Notation | null>(null);
   const { notation, text } = editable;
@@ -111,7 +111,10 @@ function DraftForm({
       {notice}
       <ReasonField value={reason} onInput={(next) => update({ reason: next })} />
       <div class="toolbar">
-        <button class="button primary" disabled={isBusy || value === null || jsonError !== null || isOutdated}>
+        <button
+          class="button primary"
+          disabled={isBusy || isBlocked || value === null || jsonError !== null || isOutdated}
+        >
           {action}
         </button>
         <button type="button" class="button" onClick={() => setDraft(name, null)}>

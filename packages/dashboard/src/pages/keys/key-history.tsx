@@ -2,18 +2,20 @@ import type { Entry } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import { type DocumentHistory, type FailedRelease, listDocumentHistory } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { StateBadge } from '../config/state-badge.tsx';
+import { summarize } from './changed-fields.ts';
 import { Diff } from './diff.tsx';
 import { parseKey } from './key-name.ts';
 import { SaveDialog } from './saving.tsx';
 
 const pageSize = 20;
+const emergencies = { rollback: 'Rollback', forced: 'Forced', 'kill-switch': 'Kill switch' } as const;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export interface KeyHistoryProps {
@@ -49,14 +51,23 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
   }, [name, newest, releaseRevision]);
   if (failure !== null) return <Failure error={failure} />;
   if (loaded === null) return <p class="muted">Loading…</p>;
+  const written = loaded.revisions.filter((item) => 'entry' in item);
+  const valueBefore = (item: { readonly revision: number }): Uint8Array | undefined =>
+    written.find(({ revision }) => revision < item.revision)?.entry?.value;
   return (
     <div class="stack">
       <ol class="history">
         {loaded.revisions.map((item) =>
           'release' in item ? (
-            <FailedRow key={`release ${item.revision}`} name={name} item={item} />
+            <FailedRow key={`release ${item.revision}`} name={name} item={item} before={valueBefore(item)} />
           ) : (
-            <Row key={item.revision} item={item} badge={item.entry === null && <span class="badge bad">Deleted</span>}>
+            <Row
+              key={item.revision}
+              item={item}
+              before={valueBefore(item)}
+              after={item.entry?.value}
+              badge={item.entry === null && <span class="badge bad">Deleted</span>}
+            >
               <Change name={name} revision={item.revision} after={item.entry?.value ?? null} />
               {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
                 <button type="button" class="button" onClick={() => setRestoring(item)}>
@@ -94,41 +105,59 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
 
 interface RowProps {
   readonly item: Omit<KeyRevision, 'entry'>;
+  /** `undefined` if there was no value, or it has not been loaded. */
+  readonly before: Uint8Array | undefined;
+  readonly after: Uint8Array | undefined;
   readonly badge: ComponentChildren;
   /** Shown while the row is expanded. */
   readonly children: ComponentChildren;
 }
 
-function Row({ badge, children, item: { author, reason, revision, time } }: RowProps): JSX.Element {
+function Row({
+  after,
+  badge,
+  before,
+  children,
+  item: { author, emergency, reason, revision, time },
+}: RowProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
+  const summary = useMemo(() => summarize(before, after), [before, after]);
   return (
     <li>
       <button type="button" class="history-row" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         <span class="mono">{formatCount(revision)}</span>
         <span class={isOpen ? '' : 'truncate'}>
-          {badge} {reason ?? <span class="muted">no reason given</span>}
+          {badge} {emergency === null ? null : <span class="badge warn">{emergencies[emergency]}</span>}{' '}
+          {reason ?? <span class="muted">no reason given</span>}
         </span>
         <span class="muted">
           {author ?? 'unknown'}
           {time === null ? null : [' · ', <Ago key="ago" timeMs={time.getTime()} />]}
         </span>
+        {summary === null || isOpen ? null : <span class="summary">{summary}</span>}
       </button>
       {isOpen ? <div class="stack history-detail">{children}</div> : null}
     </li>
   );
 }
 
-function FailedRow({ item, name }: { readonly name: string; readonly item: FailedRelease }): JSX.Element {
+interface FailedRowProps extends Pick<RowProps, 'before'> {
+  readonly name: string;
+  readonly item: FailedRelease;
+}
+
+function FailedRow({ before, item, name }: FailedRowProps): JSX.Element {
   const { approver, outcome, text } = item.release;
+  const after = useMemo(() => new TextEncoder().encode(text), [text]);
   return (
-    <Row item={item} badge={<StateBadge release={item.release} />}>
+    <Row item={item} before={before} after={after} badge={<StateBadge release={item.release} />}>
       <dl class="facts">
         <dt>Outcome</dt>
         <dd>{outcome}</dd>
         <dt>Approved by</dt>
         <dd>{approver ?? 'nobody'}</dd>
       </dl>
-      <Change name={name} revision={item.revision} after={new TextEncoder().encode(text)} />
+      <Change name={name} revision={item.revision} after={after} />
     </Row>
   );
 }

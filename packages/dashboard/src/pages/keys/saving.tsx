@@ -1,8 +1,8 @@
 import type { Entry, WriteOptions } from '@conclave/client';
-import type { Policy, SetResult } from '@conclave/config';
-import { describeApprover, replaceDocument, requiresRelease } from '@conclave/config/internal';
+import type { Policy, Release, SetResult } from '@conclave/config';
+import { describeApprover, isOpen, replaceDocument, requiresRelease } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { ChangeDialog, type ChangeDialogProps } from '../../change-dialog.tsx';
 import { client, clientIn } from '../../cluster/connection.ts';
@@ -16,6 +16,8 @@ import { useEntry } from './queries.ts';
 
 export interface Saving {
   readonly isManaged: boolean;
+  /** Whether an open release must end first. */
+  readonly isBlocked: boolean;
   /** The label of the button that saves. */
   readonly action: string;
   /** Says that saving proposes a release, and lets an owner skip it. */
@@ -28,9 +30,12 @@ export interface Saving {
 export function useSaving(name: string, verb: string): Saving {
   const policyName = documentAt(name)?.policy ?? null;
   const policy = (useEntry(policyName)?.entry?.json() as Policy | undefined) ?? null;
+  const record = useEntry(documentAt(name)?.release ?? null)?.entry;
+  const release = useMemo(() => (record?.json() ?? null) as Release | null, [record]);
   const [isChecked, setChecked] = useState(false);
   const needsRelease = requiresRelease(policy);
   const force = needsRelease && isChecked;
+  const isBlocked = isOpen(release) && !force;
   const save: Saving['save'] = async (base, value, options) => {
     const result = await write(name, base, value, options, force);
     if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
@@ -40,9 +45,10 @@ export function useSaving(name: string, verb: string): Saving {
     );
     if (isProposed) navigate('config', { key: name, show: 'release' });
   };
+  const blocked = `A release by ${release?.author ?? 'someone'} is open. You can propose this once it has ended.`;
   const notice = needsRelease && (
-    <Callout tone={force ? 'warn' : 'plain'}>
-      <p>{force ? 'Every instance gets this value at once.' : describeRelease(policy ?? {})}</p>
+    <Callout tone={force || isBlocked ? 'warn' : 'plain'}>
+      <p>{force ? 'Every instance gets this value at once.' : isBlocked ? blocked : describeRelease(policy ?? {})}</p>
       {policyName !== null && may.value.writeKey(policyName) ? (
         <label class="check force">
           <input type="checkbox" checked={force} onChange={() => setChecked(!force)} />
@@ -51,7 +57,13 @@ export function useSaving(name: string, verb: string): Saving {
       ) : null}
     </Callout>
   );
-  return { isManaged: policy !== null, action: force ? 'Force now' : needsRelease ? 'Propose' : verb, notice, save };
+  return {
+    isManaged: policy !== null,
+    isBlocked,
+    action: force ? 'Force now' : needsRelease ? 'Propose' : verb,
+    notice,
+    save,
+  };
 }
 
 function describeRelease(policy: Policy): string {
@@ -84,30 +96,20 @@ export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {
   readonly value: Uint8Array;
   /** The revision that `value` comes from, if the change is a rollback. */
   readonly restores?: number;
-  /** Set if the children already describe the change. */
-  readonly isDiffFolded?: boolean;
 }
 
 /** Shows how `value` differs from the entry, and saves it once the user confirms. */
 export function SaveDialog(props: SaveDialogProps): JSX.Element {
-  const { children, entry, isDiffFolded = false, name, restores, value, ...dialog } = props;
-  const { action, notice, save } = useSaving(name, dialog.action);
+  const { children, entry, name, restores, value, ...dialog } = props;
+  const { action, isBlocked, notice, save } = useSaving(name, dialog.action);
   const change: ChangeDialogProps['change'] = async (options) => {
     if (restores === undefined) return save(entry, value, options);
     return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
   };
-  const diff = <Diff before={entry?.value ?? null} after={value} />;
   return (
-    <ChangeDialog {...dialog} action={action} change={change}>
+    <ChangeDialog {...dialog} action={action} disabled={isBlocked || dialog.disabled === true} change={change}>
       {children}
-      {isDiffFolded ? (
-        <details>
-          <summary class="muted">Changes to the JSON</summary>
-          {diff}
-        </details>
-      ) : (
-        diff
-      )}
+      {dialog.disabled === true ? null : <Diff before={entry?.value ?? null} after={value} />}
       {notice}
     </ChangeDialog>
   );

@@ -1,6 +1,7 @@
 // Reads and changes the flags of a document in flagd's format, which a member has validated. It works on the text,
 // because parsing and printing would round long numbers and lose the formatting.
-import { childrenOf, compactText, type JsonNode, locateJson, textOf } from '@conclave/config/internal';
+import { compactText, fieldsOf, type JsonNode, locateJson, stringOf, textOf } from '../json-text.ts';
+import { withFlagOff } from '../switch-off.ts';
 import { operandsOf, readTargeting, type Targeting, writeTargeting } from './rules.ts';
 
 export interface Flag {
@@ -26,7 +27,7 @@ export function readFlags(text: string): Flag[] {
   return [...fieldsOf(fieldsOf(locateJson(text)).get('flags'))].map(([name, node]) => readFlag(name, node));
 }
 
-function readFlag(name: string, node: JsonNode): Flag {
+export function readFlag(name: string, node: JsonNode): Flag {
   const fields = fieldsOf(node);
   const variants = new Map([...fieldsOf(fields.get('variants'))].map(([key, value]) => [key, compactText(value)]));
   const [on, off] = ['true', 'false'].map((json) => [...variants].find(([, value]) => value === json)?.[0]);
@@ -50,15 +51,12 @@ export function hasRules({ targeting }: Flag): boolean {
 
 /** Returns the flag in a new copy of its document. Switching off and on again restores the rules byte for byte. */
 export function switchFlag(flag: Flag, isOn: boolean): Flag {
-  const { booleans, kept, node, state } = flag;
+  const { booleans, kept, name, node, state } = flag;
   if ((state === 'on') === isOn) return flag;
-  if (booleans === null) return withFields(flag, { state: isOn ? '"ENABLED"' : '"DISABLED"' });
-  if (state === 'disabled') return switchFlag(withFields(flag, { state: '"ENABLED"' }), isOn);
-  if (kept !== undefined) return switchFlag(withFields(flag, { targeting: textOf(kept) }), isOn);
-  const variant = isOn ? booleans.on : booleans.off;
-  if (!hasRules(flag)) return withTargeting(flag, { ...flag.targeting, otherwise: { variant } });
-  const rules = textOf(fieldsOf(node).get('targeting') as JsonNode);
-  return withFields(flag, { targeting: `{"if": [true, ${JSON.stringify(variant)}, ${rules}]}` });
+  if (!isOn) return flagIn(withFlagOff(node.source, name) as string, name);
+  if (state === 'disabled' || booleans === null) return switchFlag(withFields(flag, { state: '"ENABLED"' }), true);
+  if (kept !== undefined) return switchFlag(withFields(flag, { targeting: textOf(kept) }), true);
+  return withTargeting(flag, { ...flag.targeting, otherwise: { variant: booleans.on } });
 }
 
 /** Returns the flag with other rules, in a new copy of its document. Rules that were set aside remain so. */
@@ -83,14 +81,9 @@ function withFields({ name, node }: Flag, fields: Readonly<Record<string, string
     if (old !== undefined) text = text.slice(0, old.start) + json + text.slice(old.end);
     else if (json !== absent[field]) text = `${text.slice(0, -1).trimEnd()}, "${field}": ${json}}`;
   }
-  const document = node.source.slice(0, node.start) + text + node.source.slice(node.end);
+  return flagIn(node.source.slice(0, node.start) + text + node.source.slice(node.end), name);
+}
+
+function flagIn(document: string, name: string): Flag {
   return readFlag(name, fieldsOf(fieldsOf(locateJson(document)).get('flags')).get(name) as JsonNode);
-}
-
-function fieldsOf(node: JsonNode | undefined): ReadonlyMap<string, JsonNode> {
-  return node?.kind === 'object' ? (childrenOf(node) as ReadonlyMap<string, JsonNode>) : new Map();
-}
-
-function stringOf(node: JsonNode | undefined): string | null {
-  return node?.source[node.start] === '"' ? (JSON.parse(textOf(node)) as string) : null;
 }

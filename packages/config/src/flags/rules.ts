@@ -1,5 +1,5 @@
 // A flag's `targeting` as a list of rules. Any part that has no simple form is carried along as JSON.
-import { compactText, type JsonNode, textOf } from '@conclave/config/internal';
+import { compactText, type JsonNode, textOf } from '../json-text.ts';
 import { type Condition, readCondition, writeCondition } from './conditions.ts';
 
 export interface Custom {

@@ -1,0 +1,60 @@
+import type { CallOptions, Client, Revision } from '@conclave/client';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { describeChanges, releaseKey, summarizeChanges, toRelease } from '@conclave/config/internal';
+import type { WebhookEvent } from './events.ts';
+
+/** Comparing blocks the leader's event loop, so an event leaves out the changes of documents that exceed this. */
+const maxComparedLength = 524_288;
+const maxSummarizedDocuments = 3;
+
+/** Appends the names of the flags and paths that the event changes in the documents under `prefix`. */
+export async function withChanges(
+  client: Client,
+  event: WebhookEvent,
+  prefix: string,
+  options: CallOptions,
+): Promise<WebhookEvent> {
+  if (event.type === 'flag.switched-off') return event;
+  const { documents = [], revision = 0 } = event.data as { documents?: readonly string[]; revision?: Revision };
+  let { summary } = event;
+  let remaining = maxComparedLength;
+  for (const key of documents.filter((each) => each.startsWith(prefix)).slice(0, maxSummarizedDocuments)) {
+    const compared = await readCompared(client, event, key, revision, options);
+    if (compared === null) continue;
+    const { after, before, label } = compared;
+    remaining -= before.length + after.length;
+    if (remaining < 0) break;
+    const changes = summarizeChanges(describeChanges(before, after));
+    const place = documents.length === 1 ? '' : ` in ${key}`;
+    if (changes !== null) summary += `${summary.endsWith('.') ? '' : '.'} ${label}${place}: ${changes}.`;
+  }
+  return { ...event, summary };
+}
+
+interface Compared {
+  readonly label: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Returns `null` if the event changes no value, or if one of the values has been compacted. */
+async function readCompared(
+  client: Client,
+  { data, type }: WebhookEvent,
+  key: string,
+  revision: Revision,
+  options: CallOptions,
+): Promise<Compared | null> {
+  const readBefore = async (name: string, before: Revision): Promise<KeyRevision | undefined> =>
+    (await listKeyHistory(client, name, { ...options, limit: 1, before })).revisions[0];
+  const old = (await readBefore(key, revision))?.entry;
+  if (!old) return null;
+  const latest = await readBefore(key, revision + 1);
+  // A forced change writes the document in the revision in which it replaces a release.
+  if (latest?.revision === revision && data['cause'] !== 'replaced')
+    return latest.entry && { label: 'Changes', before: old.text(), after: latest.entry.text() };
+  if (!type.startsWith('release.')) return null;
+  const release = toRelease((await readBefore(releaseKey(key), revision + 1))?.entry ?? null);
+  const label = type === 'release.rolled-back' ? 'Not released' : 'Changes';
+  return release && { label, before: old.text(), after: release.text };
+}
