@@ -34,7 +34,7 @@ test('a snapshot that arrives during the load of an earlier one waits for that l
       async *scan() {
         const { changes } = stored;
         await new Promise<void>((resolve) => gates.push(resolve));
-        yield changes.filter(({ value }) => value !== null);
+        yield changes.filter(({ value }) => value !== null).toSorted((a, b) => Buffer.compare(a.key, b.key));
       },
     },
   } as object as Environment['store'];
