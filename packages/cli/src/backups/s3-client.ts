@@ -1,6 +1,7 @@
 // The AWS SDK for JavaScript reads fewer settings than the AWS command line, and some of them differently. Users try
 // their settings with the command line, so this module follows it.
 import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { ProxyAgent } from '@conclave/server/proxy-agent';
 import { trustOptions } from '@conclave/trust';
@@ -70,7 +71,7 @@ async function guessRegion(isOtherStore: boolean): Promise<string> {
 
 function configureConnections(profile: Profile, timeoutMs: number): NonNullable<S3ClientConfig['requestHandler']> {
   const bundle = env['AWS_CA_BUNDLE'] || profile['ca_bundle'] || env['REQUESTS_CA_BUNDLE'];
-  const trust = bundle ? trustOptions(parseCaFile('the CA bundle for AWS', bundle)) : null;
+  const trust = bundle ? trustOptions(readAuthorities(bundle)) : null;
   // Only the SDK's own agent waits for `100 Continue`, which saves sending a large body to the wrong region.
   const needsAgent = trust !== null || Boolean(env['HTTPS_PROXY'] || env['https_proxy']);
   const proxy = env['http_proxy'] || env['HTTP_PROXY'];
@@ -85,6 +86,13 @@ function configureConnections(profile: Profile, timeoutMs: number): NonNullable<
     httpAgent: { keepAlive: true, ...(proxy && { proxyEnv }) },
     ...(needsAgent && { httpsAgent: new ProxyAgent({ ...trust, keepAlive: true, timeout: timeoutMs }) }),
   };
+}
+
+/** A bundle replaces the CAs of Node.js. Many machines set one for all programs, and it must not void the extra CAs. */
+function readAuthorities(bundle: string): string {
+  const extra = env['NODE_EXTRA_CA_CERTS'];
+  const extraCas = extra && existsSync(extra) ? readFileSync(extra, 'utf8') : '';
+  return `${parseCaFile('the CA bundle for AWS', bundle)}\n${extraCas}`;
 }
 
 /** A bucket with Object Lock demands a checksum, and every store knows this one. */

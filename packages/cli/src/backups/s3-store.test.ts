@@ -59,6 +59,8 @@ const proxyPort = await listen(
   }),
 );
 writeFileSync(caFile, authority.cert);
+const otherCaFile = join(directory, 'other-ca.crt');
+writeFileSync(otherCaFile, (await createAuthority('other', 1)).cert);
 after(() => rmSync(directory, { recursive: true }));
 mock.method(console, 'error', () => {});
 
@@ -68,7 +70,7 @@ const proxied = { ...key, AWS_CA_BUNDLE: caFile, HTTPS_PROXY: `127.0.0.1:${proxy
 const keyInProfile = (id: string): string => `aws_access_key_id = ${id}\naws_secret_access_key = secret`;
 
 function configure(variables: Variables, config = ''): void {
-  for (const name of Object.keys(process.env)) if (/^AWS_|_PROXY$|_CA_BUNDLE$/i.test(name)) delete process.env[name];
+  for (const name of Object.keys(process.env)) if (/^AWS_|_PROXY$|_CA_/i.test(name)) delete process.env[name];
   const files = { AWS_CONFIG_FILE: configFile, AWS_SHARED_CREDENTIALS_FILE: join(directory, 'none') };
   Object.assign(process.env, files, { AWS_EC2_METADATA_DISABLED: 'true', AWS_MAX_ATTEMPTS: '1' }, variables);
   writeFileSync(configFile, `[default]\n${config}\n`);
@@ -108,6 +110,11 @@ const settings: Readonly<Record<string, readonly [Variables, config: string, exp
   ],
   'a key besides a profile': [{ ...local, AWS_PROFILE: 'p' }, `[profile p]\n${keyInProfile('p')}`, usual],
   ca_bundle: [{ ...key, AWS_ENDPOINT_URL: `https://localhost:${securePort}` }, `ca_bundle = ${caFile}`, usual],
+  'an extra CA besides a bundle': [
+    { ...key, AWS_ENDPOINT_URL: `https://localhost:${securePort}`, NODE_EXTRA_CA_CERTS: caFile },
+    `ca_bundle = ${otherCaFile}`,
+    usual,
+  ],
   NO_PROXY: [
     { ...proxied, HTTPS_PROXY: 'http://127.0.0.1:1', NO_PROXY: 'localhost' },
     `endpoint_url = https://localhost:${securePort}`,
