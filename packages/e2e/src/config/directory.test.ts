@@ -208,7 +208,7 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   assert.match(stderr, /^managed: it undoes .*\(forced: incident\).*\nplain: it undoes .*\(rollback: slow\)/);
   assert.match((await apply('urgent', 0, ' --reapply --dry-run')).stdout, /would change 2 documents$/);
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
-  assert.match((await apply('urgent', 1)).stderr, /^managed: it replaces .*\(forced: incident\)/);
+  assert.match((await apply('urgent', 1)).stderr, /^managed: it undoes .*\(forced: incident\)/);
 });
 
 test('`config switch-off` outlasts a file that has the flag on, and a policy can forbid it', async () => {
