@@ -21,7 +21,7 @@ const vueLookalike = 'A Promise<T> of {{ name }} or {{{ for { id }';
 /** Searches of a reader in a hurry, and the page that answers each. */
 const firstResults = {
   corrupt: 'operations/runbooks/data-lost',
-  'environment variables': 'reference/environment',
+  'environment variables': 'guides/environment-variables',
   Unleash: 'guides/flags',
   'disk full': 'operations/runbooks/disk-low',
   'restore backup': 'operations/disaster',
