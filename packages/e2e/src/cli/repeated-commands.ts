@@ -159,7 +159,7 @@ const config: readonly Step[] = [
   },
   { script: 'conclave config rollback limit --to $ID', before: async () => setId(writeTwice('limit')) },
   { script: 'conclave config edit limit --yes' },
-  { script: 'conclave config roles --role-prefix shop --namespace shop/' },
+  { script: 'conclave config roles --role-prefix shop' },
   {
     script: `conclave config policy db --recipient ${await identityToRecipient(identity)}`,
     before: async () => client.put('config/db', '{}'),
@@ -180,13 +180,13 @@ const config: readonly Step[] = [
   { script: 'echo 7 > exported/documents/limit.json; conclave config apply exported' },
   {
     script: 'conclave config set limit 8',
-    before: async () => sh('conclave config policy limit --approval reviewer'),
+    before: async () => sh('conclave config policy limit --approval shop-reviewer'),
     refusal: 1,
   },
   {
     script: 'CONCLAVE_TOKEN=$REVIEWER conclave config approve limit --if-revision $ID',
     async before() {
-      env['REVIEWER'] = (await admin.createToken(client, 'ana', { roles: ['reviewer'] })).token;
+      env['REVIEWER'] = (await admin.createToken(client, 'ana', { roles: ['shop-reviewer'] })).token;
       env['ID'] = `${(await client.get('conclave/release/config/limit'))?.modRevision}`;
     },
     refusal: 1,
