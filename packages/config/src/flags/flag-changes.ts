@@ -7,7 +7,7 @@ export interface FlagChange {
   readonly name: string;
   /** Follows the name, as in `switched off`. It quotes only the names of variants and their shares. */
   readonly action: string;
-  /** Who gets what before and after, and the other fields that differ. These quote values. */
+  /** The targeting rules before and after, and other changed fields. These lines contain values. */
   readonly lines: readonly ChangedLine[];
 }
 

@@ -18,7 +18,7 @@ const node = (args: readonly string[]): string => [process.execPath, ...args].ma
 const conclave = node(conclaveArguments([]));
 const tsx = node(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source']);
 
-/** What a command must print, by a part of its line in the README. */
+/** The expected output of each command. The key is a part of its line in the README. */
 const outputs: Readonly<Record<string, RegExp>> = {
   'ten-lines.ts': /^release written: true, fence \d+$/,
   'leader.ts': /^(billing with fence \d+\n?)+$/,

@@ -56,7 +56,7 @@ export interface LoggedRevision {
   /** The authenticated writer. */
   readonly principal: string | null;
   readonly reason: string | null;
-  /** Whether the writer called it a kill switch. */
+  /** Whether the write was marked as a kill switch. */
   readonly isKillSwitch: boolean;
   /** All keys that were put or deleted. */
   readonly keys: ReadonlySet<string>;
