@@ -126,6 +126,7 @@ export class Member {
     this.stats = new Stats(context, { ...parts, service, leaderRole, repairs });
     peers.messenger.on('usage', (peer, report) => admission.throttle.receive(peer, report));
     replication.memory.onPressure = (isHigh) => admission.setPressure(isHigh);
+    replication.memory.onGrowth = () => this.shedClients();
     replication.attach(service.writes, gateway.flusher);
 
     // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.
@@ -237,6 +238,12 @@ export class Member {
   #halt(reason: ProtocolError): void {
     this.#isStopped = true;
     for (const component of this.#components) component.stop?.(reason);
+  }
+
+  /** Frees memory that no pool counts: closes half of the client connections, and pauses the leader's own clients. */
+  shedClients(): void {
+    this.#context.limitConnections?.('halve');
+    this.#leaderRole.suspendOwnClients();
   }
 
   /** Accepts a client. Pass its frames to `receive` on the result, and call `closed` when the socket closes. */

@@ -234,7 +234,7 @@ async function run(
   const clients: ClientPorts = new ClientPorts(member, identity, options, log, network);
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
-  const residentWatch = watchResidentMemory(availableMemory(), () => clients.limitConnections('halve'));
+  const residentWatch = watchResidentMemory(availableMemory(), () => member.shedClients());
   const close = async (): Promise<void> => {
     residentWatch[Symbol.dispose]();
     await etcd?.drain();

@@ -2,8 +2,10 @@ import type { Entry, Term } from '@conclave/core';
 import { configKeys } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Component, LocalLeader, MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
+import { bounds } from '../settings.ts';
 import { ClusterClock, TermDurations } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
@@ -21,6 +23,8 @@ export class LeaderRole implements Component {
   readonly #services: LeaderServices;
   readonly #terms = new TermDurations();
   #current: Leader | null = null;
+  /** Set while the leader's own clients are stopped for lack of memory. */
+  #suspension: Cancel | null = null;
 
   constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, peers: Peers) {
     this.#context = context;
@@ -37,8 +41,7 @@ export class LeaderRole implements Component {
   transition(term: Term | null): Leader | null {
     if ((this.#current?.term ?? null) !== term) {
       this.#current?.dispose();
-      this.#context.releases?.stop();
-      this.#context.notifier?.stop();
+      this.#stopOwnClients();
       this.#current = term === null ? null : new Leader(this.#context, term, this.#services);
     }
     return this.#current;
@@ -50,10 +53,21 @@ export class LeaderRole implements Component {
     if (leader?.term !== term) return;
     if (isNewTerm) leader.start(this.#terms.previousMs);
     else leader.lessor.applied(deadlines);
-    if (!isNewTerm && review !== 'passed') return;
-    const { machine, notifier, releases } = this.#context;
-    if (machine.hasKeysWithPrefix(configKeys.release)) releases?.wake();
-    notifier?.wake();
+    if (isNewTerm || review === 'passed') this.#wakeOwnClients();
+  }
+
+  /**
+   * Stops the release controller and the webhooks for a while, which frees all that they have read. No pool counts that
+   * memory, and clients write the records. Both continue from the replicated state, as they do in a new term.
+   */
+  suspendOwnClients(): void {
+    if (this.#current?.hasStarted !== true || this.#suspension !== null) return;
+    this.#stopOwnClients();
+    this.#context.log.warn({ pauseMs: bounds.ownClientPauseMs }, 'pausing releases and webhooks for lack of memory');
+    this.#suspension = this.#context.timers.after(bounds.ownClientPauseMs, () => {
+      this.#suspension = null;
+      this.#wakeOwnClients();
+    });
   }
 
   membersChanged(): void {
@@ -62,6 +76,20 @@ export class LeaderRole implements Component {
 
   stop(): void {
     this.transition(null);
+  }
+
+  #wakeOwnClients(): void {
+    if (this.#suspension !== null) return;
+    const { machine, notifier, releases } = this.#context;
+    if (machine.hasKeysWithPrefix(configKeys.release)) releases?.wake();
+    notifier?.wake();
+  }
+
+  #stopOwnClients(): void {
+    this.#suspension?.();
+    this.#suspension = null;
+    this.#context.releases?.stop();
+    this.#context.notifier?.stop();
   }
 }
 
@@ -81,6 +109,7 @@ class Leader implements LocalLeader {
   readonly space: SpaceGuard;
   readonly levelGuard: LevelGuard;
   readonly reconciler: MembershipReconciler;
+  hasStarted = false;
   readonly #compactor: Compactor;
   readonly #machine: StateMachine;
 
@@ -101,6 +130,7 @@ class Leader implements LocalLeader {
    * the state contain everything that earlier leaders committed (Raft §8).
    */
   start(previousTermMs: number): void {
+    this.hasStarted = true;
     this.clock.advanceTo(this.#machine.clusterTimeMs);
     this.lessor.start(previousTermMs);
     this.reconciler.start(this.levelGuard.foundingLevel);

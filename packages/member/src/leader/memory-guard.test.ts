@@ -5,7 +5,7 @@ import { type ClusterSettings, startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { SecureMembers } from '../../testing/secure-members.ts';
 import { until } from '../../testing/until.ts';
-import type { HostMemory } from '../environment.ts';
+import type { Cancel, HostMemory, LeaderDuty } from '../environment.ts';
 import type { Member } from '../member.ts';
 import { StateTooLargeError } from '../replication/boot.ts';
 
@@ -360,4 +360,29 @@ test('high memory that a small state cannot explain shrinks the buffers, and sto
   await client.call({ ...get('k'), revision: 2 } as Operation);
   share = 0;
   await until(() => leader().admission.pools.output.limits.total === total);
+});
+
+test('a leader stops its own client before that fills the memory, and starts it again later', async (context) => {
+  let [share, peakShare, starts] = [0, 0, 0];
+  let cancelGrowth: Cancel | null = null;
+  const memoryOf = (): HostMemory => ({ usedShare: () => share, collect: async () => share });
+  const grow = (): void => {
+    peakShare = Math.max(peakShare, (share += 0.02));
+    cancelGrowth = cluster.world.timers.after(100, grow);
+  };
+  const leakingDuty: LeaderDuty = {
+    wake: () => {
+      starts++;
+      grow();
+    },
+    stop: () => {
+      cancelGrowth?.();
+      share = 0;
+    },
+  };
+  const releases = (): LeaderDuty => leakingDuty;
+  const { cluster, connect } = await setUp(context, 1, { memoryOf, releases, review: async () => null });
+  await connect('10.0.0.1').call(put('conclave/release/config/app', '{}'));
+  await until(() => starts === 3 || peakShare > 1);
+  assert.ok(peakShare < 0.85, `the leader has used ${peakShare} of its memory`);
 });

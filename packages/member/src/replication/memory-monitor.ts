@@ -46,13 +46,15 @@ interface Limit {
  *
  * If that is high, the member first shrinks its buffers. If it stays high, the monitor lowers this member's capacity to
  * about the present estimate, however wrong that is. The leader's `MemoryGuard` keeps the state within it. If memory
- * still grows, connections cost more than they are charged, and the member closes some.
+ * still grows, clients cost more than they are charged, and the member sheds some.
  */
 export class MemoryMonitor {
   /** Called when `loweredCapacityBytes` has changed. */
   onChange: (() => void) | null = null;
   /** Called when the buffers must shrink, and when they may grow again. */
   onPressure: ((isHigh: boolean) => void) | null = null;
+  /** Called when memory still grows although the buffers and the state are limited. */
+  onGrowth: (() => void) | null = null;
   readonly #context: MemberContext;
   readonly #isReplacingState: () => boolean;
   #limit: Limit | null = null;
@@ -140,7 +142,8 @@ export class MemoryMonitor {
     const hasGrown = staysHigh && liveShare >= this.#shedShare;
     const nextShare = Math.max(shed, liveShare + fineStep);
     this.#shedShare = hasGrown ? nextShare : Math.min(this.#shedShare, nextShare);
-    if (liveShare >= critical) this.#context.limitConnections?.(hasGrown ? 'halve' : 'hold');
+    if (hasGrown) this.onGrowth?.();
+    else if (liveShare >= critical) this.#context.limitConnections?.('hold');
   }
 
   /** A limit must not follow the estimate down, or deleting would never make room. */
