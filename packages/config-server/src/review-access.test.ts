@@ -133,7 +133,7 @@ test('the roles of a namespace reach no policy and no other namespace, and its a
   await setQuota(cluster.admin, { prefix: 'shop/', keys: 2 });
   await cluster.sleep(2_000);
   await assert.rejects(app.put('conclave/instances/shop/2', ''), { code: 'LIMIT_EXCEEDED' });
-  for (const namespace of ['shop', 'conclave/', 'shop/config/'])
+  for (const namespace of ['shop', 'shop:', 'conclave/', 'shop/config/'])
     await assert.rejects(setNamespaceRoles(cluster.admin, namespace), /the namespace must/);
 });
 

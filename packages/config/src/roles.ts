@@ -58,7 +58,8 @@ function checkNamespace(namespace: string): void {
   const refuse = (rule: string): never => {
     throw new ConclaveError('INVALID_ARGUMENT', `the namespace must ${rule}, got ${JSON.stringify(namespace)}`);
   };
-  if (/[\p{L}\p{N}]$/u.test(namespace)) refuse('end with a separator such as /, or its roles would cover longer names');
+  // Otherwise its roles could cover longer names, and its documents would lose their history after a day.
+  if (!namespace.endsWith('/')) refuse('end with /');
   if (!isNamespace(namespace)) refuse(`be outside conclave/ and not contain ${configKeys.document}`);
 }
 
@@ -75,5 +76,5 @@ function editorGrants(namespace: string): string[] {
 
 /** Returns the scope in the form that `listRoles` returns. */
 function scopeOf(prefix: string): string {
-  return escapeScope(new TextEncoder().encode(prefix)) + (prefix.endsWith('/') ? '' : '*');
+  return escapeScope(new TextEncoder().encode(prefix));
 }

@@ -186,8 +186,8 @@ test('a compaction with keepExtended spares extended history, even before the fi
 
 test('documents keep their history in every namespace, unlike their instances and the runs of jobs', () => {
   const member = new MachineMember();
-  const documents = ['shop/config/a', 'prod/shop/config/a', 'shop:config/a'];
-  const others = ['shop/a', 'conclave/instances/shop/config/a@live/1', 'shop/jobs/runs/sync-config/1'];
+  const documents = ['shop/config/a', 'prod/shop/config/a', 'myconfig/config/a'];
+  const others = ['shop/a', 'myconfig/a', 'conclave/instances/shop/config/a@live/1', 'shop/jobs/runs/config/1'];
   for (const value of ['old', 'new']) member.do(txn([...documents, ...others].map((key) => put(key, value))));
   member.do(compact(3, true));
   member.checkpoint();

@@ -103,6 +103,7 @@ export const retentionTable: Table<RetentionState> = defineTable({
 const defaultExtendedPrefixes = [configKeys.policy, configKeys.release, configKeys.document];
 
 const auditPrefix = '\u0000a';
+const namespacedDocument = `/${configKeys.document}`;
 const jobRuns = 'jobs/runs/';
 
 /**
@@ -220,14 +221,14 @@ export function hasExtendedRetention({ prefixes }: Pick<RetentionRecord, 'prefix
 }
 
 /**
- * Returns the start of `key` that gives it the extended retention of `prefix`, or `null`. `config/` applies in every
- * namespace. Instances and the runs of jobs can have it in their keys too, and would push documents out of the history.
+ * Returns the start of `key` that gives it the extended retention of `prefix`, or `null`. `config/` applies after any
+ * slash too. Instances and the runs of jobs can have it in their keys, and would push documents out of the history.
  */
 export function matchPrefix(prefix: string, key: string): string | null {
-  if (prefix !== configKeys.document) return key.startsWith(prefix) ? prefix : null;
-  const offset = key.indexOf(prefix);
+  if (key.startsWith(prefix)) return prefix;
+  const offset = prefix === configKeys.document ? key.indexOf(namespacedDocument) : -1;
   if (offset === -1) return null;
-  const start = key.slice(0, offset + prefix.length);
+  const start = key.slice(0, offset + namespacedDocument.length);
   return start.startsWith(configKeys.instances) || start.includes(jobRuns) ? null : start;
 }
 
