@@ -1,25 +1,28 @@
-// Runs docs/guides/flags.md against a real member, and its page in Chromium.
+// Runs docs/guides/flags.md in a namespace of a secured cluster, and its page in Chromium as a visitor.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { Client } from '@conclave/client';
+import { createToken } from '@conclave/client/admin';
 import { listInstances } from '@conclave/config';
+import { setNamespaceRoles } from '@conclave/config/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { Child } from '@conclave/harness/processes/child';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
-import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { type BuildOptions, build, stop as stopEsbuild, transform } from 'esbuild';
 import { readNamedSamples } from '../packaging/samples.ts';
 
+const namespace = 'shop/';
 const timeoutMs = 30_000;
 const maxProviderBytes = 46_000;
 
@@ -36,21 +39,32 @@ const site = createServer((request, response) => {
   }
 });
 let origin: string;
-let cluster: ProcessCluster;
+let cluster: SecureCluster;
+/** An editor. */
 let client: Client;
+/** The environment of the application. */
 let env: Readonly<Record<string, string>>;
 
 before(async () => {
   await once(site.listen(0, '127.0.0.1'), 'listening');
   origin = `http://127.0.0.1:${(site.address() as AddressInfo).port}`;
-  cluster = await ProcessCluster.start({ members: 1, allowOrigin: origin });
-  client = await cluster.connect();
-  env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join() };
-  for (const command of block('sh').trim().split('\n')) {
+  cluster = await SecureCluster.start({ member: { allowOrigins: [origin] } });
+  await setNamespaceRoles(cluster.admin, namespace);
+  const enroll = async (role: string): Promise<typeof cluster.environment> => {
+    const path = join(cluster.directory.path, `${role}.token`);
+    writeFileSync(path, (await createToken(cluster.admin, role, { roles: [role] })).token, { mode: 0o600 });
+    return { ...cluster.environment, CONCLAVE_TOKEN_FILE: path };
+  };
+  env = await enroll('shop-app');
+  const editor = await enroll('shop-editor');
+  client = (await cluster.connect(readFileSync(editor.CONCLAVE_TOKEN_FILE, 'utf8'))).namespace(namespace);
+  // From source, the validator can take longer to start than a command waits.
+  await cluster.admin.put('conclave/policy/config/warm-up', '{"schema":true}');
+  for (const [index, command] of block('sh').trim().split('\n').entries()) {
     const args = command.replace('conclave ', '').replace('"$(cat flags.json)"', 'FILE').split(' ');
     const { code, stderr } = await runConclave(
       args.map((arg) => (arg === 'FILE' ? block('json') : arg)),
-      { env },
+      { env: { ...(index === 0 ? editor : cluster.environment), CONCLAVE_NAMESPACE: namespace } },
     );
     assert.equal(code, 0, stderr);
   }
@@ -59,12 +73,15 @@ before(async () => {
 after(async () => {
   site.close();
   await stopEsbuild();
-  await client.close();
   await cluster[Symbol.asyncDispose]();
 });
 
+function readSample(name: string, options: object = {}): string {
+  return samples[name]?.replace('connect()', `connect(${JSON.stringify({ namespace, ...options })})`) ?? '';
+}
+
 async function start(sample: string): Promise<Child> {
-  const { code } = await transform(samples[sample] ?? '', { loader: 'ts', target: 'es2022' });
+  const { code } = await transform(readSample(sample), { loader: 'ts', target: 'es2022' });
   const options = ['--import', 'tsx', '--conditions=conclave-source', '--input-type=module'];
   return new Child([...options, '--eval', code], { cwd: import.meta.dirname, env });
 }
@@ -114,11 +131,11 @@ test('the web provider stays small', async (context) => {
 });
 
 test('a page without unsafe-eval evaluates rules and follows a change', { skip: requires('chromium') }, async () => {
-  const options = JSON.stringify({ endpoints: cluster.endpoints });
-  script = await bundle(samples['web/checkout.ts']?.replace('connect()', `connect(${options})`) ?? '');
+  const credentials = await cluster.tokenFor('visitor', `keys read ${namespace}config/web-flags`);
+  script = await bundle(readSample('web/checkout.ts', { endpoints: cluster.endpoints, credentials }));
   await client.put('config/web-flags', block('json'));
   using profile = temporaryDirectory();
-  await using browser = await openBrowser(profile.path);
+  await using browser = await openBrowser(profile.path, ['--ignore-certificate-errors']);
   const page = await browser.newPage();
   const errors = await collectPageErrors(page);
   await page.goto(origin);

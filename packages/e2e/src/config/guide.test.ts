@@ -59,19 +59,6 @@ test('an editor can run the examples in docs/guides/configuration.md', async (co
   await follow(setup + steps.join(''), context);
 });
 
-test('an editor can define the flag of docs/guides/flags.md, and the application can read it', async (context) => {
-  const blockOf = (heading: string, language: string): string =>
-    new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(sectionOf('flags', heading))?.[1] ?? '';
-  const commands = [
-    `echo '${blockOf('Define a flag', 'json')}' > flags.json`,
-    blockOf('Define a flag', 'sh').replace('--flagd', '--flagd --token-file "$ADMIN"'),
-    'CONCLAVE_TOKEN_FILE=api.token npx tsx checkout.ts\n',
-  ];
-  const program = blockOf('Read it on a server', 'ts').replace('connect()', "connect({ namespace: 'shop/' })");
-  const output = blockOf('Read it on a server', 'text');
-  await follow(setup + fence('ts', program) + fence('sh', commands.join('\n')) + fence('text', output), context);
-});
-
 function fence(language: string, code: string): string {
   return `\`\`\`${language}\n${code}\`\`\`\n\n`;
 }
