@@ -131,6 +131,48 @@ test('a kill switch works beyond a quota, and only an approved release switches 
   await refused(root.txn({ then: [undone, { put: key, value: flags('off', 'on') }] }), 'transition', /kill switch/);
 });
 
+test('a proposal that disables the flag cannot hand it back to the default in the code', async () => {
+  await using world = await start();
+  const { ann, approve, cluster, cy, read } = world;
+  await setConfigs(ann, [{ name: 'flags', text: flags('off', 'on').replaceAll('ENABLED', 'DISABLED') }]);
+  await switchOffFlag(cy, 'flags', 'b');
+  await approve();
+  await cluster.sleep(1_000);
+  assert.equal((await read()).text, flags('off', 'off').replace('ENABLED', 'DISABLED'));
+});
+
+test('a rollback to a revision before a kill switch leaves that flag off, until someone switches it on', async () => {
+  await using world = await start();
+  const { ann, approve, cluster, cy, read } = world;
+  const complete = async (): Promise<string | null> => {
+    await approve();
+    await cluster.sleep(1_000);
+    return (await read()).text;
+  };
+  const release = async (text: string): Promise<void> => {
+    await setConfigs(ann, [{ name: 'flags', text }]);
+    await complete();
+  };
+  const rollBack = async (to: number): Promise<unknown> => {
+    const result = await rollbackConfig(ann, 'flags', { to });
+    return result.ok && [result.changed, result.keptOff];
+  };
+  const first = (await read()).revisions.text;
+  await switchOffFlag(cy, 'flags', 'b');
+  assert.deepEqual(await rollBack(first), [false, ['b']]);
+  await release(flags('on', 'off'));
+  assert.deepEqual(await rollBack(first), [true, ['b']]);
+  assert.equal(await complete(), flags('off', 'off'));
+
+  await release(flags('on', 'on'));
+  const second = (await read()).revisions.text;
+  assert.deepEqual(await rollBack(first), [true, []]);
+  assert.equal(await complete(), flags('off', 'on'));
+  await release(flags('off', 'off'));
+  assert.deepEqual(await rollBack(second), [true, []]);
+  assert.equal(await complete(), flags('on', 'on'));
+});
+
 test('a member refuses a kill switch that does anything else', async () => {
   await using world = await start();
   const { ann, read, root } = world;

@@ -21,5 +21,4 @@ export { setNamespaceRoles } from './roles.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
-export { withFlagOff } from './switch-off.ts';
 export { endingOf, type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

@@ -2,23 +2,23 @@ import { type Client, ConclaveError, type Revision, type TxnStep, type WriteOpti
 import { whoami } from '@conclave/client/admin';
 import { check, checkOptions, shortText, suggestName, unwrap, writeRules } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
+import { flagsOf, withFlagOff } from './flags/flags.ts';
 import { configLimits, isOpen, type Policy, type ReleaseRecord, releaseKey } from './records.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
-import { flagsOf, withFlagOff } from './switch-off.ts';
 
 /** The result of `switchOffFlag`. */
 export interface SwitchOffResult {
   /** The revision of the write. If nothing changed, the document's `modRevision`. */
   readonly revision: Revision;
-  /** `false` if the flag was already off or disabled, also in any open release, so nothing was written. */
+  /** `false` if the flag was already off, also in any open release, so nothing was written. */
   readonly changed: boolean;
   /** Whether the document has an open release, in which the flag is now off too. */
   readonly amended: boolean;
 }
 
 /**
- * Switches a feature flag off at once, without approval or steps. A flag with the variants `true` and `false` then
- * gives everyone `false`, and keeps its rules. Any other flag is disabled.
+ * Switches a feature flag off at once, without approval or steps. A flag with a variant `false` then gives everyone
+ * `false`, and keeps its rules. Any other flag is disabled.
  *
  * An open release stays open and keeps its approval, but has the flag off too. If it was rolling, it starts again from
  * its first step. This needs the grants of an editor, and works when disks or quotas are full.

@@ -11,7 +11,10 @@ import {
   writeRules,
 } from '@conclave/client/internal';
 import { compareBytes } from '@conclave/protocol';
+import { readChanges } from './document-history.ts';
 import { replaceDocument, type SetOptions } from './documents.ts';
+import { describeFlagChanges } from './flags/flag-changes.ts';
+import { withFlagOff } from './flags/flags.ts';
 import { listConfigHistory } from './history.ts';
 import { isOpen, policyKey, type ReleaseState, releaseKey } from './records.ts';
 import { undoRelease } from './releases.ts';
@@ -19,7 +22,10 @@ import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
 
 /** Options for `rollbackConfig`. `force` requires `to`. */
 export interface RollbackOptions extends SetOptions {
-  /** Restores the value that the document had at this revision. Default: undoes the latest change. */
+  /**
+   * Restores the value that the document had at this revision, but leaves flags off that a kill switch has switched
+   * off since. Default: undoes the latest change.
+   */
   readonly to?: Revision;
   /**
    * Changes nothing unless the change to undo is at this revision: the `revision` of `inspectRelease` for a release,
@@ -41,6 +47,8 @@ export type RollbackResult =
       readonly documents: readonly string[];
       /** The revision that first wrote the restored value, or `null` if a release was rolled back. */
       readonly restored: Revision | null;
+      /** The flags that stay off because of a kill switch, although the restored revision has them on. */
+      readonly keptOff: readonly string[];
       /** The state that the release was in, or `null` if a value was restored. */
       readonly previous: ReleaseState | null;
     }
@@ -79,7 +87,7 @@ export async function rollbackConfig(
   const stored = await readIfAllowed(client, key, call);
   const undo = async (revision: Revision | undefined): Promise<RollbackResult> => {
     const result = await undoRelease(client, name, revision, call);
-    return result.ok ? { ...result, changed: true, proposed: false, restored: null } : result;
+    return result.ok ? { ...result, changed: true, proposed: false, restored: null, keptOff: [] } : result;
   };
   if (
     to === undefined &&
@@ -98,21 +106,49 @@ export async function rollbackConfig(
     : client.get(documentKey(name), { ...call, revision: to }));
   if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
-  const restoration = { documents: [key], restored: old.modRevision, previous: null };
-  if (to !== undefined && !force && current !== null && isSame(current, old)) {
+  const { keptOff, value } = await keepKillSwitches(client, name, current, old, call);
+  const restoration = { documents: [key], restored: old.modRevision, keptOff, previous: null };
+  if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
     if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text)
       return undo(stored.revisions.release);
     return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
   }
   const reason = call.reason ?? `rollback to revision ${old.modRevision}`;
-  const result = await replaceDocument(client, name, current, old.value, {
+  const result = await replaceDocument(client, name, current, value, {
     ...call,
     force,
     reason,
     emergency: 'rollback',
   });
   return result.ok ? { ...result, changed: true, proposed: result.proposed.length > 0, ...restoration } : result;
+}
+
+/** Returns the value of `old`, but with the flags off that a kill switch has switched off since, and that still are. */
+async function keepKillSwitches(
+  client: Client,
+  name: string,
+  current: Entry | null,
+  old: Entry,
+  options: CallOptions,
+): Promise<{ readonly keptOff: string[]; readonly value: Uint8Array }> {
+  const changedFlags = (a: Entry | null, b: Entry | null): string[] =>
+    describeFlagChanges(a?.text() ?? null, b?.text() ?? null).map((flag) => flag.name);
+  const stable = current?.text() ?? '{}';
+  const affected = changedFlags(current, old);
+  const keptOff: string[] = [];
+  let text = old.text();
+  const changes = affected.length === 0 ? [] : readChanges(client, documentKey(name), options);
+  for await (const { emergency, entry, previous, revision } of changes) {
+    if (revision <= old.modRevision) break;
+    for (const flag of emergency === 'kill-switch' ? changedFlags(previous, entry) : []) {
+      if (!affected.includes(flag) || withFlagOff(stable, flag) !== stable) continue;
+      const switched = withFlagOff(text, flag) ?? text;
+      if (switched !== text) keptOff.push(flag);
+      text = switched;
+    }
+  }
+  return { keptOff, value: keptOff.length === 0 ? old.value : new TextEncoder().encode(text) };
 }
 
 /** Returns `null` if the caller may not read the records. Trying it out would put a refusal into the audit log. */

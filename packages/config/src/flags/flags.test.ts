@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Condition, operators, readCondition, writeCondition } from './conditions.ts';
-import { type Flag, readFlags, switchFlag, withTargeting } from './flags.ts';
+import { type Flag, readFlags, switchFlag, withFlagOff, withTargeting } from './flags.ts';
 import { type Split, withShare } from './rules.ts';
 
 const booleans = '"variants": {"on": true, "off": false}';
@@ -40,6 +40,25 @@ test('a switch changes only the values that it must', () => {
   assert.equal(switchFlag(sizes, true).node.source, text.replace('DISABLED', 'ENABLED'));
   assert.deepEqual(stored(switchFlag(unset, false)), { targeting: undefined, defaultVariant: 'off' });
   assert.equal(switchFlag(beta, true), beta);
+});
+
+test('off gives everyone false and keeps the rules, or else disables the flag, and changes no other byte', () => {
+  const variants = '"state":"ENABLED","variants":{"yes":true,"no":false}';
+  const documentOf = (flag: string): string => `{ "n": 9007199254740993,\r\n "flags": {"f": {${flag}}} }`;
+  const onlyFalse = '"state":"ENABLED","variants":{"no":false},"defaultVariant":"no"';
+  for (const [before, after] of [
+    [`${variants},"defaultVariant":"yes"`, `${variants},"defaultVariant":"no"`],
+    [`${variants},"targeting":{ }`, `${variants},"targeting":{ }, "defaultVariant": "no"`],
+    [`${variants},"targeting":{"$ref":"a"}`, `${variants},"targeting":{"if": [true, "no", {"$ref":"a"}]}`],
+    ['"state":"ENABLED","variants":{"a":1}', '"state":"DISABLED","variants":{"a":1}'],
+    // Disabling these would give applications the default in their code, which can be `true`.
+    [onlyFalse, onlyFalse],
+    [`${variants.replace('ENABLED', 'DISABLED')},"defaultVariant":"yes"`, `${variants},"defaultVariant":"no"`],
+  ] as const) {
+    assert.equal(withFlagOff(documentOf(before), 'f'), documentOf(after));
+    assert.equal(withFlagOff(documentOf(after), 'f'), documentOf(after));
+  }
+  for (const name of ['g', '__proto__']) assert.equal(withFlagOff(documentOf(variants), name), null);
 });
 
 test('switching off and on again restores the document byte for byte', () => {

@@ -1,7 +1,6 @@
 // Reads and changes the flags of a document in flagd's format, which a member has validated. It works on the text,
 // because parsing and printing would round long numbers and lose the formatting.
 import { compactText, fieldsOf, type JsonNode, locateJson, stringOf, textOf } from '../json-text.ts';
-import { withFlagOff } from '../switch-off.ts';
 import { operandsOf, readTargeting, type Targeting, writeTargeting } from './rules.ts';
 
 export interface Flag {
@@ -10,7 +9,7 @@ export interface Flag {
   readonly description: string | null;
   /** The exact JSON of each variant, by name. */
   readonly variants: ReadonlyMap<string, string>;
-  /** The names of the variants that are `true` and `false`, or `null` unless the flag has both. */
+  /** The names of the variants `true` and `false`, or `null` if none is `false`. If none is `true`, `on` is `off`. */
   readonly booleans: { readonly on: string; readonly off: string } | null;
   /** `off` gives everyone `false`. `disabled` gives applications the default in their code, which can be `true`. */
   readonly state: 'on' | 'off' | 'disabled';
@@ -24,15 +23,19 @@ export interface Flag {
 }
 
 export function readFlags(text: string): Flag[] {
-  return [...fieldsOf(fieldsOf(locateJson(text)).get('flags'))].map(([name, node]) => readFlag(name, node));
+  return [...flagsOf(text)].map(([name, node]) => readFlag(name, node));
+}
+
+export function flagsOf(text: string): ReadonlyMap<string, JsonNode> {
+  return fieldsOf(fieldsOf(locateJson(text)).get('flags'));
 }
 
 export function readFlag(name: string, node: JsonNode): Flag {
   const fields = fieldsOf(node);
   const variants = new Map([...fieldsOf(fields.get('variants'))].map(([key, value]) => [key, compactText(value)]));
   const [on, off] = ['true', 'false'].map((json) => [...variants].find(([, value]) => value === json)?.[0]);
-  const booleans = on === undefined || off === undefined ? null : { on, off };
-  const isOff = (variant: string | null): boolean => booleans !== null && variants.get(variant ?? '') === 'false';
+  const booleans = off === undefined ? null : { on: on ?? off, off };
+  const isOff = (variant: string | null): boolean => variant !== null && variants.get(variant) === 'false';
   const [condition, result, rules, ...more] = operandsOf(fields.get('targeting'), 'if') ?? [];
   const isWrapped = condition !== undefined && textOf(condition) === 'true' && isOff(stringOf(result));
   const kept = isWrapped && rules?.kind === 'object' && more.length === 0 ? rules : undefined;
@@ -49,12 +52,26 @@ export function hasRules({ targeting }: Flag): boolean {
   return targeting.rules.length > 0 || !('variant' in targeting.otherwise);
 }
 
-/** Returns the flag in a new copy of its document. Switching off and on again restores the rules byte for byte. */
+/**
+ * Returns the document with one flag switched off, or `null` if it has no such flag. Members accept no other text from
+ * a kill switch.
+ */
+export function withFlagOff(text: string, name: string): string | null {
+  const node = flagsOf(text).get(name);
+  return node && fieldsOf(node).has('variants') ? switchFlag(readFlag(name, node), false).node.source : null;
+}
+
+/**
+ * Returns the flag in a new copy of its document. Off gives everyone `false`, or disables a flag without that variant.
+ * Switching off and on again restores the rules byte for byte.
+ */
 export function switchFlag(flag: Flag, isOn: boolean): Flag {
-  const { booleans, kept, name, node, state } = flag;
-  if ((state === 'on') === isOn) return flag;
-  if (!isOn) return flagIn(withFlagOff(node.source, name) as string, name);
-  if (state === 'disabled' || booleans === null) return switchFlag(withFields(flag, { state: '"ENABLED"' }), true);
+  const { booleans, kept, node, state } = flag;
+  if (booleans === null) return withFields(flag, { state: isOn ? '"ENABLED"' : '"DISABLED"' });
+  if (state === 'disabled') return switchFlag(withFields(flag, { state: '"ENABLED"' }), isOn);
+  if (isOn === (state === 'on')) return flag;
+  const targeting = fieldsOf(node).get('targeting');
+  if (!isOn) return withFields(flag, offFields(booleans.off, targeting && textOf(targeting)));
   if (kept !== undefined) return switchFlag(withFields(flag, { targeting: textOf(kept) }), true);
   return withTargeting(flag, { ...flag.targeting, otherwise: { variant: booleans.on } });
 }
@@ -65,9 +82,13 @@ export function withTargeting(flag: Flag, targeting: Targeting): Flag {
   const fields = writeTargeting(targeting);
   const { booleans, kept } = flag;
   if (kept === undefined || booleans === null) return withFields(flag, fields);
-  const off = JSON.stringify(booleans.off);
-  if (fields['targeting'] === '{}') return withFields(flag, { ...fields, defaultVariant: off });
-  return withFields(flag, { ...fields, targeting: `{"if": [true, ${off}, ${fields['targeting']}]}` });
+  return withFields(flag, { ...fields, ...offFields(booleans.off, fields['targeting']) });
+}
+
+/** Returns the fields that give everyone `variant`, and set the rules in `targeting` aside. */
+function offFields(variant: string, targeting = '{}'): Readonly<Record<string, string>> {
+  const off = JSON.stringify(variant);
+  return /^\{\s*\}$/.test(targeting) ? { defaultVariant: off } : { targeting: `{"if": [true, ${off}, ${targeting}]}` };
 }
 
 /** The JSON that means the same as a missing field. */
@@ -81,9 +102,6 @@ function withFields({ name, node }: Flag, fields: Readonly<Record<string, string
     if (old !== undefined) text = text.slice(0, old.start) + json + text.slice(old.end);
     else if (json !== absent[field]) text = `${text.slice(0, -1).trimEnd()}, "${field}": ${json}}`;
   }
-  return flagIn(node.source.slice(0, node.start) + text + node.source.slice(node.end), name);
-}
-
-function flagIn(document: string, name: string): Flag {
-  return readFlag(name, fieldsOf(fieldsOf(locateJson(document)).get('flags')).get(name) as JsonNode);
+  const document = node.source.slice(0, node.start) + text + node.source.slice(node.end);
+  return readFlag(name, flagsOf(document).get(name) as JsonNode);
 }

@@ -81,6 +81,7 @@ test('config history, diff and rollback work across a member restart', {
     proposed: false,
     documents: ['config/limits'],
     restored: first,
+    keptOff: [],
     previous: null,
   });
 

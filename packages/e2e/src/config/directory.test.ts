@@ -211,13 +211,24 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   assert.match((await apply('urgent', 1)).stderr, /^managed: it undoes .*\(forced: incident\)/);
 });
 
-test('`config switch-off` outlasts a file that has the flag on, and a policy can forbid it', async () => {
+test('apply finds a forced change in the history of its policy, if that of the document has ended', async () => {
+  writeFiles('brief', { 'documents/a.json': '1', 'policies/a.json': { rollout } });
+  // Without a slash, the documents of this namespace have no extended retention.
+  await run('apply brief --namespace brief:');
+  await setConfigs(client.namespace('brief:'), [{ name: 'a', text: '0' }], { force: true, reason: 'incident' });
+  await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
+  assert.match((await run('apply brief --namespace brief:', 1)).stderr, /^a: it replaces .*\(forced: incident\)/);
+});
+
+test('`config switch-off` outlasts a file and a revision with the flag on, and a policy can forbid it', async () => {
   const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
   const policy = { schema: 'flagd', rollout } as const;
   writeFiles('killed', { 'documents/f.json': JSON.stringify({ flags: { a: flag } }), 'policies/f.json': policy });
   await apply('killed');
+  const before = await currentRevision();
   assert.match((await run('switch-off f a --namespace killed/')).stdout, /^switched off a in f at revision \d+$/);
   assert.match((await apply('killed', 1)).stderr, /^f: it switches the flag a on again/);
+  assert.match((await run(`rollback f --to ${before} --namespace killed/`)).stdout, /^flag a stays off/m);
   assert.match((await run('policy f --kill-switch forbid --namespace killed/')).stdout, /kill switch +forbidden/);
   assert.match((await run('switch-off f a --namespace killed/', 1)).stderr, /forbids the kill switch/);
 });

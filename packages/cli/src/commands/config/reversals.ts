@@ -50,7 +50,7 @@ async function findInHistory(
     const { emergency, entry, revision, time } = change;
     const [after, before] = [entry?.text() ?? null, revisions[index + 1]?.entry?.text() ?? null];
     if (time === null && revision === stored.revisions.policy) {
-      // The document's history is compacted. A forced change also writes the policy, whose history is kept longer.
+      // The document has no extended retention. A forced change also writes the policy, whose history is kept longer.
       const [policy] = (await listKeyHistory(unwrap(client).root, policyKey(stored.key), { ...call, limit: 1 }))
         .revisions;
       if (policy !== undefined && policy.emergency !== null)

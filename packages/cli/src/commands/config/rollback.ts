@@ -12,11 +12,11 @@ export const rollback: Command = command({
   summary: 'Undo the latest change of the document.',
   details: [
     'If that is a release, this withdraws or undoes it, at once and in all of its documents. Otherwise it acts like',
-    '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback, a forced',
-    'change or a kill switch.',
+    '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a',
+    'forced change. A flag stays off after its kill switch, even with --to.',
   ],
   json: [
-    '{name,revision,changed,proposed,documents,restored,previous}',
+    '{name,revision,changed,proposed,documents,restored,keptOff,previous}',
     'restored is the revision of the restored value, and previous is the state of the undone release. One is null.',
   ].join('\n'),
   arguments: ['NAME'],
@@ -32,13 +32,15 @@ export const rollback: Command = command({
         throw new NegativeResult(`${error.message}. ${advice}, or set a value with --force`);
       });
       if (!result.ok) throw new NegativeResult(`${name} was not rolled back: another client has just changed it`);
-      const { changed, documents, previous, proposed, restored, revision } = result;
-      if (flags.json) printJson({ name, revision, changed, proposed, documents, restored, previous });
-      else if (proposed) await reportWrite(flags, connection, name, { revision, proposed });
+      const { changed, documents, keptOff, previous, proposed, restored, revision } = result;
+      if (flags.json) return printJson({ name, revision, changed, proposed, documents, restored, keptOff, previous });
+      for (const flag of keptOff)
+        printLine(`flag ${flag} stays off after its kill switch: set a value to switch it on`);
+      if (proposed) await reportWrite(flags, connection, name, { revision, proposed });
       else if (previous !== null)
         printLine(`rolled back the ${previous} release of ${documents.join(', ')} at revision ${revision}`);
       else if (changed) printLine(`${name} rolled back to revision ${restored} (new revision ${revision})`);
-      else printLine(`${name} already matches revision ${restored}`);
+      else printLine(`${name} ${keptOff.length > 0 ? 'otherwise' : 'already'} matches revision ${restored}`);
     });
   },
 });

@@ -7,7 +7,7 @@ import { documentFlags, withDocument } from './document.ts';
 export const switchOff: Command = command({
   summary: 'Switch a feature flag off at once, without approval or steps.',
   details: [
-    'A flag with the variants true and false then gives everyone false, and keeps its rules. Others are disabled.',
+    'A flag with a variant false then gives everyone false, and keeps its rules. Others are disabled.',
     'An open release stays open, but has the flag off too. Switching the flag on again is an ordinary change.',
   ],
   json: '{name,flag,revision,changed,amended}, where amended says that a release is open',
@@ -17,7 +17,7 @@ export const switchOff: Command = command({
     const result = await withDocument(flags, name, async ({ call, client }) => switchOffFlag(client, name, flag, call));
     const line = result.changed
       ? `switched off ${flag} in ${name} at revision ${result.revision}`
-      : `${flag} is already off or disabled in ${name}`;
+      : `${flag} is already off in ${name}`;
     report(flags, { name, flag, ...result }, line);
     if (result.amended && !flags.json) printLine('the open release now has it off too');
   },
