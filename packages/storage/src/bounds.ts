@@ -35,6 +35,14 @@ export const maxDigestBytes = 256;
 export const checkpointSliceRecords = 256;
 export const checkpointSliceBytes: number = mib;
 
+/**
+ * A checkpoint writes values of at least `minBlobBytes` to blob files, if it has `minBlobFileBytes` of them. A file
+ * ends with the value that brings it to `maxBlobFileBytes`.
+ */
+export const minBlobBytes: number = 2 * kib;
+export const minBlobFileBytes: number = 256 * kib;
+export const maxBlobFileBytes: number = 2 * mib;
+
 /** A scan batch ends at either limit. */
 export const scanBatchRecords = 512;
 export const scanBatchBytes: number = mib;

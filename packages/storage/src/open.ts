@@ -114,11 +114,12 @@ async function open(
   opened.push(stateLevel);
   const record = await readCheckpoint(stateLevel);
   const recovered = reconcile(meta, terms, record, member);
+  const levelState = await LevelState.open(stateLevel, record);
   // Delete only after all checks pass. If the log were outdated, an "unused" generation could be the only good one.
   notes.push(...(await removeUnusedStates(layout, basename(state.directory))));
 
   const lowSpaceBytes = options.lowSpaceBytes ?? defaultLowSpaceBytes;
-  const snapshots = new Snapshots(levelBackend({ layout, member, lowSpaceBytes }), new LevelState(stateLevel, record));
+  const snapshots = new Snapshots(levelBackend({ layout, member, lowSpaceBytes }), levelState);
   const storage = new LevelStorage({
     layout,
     member,

@@ -3,6 +3,7 @@ import { uuidBytes } from './encoding.ts';
 import { scrubLevel } from './leveldb/inspect.ts';
 import { AnchorFile } from './log/anchor.ts';
 import { assertSameOwner } from './recovery.ts';
+import type { LevelState } from './state/level-state.ts';
 import type { Pace } from './storage.ts';
 import { isErrno, StorageError } from './storage-error.ts';
 
@@ -14,16 +15,17 @@ import { isErrno, StorageError } from './storage-error.ts';
 export async function scrubDirectory(
   layout: Layout,
   member: StoreIdentity,
-  state: () => { readonly generation: number },
+  state: () => LevelState,
   pace: Pace,
 ): Promise<string | null> {
   const marker = uuidBytes(member.storeUuid);
   const damage = (await scrubLevel(layout.log, marker, pace)) ?? (await scrubSmallFiles(layout, member));
   if (damage !== null) return damage;
-  const { generation } = state();
-  const stateDamage = await scrubLevel(stateDatabase(layout, generation), marker, pace);
+  const scrubbed = state();
+  const stateDamage =
+    (await scrubLevel(stateDatabase(layout, scrubbed.generation), marker, pace)) ?? (await scrubbed.scrubBlobs(pace));
   // Installing a snapshot deletes the previous generation.
-  return state().generation === generation ? stateDamage : null;
+  return state() === scrubbed ? stateDamage : null;
 }
 
 async function scrubSmallFiles(layout: Layout, member: StoreIdentity): Promise<string | null> {

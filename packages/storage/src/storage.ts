@@ -65,6 +65,8 @@ export interface StateChange {
   readonly value: Uint8Array | null;
   /** Size of the record that this change deletes or replaces, if known. It decides when disk space is reclaimed. */
   readonly freedBytes?: number;
+  /** Marks a record that can be large and is rarely replaced, for a blob file. All changes to one key must agree. */
+  readonly isBulk?: boolean;
 }
 
 /** Describes the state after applying all entries up to `position`. */

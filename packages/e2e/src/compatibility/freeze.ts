@@ -12,6 +12,7 @@ import { listFrames, toHex } from './frames.ts';
 import {
   lastingQueries,
   otherQueries,
+  storeBlob,
   storeDocuments,
   storeJobs,
   storeKeysAndLocks,
@@ -68,6 +69,7 @@ async function writeFiles(): Promise<Credentials> {
     join(path('backups'), readdirSync(path('backups')).find((name) => name.endsWith('.age'))!),
     draft.encryptedBackup,
   );
+  await storeBlob(member, admin, path('later-backup'));
   await using _logged = await storeKeysAndLocks(member, admin, 'logged/');
   // The member is idle and shares this thread, so the copy is what a crash would leave.
   cpSync(directory, draft.data, { recursive: true, filter: (file) => !omittedFiles.test(basename(file)) });

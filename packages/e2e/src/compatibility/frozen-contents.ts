@@ -127,6 +127,14 @@ export async function storeKeysAndLocks(member: LoneMember, token: string, prefi
   return { [Symbol.asyncDispose]: async () => void (await Promise.all([rival.close(), client.close()])) };
 }
 
+/** Leaves a value in the history that is large enough for a blob file. The backup causes a checkpoint. */
+export async function storeBlob(member: LoneMember, token: string, backup: string): Promise<void> {
+  await using client = await member.connect(token);
+  await client.put('large', new Uint8Array(262_144));
+  await client.delete('large');
+  await member.run(token, ['snapshot', 'save', backup]);
+}
+
 /** Waits until the sessions of a member's previous process have expired. */
 export async function waitForNoSessions(member: LoneMember, token: string): Promise<void> {
   await using client = await member.connect(token);

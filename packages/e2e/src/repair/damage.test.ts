@@ -1,5 +1,6 @@
 // A few kinds of damage run by default. CONCLAVE_TEST_DAMAGE=all runs the whole table, with the default timeouts.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -72,15 +73,19 @@ async function restartAll(cluster: ProcessCluster, load: RecordedLoad, damage: D
   const copies = new Map<number, string>();
   const waitForFiles = async (): Promise<void> => {
     await load.waitForWrites(writes);
+    const needsBlob = damage.file.endsWith('.blob');
+    if (needsBlob) await (await cluster.connect()).put('large', randomBytes(300_000));
     const isWritten = (id: number): boolean =>
-      ['roster.json', 'state/N.log'].every((file) => findFile(cluster.directoryOf(id), file) !== null);
+      ['roster.json', needsBlob ? damage.file : 'state/N.log'].every(
+        (file) => findFile(cluster.directoryOf(id), file) !== null,
+      );
     await waitFor(
       () => cluster.ids.every(isWritten),
       waitTimeoutMs,
       () => cluster.output(),
     );
   };
-  for (let round = damage.kind.startsWith('from') && damage.file.endsWith('.ldb') ? 2 : 1; round > 0; round--) {
+  for (let round = damage.kind.startsWith('from') && /\.(ldb|blob)$/.test(damage.file) ? 2 : 1; round > 0; round--) {
     await waitForFiles();
     await cluster.kill(...cluster.ids);
     for (const id of cluster.ids) {

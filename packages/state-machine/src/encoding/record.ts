@@ -16,6 +16,8 @@ export interface Change {
   readonly value: Uint8Array | null;
   /** Size of the history block that this write deletes or replaces. The store uses it to reclaim disk space. */
   readonly freedBytes?: number;
+  /** Set for every write of a history block. The store may keep such records apart from the others. */
+  readonly isBulk?: boolean;
 }
 
 /** First byte of every record's value. */

@@ -193,7 +193,7 @@ export class BlockStore {
     if (this.#open === null) return;
     const key = blockKey(this.#open.number);
     const value = this.#blockWriter.finish(key);
-    this.#changes.push({ key, value });
+    this.#changes.push({ key, value, isBulk: true });
     this.#pinned.push(value);
     this.#open.recordBytes = value.length;
     this.#open = null;
@@ -225,7 +225,7 @@ export class BlockStore {
 
   /** Replaces the block's record with one that has no garbage, or deletes it. */
   #replace(block: Block, value: Uint8Array | null): void {
-    this.#changes.push({ key: blockKey(block.number), value, freedBytes: block.recordBytes });
+    this.#changes.push({ key: blockKey(block.number), value, freedBytes: block.recordBytes, isBulk: true });
     block.recordBytes = value?.length ?? 0;
     this.#account(block, 0, -block.garbageBytes);
     this.#removedSlots.clear(block);

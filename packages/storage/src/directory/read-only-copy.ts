@@ -21,8 +21,8 @@ export interface ReadOnlyCopy extends AsyncDisposable {
 /**
  * Creates the copy in the system's temporary directory. Rejects with `locked` if the original is in use.
  *
- * Tables are immutable, so they are symlinked. Mutable files are copied (about 100 MB at most). `LOCK` is symlinked
- * too, so opening the copy locks the original.
+ * Tables and blob files are immutable, so they are symlinked. Mutable files are copied (about 100 MB at most). `LOCK`
+ * is symlinked too, so opening the copy locks the original.
  */
 export async function createReadOnlyCopy(directory: string): Promise<ReadOnlyCopy> {
   const original = resolve(directory);
@@ -81,7 +81,7 @@ async function copyDatabase(original: string, copy: string): Promise<void> {
   for (const name of await readdir(original)) {
     const [from, to] = [join(original, name), join(copy, name)];
     if (name === 'LOCK') await linkLock(from, to);
-    else if (/\.(ldb|sst)$/.test(name)) await symlink(from, to);
+    else if (/\.(ldb|sst|blob)$/.test(name)) await symlink(from, to);
     // Skip LevelDB's diagnostic logs.
     else if (!/^LOG(\.old)?$/.test(name)) await copyFile(from, to);
   }

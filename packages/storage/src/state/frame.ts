@@ -1,4 +1,4 @@
-// Every state value is framed as: format u8 | crc u32 | value.
+// Every state value in LevelDB is framed as: format u8 | crc u32 | value.
 //
 // LevelDB returns corrupt values unchecked, and accepts a table from another database if its size matches. The CRC-32
 // therefore covers the store UUID, the generation and the key as well as the value. That also detects a value under the
@@ -48,5 +48,12 @@ export function throwReadError(error: unknown): never {
 export function verifyValue(key: Uint8Array, stored: Uint8Array, seed: number): Uint8Array {
   const value = unframeValue(key, stored, seed);
   if (value !== null) return value;
-  throw new StorageError('corrupt', `In the state, the value of the key 0x${asBuffer(key).toString('hex')} is damaged`);
+  throw damagedValue(key);
+}
+
+export function damagedValue(key: Uint8Array): StorageError {
+  return new StorageError(
+    'corrupt',
+    `In the state, the value of the key 0x${asBuffer(key).toString('hex')} is damaged`,
+  );
 }

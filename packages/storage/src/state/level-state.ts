@@ -1,32 +1,52 @@
 import { setImmediate } from 'node:timers/promises';
 import { checkpointSliceBytes, checkpointSliceRecords, stateGarbageBytes } from '../bounds.ts';
+import { asBuffer } from '../encoding.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { CheckpointView, StateGeneration } from '../snapshot/snapshots.ts';
-import type { Checkpoint, StateChange, StateRecord } from '../storage.ts';
+import type { Checkpoint, Pace, StateChange, StateRecord } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
+import { BlobFiles } from './blob-files.ts';
+import { decodePointer, pointerBytes } from './blob-format.ts';
 import { type CheckpointRecord, encodeCheckpoint } from './checkpoint-record.ts';
 import { assertCheckpoint } from './checkpoint-rules.ts';
 import { frameSeed, frameValue, throwReadError, verifyValue } from './frame.ts';
 import { checkpointKey, dataKey } from './keys.ts';
 import { StateView } from './state-view.ts';
 
-/** The state machine's records in LevelDB. */
+/** Space in LevelDB that a change has freed. */
+interface Garbage {
+  readonly key: Uint8Array;
+  readonly bytes: number;
+}
+
+/** The state machine's records in LevelDB and its blob files. */
 export class LevelState implements StateGeneration {
   readonly #level: Level;
   readonly #seed: number;
   readonly #reclaimer: SpaceReclaimer;
+  readonly #blobs: BlobFiles;
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #record: CheckpointRecord;
   #writing = false;
+  #isEmptying = false;
   #closed = false;
 
+  /** Opens an existing state. Rejects with `corrupt`. */
+  static async open(level: Level, record: CheckpointRecord): Promise<LevelState> {
+    const state = new LevelState(level, record);
+    await state.#blobs.load();
+    return state;
+  }
+
+  /** Takes over a new database, which has no blob files. */
   constructor(level: Level, record: CheckpointRecord) {
     this.#level = level;
     this.#seed = frameSeed(record.storeUuid, record.generation);
     this.#reclaimer = new SpaceReclaimer(level, stateGarbageBytes);
+    this.#blobs = new BlobFiles(level, this.#seed);
     this.#record = record;
   }
 
@@ -48,10 +68,13 @@ export class LevelState implements StateGeneration {
     this.#writing = true;
     try {
       await this.#queue.run(async () => {
-        await this.#poison.guard('the state', async () => this.#write(encodedCheckpoint, next.changes));
+        const changes = withoutRepeatedBulk(next.changes);
+        await this.#poison.guard('the state', async () =>
+          this.#write(encodedCheckpoint, changes, await this.#blobs.write(changes)),
+        );
         this.#record = record;
-        this.#reportGarbage(next.changes);
       });
+      void this.#emptySparseFiles();
     } finally {
       this.#writing = false;
     }
@@ -61,7 +84,9 @@ export class LevelState implements StateGeneration {
     this.#assertOpen();
     try {
       const stored = this.#level.getSync(dataKey(key));
-      return stored === undefined ? null : verifyValue(key, stored, this.#seed);
+      if (stored === undefined) return null;
+      const pointer = decodePointer(stored);
+      return pointer === null ? verifyValue(key, stored, this.#seed) : this.#blobs.get(key, pointer);
     } catch (error) {
       return throwReadError(error);
     }
@@ -91,10 +116,16 @@ export class LevelState implements StateGeneration {
     });
   }
 
+  /** Verifies the blob files, and returns the first damage or `null`. */
+  async scrubBlobs(pace: Pace): Promise<string | null> {
+    return this.#blobs.scrub(pace);
+  }
+
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
     await this.#queue.idle();
+    this.#blobs.close();
     await this.#reclaimer.stop();
     await this.#level.close();
   }
@@ -103,43 +134,74 @@ export class LevelState implements StateGeneration {
    * Builds one atomic batch in slices, so that a large checkpoint does not delay heartbeats. A chained batch allows
    * that, and takes 1.5 µs per record where an array of operations takes 15 µs.
    */
-  async #write(encodedCheckpoint: Buffer, changes: readonly StateChange[]): Promise<void> {
-    const batch = this.#level.batch();
-    try {
-      // This goes first because it contains the store UUID, which `readBlockLog` looks for at the start of a batch.
-      batch.put(checkpointKey, encodedCheckpoint);
-      let slice = { records: 0, bytes: 0 };
-      for (const { key, value } of changes) {
-        if (slice.records >= checkpointSliceRecords || slice.bytes >= checkpointSliceBytes) {
-          await setImmediate();
-          slice = { records: 0, bytes: 0 };
-        }
-        if (value === null) batch.del(dataKey(key));
-        else batch.put(dataKey(key), frameValue(key, value, this.#seed));
-        slice.records += 1;
-        slice.bytes += value?.length ?? 0;
+  async #write(
+    encodedCheckpoint: Buffer,
+    changes: readonly StateChange[],
+    pointers?: ReadonlyMap<StateChange, Uint8Array>,
+  ): Promise<void> {
+    const garbage: Garbage[] = [];
+    await using batch = this.#level.batch();
+    // This goes first because it contains the store UUID, which `readBlockLog` looks for at the start of a batch.
+    batch.put(checkpointKey, encodedCheckpoint);
+    let slice = { records: 0, bytes: 0 };
+    for (const change of changes) {
+      if (slice.records >= checkpointSliceRecords || slice.bytes >= checkpointSliceBytes) {
+        await setImmediate();
+        slice = { records: 0, bytes: 0 };
       }
-      await batch.write({ sync: true });
-    } finally {
-      await batch.close();
+      const { isBulk = false, key, value } = change;
+      const freedBytes = isBulk && this.#blobs.release(key) ? pointerBytes : change.freedBytes;
+      if (freedBytes !== undefined) garbage.push({ key, bytes: freedBytes });
+      const stored = value && (pointers?.get(change) ?? frameValue(key, value, this.#seed));
+      if (stored === null) batch.del(dataKey(key));
+      else batch.put(dataKey(key), stored);
+      slice.records += 1;
+      slice.bytes += (stored?.length ?? 0) + (freedBytes ?? 0);
     }
+    this.#blobs.addSummaries(batch);
+    await batch.write({ sync: true });
+    await this.#blobs.committed();
+    this.#reportGarbage(garbage);
   }
 
-  #reportGarbage(changes: readonly StateChange[]): void {
+  #reportGarbage(garbage: readonly Garbage[]): void {
     // A compaction that started in this loop would miss the later keys.
     const resume = this.#reclaimer.pause();
-    for (const { freedBytes, key } of changes) {
-      if (freedBytes !== undefined) this.#reclaimer.addGarbage(freedBytes, dataKey(key));
-    }
+    for (const { bytes, key } of garbage) this.#reclaimer.addGarbage(bytes, dataKey(key));
     resume();
   }
 
+  /** Moves the values that outlive most of their blob file into LevelDB. Checkpoints get their turn after each file. */
+  async #emptySparseFiles(): Promise<void> {
+    if (this.#isEmptying) return;
+    this.#isEmptying = true;
+    const emptyOne = async (): Promise<void> => {
+      if (!this.#blobs.isWasteful) return;
+      const changes = (await this.#blobs.readSparsest()).map(({ key, value }) => ({ key, value, isBulk: true }));
+      await this.#write(encodeCheckpoint(this.#record), changes);
+    };
+    try {
+      while (!this.#closed && this.#blobs.isWasteful)
+        await this.#queue.run(async () => this.#poison.guard('the state', emptyOne));
+    } catch {
+      // The failure has poisoned the state, so the next call reports it.
+    }
+    this.#isEmptying = false;
+  }
+
   #openView(fillCache: boolean): StateView {
-    return new StateView(this.#level, { seed: this.#seed, fillCache, reclaimer: this.#reclaimer });
+    return new StateView(this.#level, { seed: this.#seed, fillCache, reclaimer: this.#reclaimer, blobs: this.#blobs });
   }
 
   #assertOpen(): void {
     if (this.#closed) throw new StorageError('closed', 'The state is closed');
     this.#poison.check();
   }
+}
+
+/** Keeps only the last change to each bulk key, so that its stored value is released once. */
+function withoutRepeatedBulk(changes: readonly StateChange[]): readonly StateChange[] {
+  const bulk = new Map<string, StateChange>();
+  for (const change of changes) if (change.isBulk === true) bulk.set(asBuffer(change.key).toString('latin1'), change);
+  return [...changes.filter(({ isBulk }) => isBulk !== true), ...bulk.values()];
 }

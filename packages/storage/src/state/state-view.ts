@@ -4,6 +4,8 @@ import { type Range, readRange, type StoredPair } from '../leveldb/read-range.ts
 import type { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import type { RecordSource } from '../snapshot/chunked-export.ts';
 import type { StateRecord } from '../storage.ts';
+import type { BlobFiles } from './blob-files.ts';
+import { decodePointer, type Pointer, verifyEntry } from './blob-format.ts';
 import { throwReadError, verifyValue } from './frame.ts';
 import { storedRange, stripPrefix } from './keys.ts';
 
@@ -14,6 +16,7 @@ export interface ViewOptions {
   readonly fillCache: boolean;
   /** Paused until the view is released. */
   readonly reclaimer: SpaceReclaimer;
+  readonly blobs: BlobFiles;
 }
 
 /** A read for an export ends after this many records, or after one chunk's worth of bytes. */
@@ -25,12 +28,14 @@ export class StateView implements RecordSource {
   readonly #options: ViewOptions;
   readonly #snapshot: ReturnType<Level['snapshot']>;
   readonly #resumeReclaimer: () => void;
+  readonly #unpinBlobs: () => Promise<void>;
 
   constructor(level: Level, options: ViewOptions) {
     this.#level = level;
     this.#options = options;
     this.#snapshot = level.snapshot();
     this.#resumeReclaimer = options.reclaimer.pause();
+    this.#unpinBlobs = options.blobs.pin();
   }
 
   /**
@@ -45,24 +50,26 @@ export class StateView implements RecordSource {
       next = iterator.nextv(scanBatchRecords);
       // Avoids an unhandled rejection if the caller stops before this read is awaited.
       next.catch(() => {});
-      yield this.#decodeRecords(batch);
+      yield* this.#decode(batch);
     }
   }
 
   /** Uses a new iterator each time, because an export may stop at any point, and an open one blocks closing. */
   async read(from: Uint8Array): Promise<readonly StateRecord[]> {
     const range = this.#rangeFrom(from, maxSnapshotChunkBytes);
-    return this.#decodeRecords(await readRange(this.#level, range, exportReadRecords).catch(throwReadError));
+    const stored = await readRange(this.#level, range, exportReadRecords).catch(throwReadError);
+    return (await this.#decode(stored).next()).value ?? [];
   }
 
   async sizeFrom(key: Uint8Array): Promise<number> {
     const { gte, lt } = storedRange(key);
-    return this.#level.approximateSize(gte, lt);
+    return (await this.#level.approximateSize(gte, lt)) + this.#options.blobs.sizeFrom(key);
   }
 
   async release(): Promise<void> {
     await this.#snapshot.close();
     this.#resumeReclaimer();
+    await this.#unpinBlobs();
   }
 
   #rangeFrom(from: Uint8Array, batchBytes: number): Range {
@@ -70,10 +77,43 @@ export class StateView implements RecordSource {
     return { ...storedRange(from), highWaterMarkBytes: batchBytes, fillCache, snapshot: this.#snapshot };
   }
 
-  #decodeRecords(stored: readonly StoredPair[]): StateRecord[] {
-    return stored.map(([storedKey, value]) => {
-      const key = stripPrefix(storedKey);
-      return { key, value: verifyValue(key, value, this.#options.seed) };
-    });
+  /** Yields the records in batches. A pointer is tiny, so one read of LevelDB can stand for any amount of data. */
+  async *#decode(stored: readonly StoredPair[]): AsyncGenerator<readonly StateRecord[], void, void> {
+    const { blobs, seed } = this.#options;
+    const pointers = stored.map(([, value]) => decodePointer(value));
+    let [batch, blobBytes] = [[] as StateRecord[], 0];
+    /** The entries that were read together with the previous one. */
+    let ahead: Uint8Array = new Uint8Array(0);
+    for (const [i, [storedKey, value]] of stored.entries()) {
+      const [key, pointer] = [stripPrefix(storedKey), pointers[i]];
+      if (!pointer) {
+        batch.push({ key, value: verifyValue(key, value, seed) });
+        continue;
+      }
+      if (ahead.length === 0) {
+        if (blobBytes >= scanBatchBytes) {
+          yield batch;
+          [batch, blobBytes] = [[], 0];
+        }
+        const bytes = adjacentBytes(pointers, i, scanBatchBytes - blobBytes);
+        ahead = await blobs.read(pointer.file, pointer.offset, bytes).catch(throwReadError);
+        blobBytes += bytes;
+      }
+      batch.push({ key, value: verifyEntry(key, ahead.subarray(0, pointer.bytes), pointer, seed) });
+      ahead = ahead.subarray(pointer.bytes);
+    }
+    yield batch;
   }
+}
+
+/** Returns the size of the entries from `first` on that follow each other in one file, up to about `maxBytes`. */
+function adjacentBytes(pointers: readonly (Pointer | null)[], first: number, maxBytes: number): number {
+  const { file, offset } = pointers[first]!;
+  let bytes = 0;
+  for (let i = first; bytes < maxBytes; i++) {
+    const next = pointers[i];
+    if (next?.file !== file || next.offset !== offset + bytes) break;
+    bytes += next.bytes;
+  }
+  return bytes;
 }

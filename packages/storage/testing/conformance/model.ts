@@ -49,11 +49,11 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
     }),
   },
   {
-    weight: 1,
+    weight: 3,
     arbitrary: fc.record({
       kind: fc.constant('checkpoint' as const),
       advance: fraction,
-      changes: fc.array(fc.tuple(fc.nat(20), fc.option(fc.nat(1000))), { maxLength: 8 }),
+      changes: fc.array(fc.tuple(fc.nat(20), fc.option(fc.nat(1000))), { maxLength: 12 }),
     }),
   },
   { weight: 1, arbitrary: fc.constant({ kind: 'reopen' as const }) },
@@ -134,7 +134,9 @@ async function run(step: Step, harness: StorageHarness, model: Model, implementa
     case 'checkpoint': {
       model.applied += Math.floor(step.advance * (model.commit - model.applied));
       const term = model.log[model.applied - 1]?.term ?? 0;
-      const changes = step.changes.map(([key, value]) => [`k${key}`, value === null ? null : `v${value}`] as const);
+      // Two of the large values are enough for a blob file.
+      const textOf = (value: number): string => `v${value}`.padEnd(value % 2 === 0 ? 0 : 140_000);
+      const changes = step.changes.map(([key, value]) => [`k${key}`, value === null ? null : textOf(value)] as const);
       for (const [key, value] of changes) {
         if (value === null) model.records.delete(key);
         else model.records.set(key, value);
@@ -143,7 +145,11 @@ async function run(step: Step, harness: StorageHarness, model: Model, implementa
         position: position(model.applied, term),
         configuration: founders,
         digest: bytes(`${model.applied}`),
-        changes: changes.map(([key, value]) => ({ key: bytes(key), value: value === null ? null : bytes(value) })),
+        changes: changes.map(([key, value]) => ({
+          key: bytes(key),
+          value: value === null ? null : bytes(value),
+          isBulk: !key.endsWith('0'),
+        })),
       });
       return;
     }

@@ -17,14 +17,14 @@ const entryBytes = 20_000;
 const keys = 24;
 const keysPerStep = 4;
 
-/** Returns the expected state after a number of steps. Each step replaces a few values. */
+/** Returns the expected state after a number of steps. Each step replaces a few values, some in a blob file. */
 function stateAfter(steps: number): Map<string, string> {
   return new Map(Array.from({ length: steps }, (_, step) => changesOf(step + 1)).flat());
 }
 
 function changesOf(step: number): [string, string][] {
   const keyOf = (i: number): string => `key ${(step * keysPerStep + i) % keys}`;
-  return Array.from({ length: keysPerStep }, (_, i) => [keyOf(i), `${step} `.repeat(15_000)]);
+  return Array.from({ length: keysPerStep }, (_, i) => [keyOf(i), `${step} `.repeat(i === 0 ? 60_000 : 45_000)]);
 }
 
 /** A store, and the steps that it has acknowledged. */
@@ -55,7 +55,12 @@ class Subject {
 
   async checkpoint(freedBytes = 0): Promise<void> {
     const step = this.checkpointed + 1;
-    const changes = changesOf(step).map(([key, value]) => ({ key: bytes(key), value: bytes(value), freedBytes }));
+    const changes = changesOf(step).map(([key, value], i) => ({
+      key: bytes(key),
+      value: bytes(value),
+      freedBytes,
+      isBulk: i > 0,
+    }));
     const digest = bytes('');
     await this.storage!.state.checkpoint({ position: position(step, 1), configuration: founders, digest, changes });
     this.checkpointed = step;
@@ -109,8 +114,8 @@ async function afterSession(original: Subject): Promise<Subject> {
 async function afterInterruptedFlush(original: Subject): Promise<Subject> {
   const [subject, later] = [new Subject(original), await afterSession(original)];
   for (const database of ['log', 'state']) {
-    const newest = readdirSync(join(later.directory, database)).find((name) => name.endsWith('.log')) ?? '';
-    cpSync(join(later.directory, database, newest), join(subject.directory, database, newest));
+    for (const name of readdirSync(join(later.directory, database)).filter((file) => /\.(log|blob)$/.test(file)))
+      cpSync(join(later.directory, database, name), join(subject.directory, database, name));
   }
   subject.logged = subject.checkpointed = later.logged;
   return subject;

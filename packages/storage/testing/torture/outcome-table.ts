@@ -49,6 +49,7 @@ const kinds: readonly FileKind[] = [
     { name: `${folder}/LOG`, find: async (directory) => join(directory, folder, 'LOG') },
     { name: `${folder}/LOCK`, find: async (directory) => join(directory, folder, 'LOCK') },
   ]),
+  { name: `${state}/N.blob`, find: async (directory) => newestFile(join(directory, state), '.blob') },
   ...['anchor', 'member.json', 'reserve'].map(
     (name): FileKind => ({ name, find: async (directory) => join(directory, name) }),
   ),
@@ -132,13 +133,13 @@ async function checkpoint(storage: Storage, appliedIndex: number, id: number, ro
     position: position(appliedIndex, 1),
     configuration: founders,
     digest: bytes(`${appliedIndex}`),
-    changes: [{ key: bytes(key), value: bytes(valueOf(id, round)) }],
+    changes: [{ key: bytes(key), value: bytes(valueOf(id, round)), isBulk: true }],
   });
 }
 
-/** Values differ between members but have the same length, so file sizes match. */
+/** Values differ between members but have the same length, so file sizes match. Two are large enough for blob files. */
 function valueOf(id: number, round: number): string {
-  return `${id} at ${round} `.repeat(400);
+  return `${id} at ${round} `.repeat(round === 130 || round === 170 ? 30_000 : 400);
 }
 
 /** Returns the outcome of each variant of the damage, or `null` if it does not apply to an empty file. */
@@ -238,7 +239,7 @@ export async function unknownFiles(victim: Victim): Promise<string[]> {
     const folder = dirname(name);
     const kind = basename(name)
       .replace(/^MANIFEST-\d+$/, 'MANIFEST-N')
-      .replace(/^\d+\.(log|ldb)$/, 'N.$1')
+      .replace(/^\d+\.(log|ldb|blob)$/, 'N.$1')
       .replace('LOG.old', 'LOG');
     if (!known.has(folder === '.' ? kind : `${folder}/${kind}`)) uncovered.push(name);
   }
