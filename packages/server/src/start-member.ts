@@ -38,6 +38,7 @@ import { AuditLog } from './telemetry/audit-log.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
 import { ProcessMemory, watchResidentMemory } from './telemetry/process-memory.ts';
+import { scavengeBuffers } from './telemetry/scavenger.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
 import { checkCertificateFiles } from './tls/certificate-files.ts';
 import { describeMissingTlsFixes } from './tls/node-version.ts';
@@ -235,7 +236,9 @@ async function run(
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
   const residentWatch = watchResidentMemory(availableMemory(), () => member.shedClients());
+  const scavenger = scavengeBuffers();
   const close = async (): Promise<void> => {
+    scavenger[Symbol.dispose]();
     residentWatch[Symbol.dispose]();
     await etcd?.drain();
     await member.stop();

@@ -1,0 +1,36 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** A quarter of the growth at which V8 starts a full collection. */
+const maxGrowthBytes = 16 * 2 ** 20;
+const maxSampleMs = 100;
+
+/**
+ * Collects the young generation whenever buffers have grown by `maxGrowthBytes`.
+ *
+ * V8 schedules a scavenge by the size of young objects, and a buffer of any length is a small object. Under a load of
+ * large values, it would free dead buffers only in full collections, which take fifty times as long.
+ */
+export function scavengeBuffers(): Disposable {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as (options: { readonly type: 'minor' }) => void;
+  let previousBytes = getHeapStatistics().external_memory;
+  let lowestBytes = previousBytes;
+  let timer: NodeJS.Timeout;
+  const sampleAfter = (delayMs: number): void => {
+    timer = setTimeout(() => {
+      const bytes = getHeapStatistics().external_memory;
+      // V8 frees buffers in the background, so a later sample finds the result of a scavenge.
+      lowestBytes = Math.min(lowestBytes, bytes);
+      if (bytes - lowestBytes >= maxGrowthBytes) {
+        collect({ type: 'minor' });
+        lowestBytes = bytes;
+      }
+      const isChangingFast = Math.abs(bytes - previousBytes) > maxGrowthBytes / 4;
+      previousBytes = bytes;
+      sampleAfter(isChangingFast ? Math.max(1, delayMs / 4) : Math.min(maxSampleMs, delayMs + 1));
+    }, delayMs).unref();
+  };
+  sampleAfter(maxSampleMs);
+  return { [Symbol.dispose]: () => clearTimeout(timer) };
+}
