@@ -12,6 +12,7 @@ import { compareFailovers } from './failover.ts';
 import { compareLargeStates } from './large-state.ts';
 import { compareLoads, type Measurement, syncs } from './loads.ts';
 import type { Row } from './rows.ts';
+import { compareSizes, sizeComparisons } from './sizes.ts';
 
 const valueBytes = 256;
 const appendSeconds = 1;
@@ -61,7 +62,7 @@ export async function compareWithEtcd({
   quick,
   progress,
 }: SideBySideOptions): Promise<SideBySideReport> {
-  const names = [...loads, failover, ...(quick ? [] : [...coldComparisons, largeState])];
+  const names = [...loads, ...sizeComparisons, failover, ...(quick ? [] : [...coldComparisons, largeState])];
   const isSelected = (name: string): boolean => names.includes(name) && name.includes(only);
   if (!names.some(isSelected)) throw new CannotRunError(`--only ${only} matches none of: ${names.join('; ')}`);
   checkPackages(etcd);
@@ -77,8 +78,9 @@ export async function compareWithEtcd({
   const compared = loads.some(isSelected)
     ? await compareLoads({ ...shared, size, rounds, slowSetupRounds, isSelected })
     : null;
-  rows.push(...(compared?.rows ?? []));
-  notes.push(...(compared?.notes ?? []));
+  const sizes = await compareSizes({ ...shared, size, rounds, isSelected });
+  rows.push(...(compared?.rows ?? []), ...sizes.rows);
+  notes.push(...(compared?.notes ?? []), ...sizes.notes);
   rows.push(...(await compareColdClusters({ ...shared, size, rounds, isSelected })));
   if (isSelected(failover)) rows.push(...(await compareFailovers({ ...shared, rounds: failovers })));
   if (isSelected(largeState)) {
@@ -93,9 +95,9 @@ export async function compareWithEtcd({
     loadAverages: [loadBefore, loadavg()[0]],
     appendP50Ms,
     rows,
-    measurements: compared?.measurements ?? [],
+    measurements: [...(compared?.measurements ?? []), ...sizes.measurements],
     notes,
-    errors: compared?.errors ?? 0,
+    errors: (compared?.errors ?? 0) + sizes.errors,
   };
 }
 

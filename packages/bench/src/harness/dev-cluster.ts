@@ -86,6 +86,11 @@ export class DevCluster implements AsyncDisposable {
     return async () => connect({ endpoints: [this.endpoints[next++ % this.endpoints.length] as string] });
   }
 
+  async revision(): Promise<number> {
+    await using client = await connect({ endpoints: this.endpoints });
+    return (await client.list('', { countOnly: true })).revision;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#dev[Symbol.asyncDispose]();
   }

@@ -1,4 +1,5 @@
 // Generates load through the SDK, in a closed loop: each worker starts an operation when its previous one has ended.
+import { randomBytes, randomUUID } from 'node:crypto';
 import { createHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, ConclaveError, connect } from '@conclave/client';
@@ -15,8 +16,11 @@ const bytesPerDeletion = 8_388_608;
 const cleanupTimeoutMs = 30_000;
 
 export interface LoadOptions {
-  /** `mixed` is 90% `get` and 10% `put`. `lock` acquires and releases an uncontended lock. */
-  readonly work: 'put' | 'get' | 'mixed' | 'lock';
+  /**
+   * `mixed` is 90% `get` and 10% `put`. `cas` updates an uncontended key by compare-and-set, `list` reads all keys, and
+   * `lock` acquires and releases an uncontended lock.
+   */
+  readonly work: 'put' | 'get' | 'mixed' | 'cas' | 'list' | 'lock';
   readonly endpoints: readonly string[];
   /** Overrides how clients are created. */
   readonly connect?: () => Promise<Client>;
@@ -66,17 +70,19 @@ export function defaultConnections(outstanding: number): number {
 /** Runs a workload against a cluster. Counts failed operations, and rejects if the setup or the cleanup fails. */
 export async function runLoad(options: LoadOptions): Promise<LoadReport> {
   const { endpoints, outstanding, work, connections = defaultConnections(outstanding) } = options;
-  const { prefix = `load/${crypto.randomUUID().slice(0, 8)}/`, valueBytes = 256 } = options;
+  const { prefix = `load/${randomUUID().slice(0, 8)}/`, valueBytes = 256 } = options;
   const keys = new Keys(prefix, options.keys ?? Math.max(outstanding, 10_000));
   const clients: Client[] = [];
   try {
     // Connect sequentially, to fail fast if the cluster is unreachable.
     for (let i = 0; i < connections; i++) clients.push(await (options.connect?.() ?? connect({ endpoints })));
-    if ((work === 'get' || work === 'mixed') && !options.filled) await keys.create(clients, valueBytes);
+    if (['get', 'mixed', 'list'].includes(work) && !options.filled) await keys.create(clients, valueBytes);
     const workers = Array.from({ length: outstanding }, (_, index) => {
       const client = clients[index % connections]!;
       if (work === 'lock') return lockWorker(client, `${prefix}lock-${index}`);
-      return keyWorker(client, keys, randomText(valueBytes), { put: 0, get: 1, mixed: readShare }[work]);
+      if (work === 'list') return async () => keys.list(client);
+      if (work === 'cas') return casWorker(client, `${prefix}cas-${randomUUID()}`, randomBytes(valueBytes));
+      return keyWorker(client, keys, randomBytes(valueBytes), { put: 0, get: 1, mixed: readShare }[work]);
     });
     const report = await measure(workers, options);
     if (work !== 'lock' && !options.keep) await keys.delete(clients[0]!, valueBytes);
@@ -91,6 +97,15 @@ type Worker = () => Promise<void>;
 
 function lockWorker(client: Client, name: string): Worker {
   return async () => (await client.lock(name, { timeoutMs: lockTimeoutMs })).release();
+}
+
+function casWorker(client: Client, key: string, value: Uint8Array): Worker {
+  let ifRevision = 0;
+  return async () => {
+    const { ok, revision } = await client.put(key, value, { ifRevision });
+    if (!ok) throw new Error(`key ${key} has changed`);
+    ifRevision = revision;
+  };
 }
 
 function keyWorker(client: Client, keys: Keys, value: Uint8Array, reads: number): Worker {
@@ -152,11 +167,6 @@ async function measure(workers: readonly Worker[], options: LoadOptions): Promis
   };
 }
 
-/** Uses random letters, because highly compressible values would understate the disk cost. */
-function randomText(bytes: number): Uint8Array {
-  return Uint8Array.from({ length: bytes }, () => 0x61 + Math.floor(Math.random() * 26));
-}
-
 class Keys {
   readonly #prefix: string;
   readonly #count: number;
@@ -170,8 +180,13 @@ class Keys {
     return this.#name(Math.floor(Math.random() * this.#count));
   }
 
+  async list(client: Client): Promise<void> {
+    const { entries } = await client.list({ from: this.#name(0), to: this.#name(this.#count) });
+    if (entries.length !== this.#count) throw new Error(`listed ${entries.length} of ${this.#count} keys`);
+  }
+
   async create(clients: readonly Client[], valueBytes: number): Promise<void> {
-    const value = new Uint8Array(valueBytes);
+    const value = randomBytes(valueBytes);
     let next = 0;
     const write = async (client: Client): Promise<void> => {
       while (next < this.#count) await client.put(this.#name(next++), value);

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DevCluster } from './dev-cluster.ts';
-import { type LoadReport, runLoad } from './load-generator.ts';
+import { type LoadOptions, type LoadReport, runLoad } from './load-generator.ts';
 import { trackUsage, type Usage } from './process-usage.ts';
 import { sum } from './statistics.ts';
 
@@ -25,7 +25,7 @@ export interface RunSize {
 
 /** A workload that both load generators implement. */
 export interface Task extends RunSize {
-  readonly work: 'put' | 'get' | 'mixed' | 'lock';
+  readonly work: LoadOptions['work'];
   readonly outstanding: number;
   readonly connections: number;
 }
