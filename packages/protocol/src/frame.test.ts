@@ -11,7 +11,7 @@ import {
   encodeClientMessage,
   encodeMemberFrame,
   encodeMemberMessage,
-  joinFrame,
+  joinFrames,
 } from './frame.ts';
 import { wireLimits } from './limits.ts';
 import { fromErrorBody, toErrorBody } from './messages/requests.ts';
@@ -47,11 +47,11 @@ test('joining encoded messages gives the same frame as encoding them together', 
   const messages = fc.array(arbitrary.clientMessage, { maxLength: 20 });
   fc.assert(
     fc.property(messages, (sent) => {
-      assert.deepEqual(joinFrame(sent.map(encodeClientMessage)), encodeClientFrame(sent));
+      assert.deepEqual(joinFrames(sent.map(encodeClientMessage)), encodeClientFrame(sent));
     }),
     { numRuns: 200 },
   );
-  assert.throws(() => joinFrame(Array.from({ length: 1_025 }, () => new Uint8Array([0x91]))), /1025 messages/);
+  assert.throws(() => joinFrames(Array.from({ length: 1_025 }, () => new Uint8Array([0x91]))), /1025 messages/);
 });
 
 test('encoding an invalid message reports the field and the limit', () => {
@@ -145,7 +145,7 @@ test('the largest operation fits in a client frame', () => {
 test('an oversized error is truncated instead of failing to encode', () => {
   const details = { oldest: 2 ** 41, name: 'a', fraction: 0.5, half: '\ud800', long: 'x'.repeat(2_000), no: 1 };
   const error = new ProtocolError('COMPACTED', `\ufeff${'gone: é\udc00'.repeat(1_000)}`, 'not-applied', details);
-  const frame = joinFrame([encodeMemberMessage({ type: 'error', id: 1, error: toErrorBody(error) })]);
+  const frame = joinFrames([encodeMemberMessage({ type: 'error', id: 1, error: toErrorBody(error) })]);
   const [message] = decodeMemberFrame(frame);
   assert.ok(message?.type === 'error');
   const arrived = fromErrorBody(message.error);

@@ -16,12 +16,14 @@ import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
 const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
 const memberFrame = list(MemberMessage, wireLimits.maxFrameMessages);
 
-/** Size of the longest array header that `joinFrame` writes. */
+/** Size of the longest array header that `joinFrames` writes. */
 const maxFrameHeaderBytes = 3;
+/** The header of a frame with one message. */
+const singleHeader = 0x91;
 /** Memory of a decoded field or list element, with its share of the object that holds it. */
 const elementBytes = 64;
 
-/** Encodes one message for `joinFrame`. Encoding separately keeps an invalid message from failing its whole batch. */
+/** Encodes a frame with one message. Encoding separately keeps an invalid message from failing its whole batch. */
 export function encodeClientMessage(message: ClientMessage): Uint8Array {
   return encodeMessage(ClientMessage, message, wireLimits.maxClientFrameBytes);
 }
@@ -31,7 +33,7 @@ export function checkClientMessage(message: ClientMessage): void {
   encode(ClientMessage, message, 'INVALID_ARGUMENT', 'request');
 }
 
-/** Encodes one message for `joinFrame`. */
+/** Encodes a frame with one message. */
 export function encodeMemberMessage(message: MemberMessage): Uint8Array {
   return encodeMessage(MemberMessage, message, wireLimits.maxMemberFrameBytes);
 }
@@ -39,33 +41,34 @@ export function encodeMemberMessage(message: MemberMessage): Uint8Array {
 function encodeMessage<T>(schema: Schema<T>, message: T, maxFrameBytes: number): Uint8Array {
   const view = encode(schema, message, 'INVALID_ARGUMENT', 'message');
   checkSize(view, maxFrameBytes - maxFrameHeaderBytes, 'message');
-  return messageSlabs.copy(view);
+  const frame = messageSlabs.allocate(1 + view.length);
+  frame[0] = singleHeader;
+  frame.set(view, 1);
+  return frame;
 }
 
-/** Builds a frame from encoded messages. The messages plus a 3-byte header must fit within the frame limit. */
-export function joinFrame(messages: readonly Uint8Array[]): Uint8Array {
+/** Joins frames of one message each. They must fit within the frame limit, together with a 3-byte header. */
+export function joinFrames(messages: readonly Uint8Array[]): Uint8Array {
   const count = messages.length;
+  if (count === 1) return messages[0]!;
   if (count > wireLimits.maxFrameMessages) {
     throw new ProtocolError('PROTOCOL', `frame: ${count} messages, the limit is ${wireLimits.maxFrameMessages}`);
   }
   const frame = messageSlabs.allocate(frameLength(messages));
-  let offset = 0;
-  if (count < 16) frame[offset++] = 0x90 | count;
-  else {
-    frame[offset++] = 0xdc;
-    frame[offset++] = count >> 8;
-    frame[offset++] = count & 0xff;
+  // Going backward, each message overwrites the header of the next one, which saves creating a view without it.
+  for (let [i, end] = [count - 1, frame.length]; i >= 0; i--) {
+    const message = messages[i]!;
+    frame.set(message, end - message.length);
+    end -= message.length - 1;
   }
-  for (const message of messages) {
-    frame.set(message, offset);
-    offset += message.length;
-  }
+  if (count < 16) frame[0] = 0x90 | count;
+  else frame.set([0xdc, count >> 8, count & 0xff]);
   return frame;
 }
 
 function frameLength(messages: readonly Uint8Array[]): number {
   let length = messages.length < 16 ? 1 : maxFrameHeaderBytes;
-  for (const message of messages) length += message.length;
+  for (const message of messages) length += message.length - 1;
   return length;
 }
 

@@ -8,7 +8,7 @@ import {
   encodeOperation,
   encodeResult,
 } from '../src/codec.ts';
-import { encodeClientFrame, encodeClientMessage, joinFrame } from '../src/frame.ts';
+import { encodeClientFrame, encodeClientMessage, joinFrames } from '../src/frame.ts';
 import type { Mutate } from '../src/messages/requests.ts';
 import type { Put } from '../src/operations/keys.ts';
 import { decodeClientFrame } from './frames.ts';
@@ -42,7 +42,7 @@ for (const size of [16, 64]) {
   const frame = encodeClientFrame(messages);
   console.log(`\n${size} mutations in a frame of ${frame.length} bytes; time per mutation`);
   measure('client: operation, message, frame', size, () => {
-    joinFrame(messages.map((message) => encodeClientMessage({ ...message, operation: encodeOperation(put) })));
+    joinFrames(messages.map((message) => encodeClientMessage({ ...message, operation: encodeOperation(put) })));
   });
   measure('client: frame at once, operations given', size, () => encodeClientFrame(messages));
   measure('member: frame', size, () => decodeClientFrame(frame));

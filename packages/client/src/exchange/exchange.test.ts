@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClientMessage, joinFrame, ProtocolError, toErrorBody, type Welcome } from '@conclave/protocol';
+import { type ClientMessage, joinFrames, ProtocolError, toErrorBody, type Welcome } from '@conclave/protocol';
 import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
 import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness } from '../../testing/harness.ts';
@@ -18,7 +18,7 @@ function createExchange(environment = realEnvironment): {
   readonly request: (to: number) => Promise<number>;
 } {
   const sent: ClientMessage[] = [];
-  const sendEncoded = (message: Uint8Array): void => void sent.push(...decodeClientFrame(joinFrame([message])));
+  const sendEncoded = (message: Uint8Array): void => void sent.push(...decodeClientFrame(joinFrames([message])));
   const exchange = new Exchange(
     environment,
     { isReady: true, hurry: () => {}, responded: () => {}, sendEncoded } as unknown as Link,

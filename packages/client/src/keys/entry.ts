@@ -21,6 +21,7 @@ export interface KeyEntry {
 
 /** A key with its value and metadata at one revision. */
 export interface Entry extends KeyEntry {
+  /** The values of a large list can share a buffer. To keep only a few of them for long, copy them with `slice()`. */
   readonly value: Uint8Array;
   /** Decodes the value as UTF-8. */
   text(): string;
@@ -39,14 +40,18 @@ class EntryView implements Entry {
   readonly lease: number | null;
   readonly value: Uint8Array;
 
-  constructor({ createRevision, key, lease, modRevision, value, version }: KeyValue, space: KeySpace) {
+  constructor(
+    { createRevision, key, lease, modRevision, value, version }: KeyValue,
+    space: KeySpace,
+    isShared: boolean,
+  ) {
     this.keyBytes = space.stripPrefix(key);
     this.createRevision = createRevision;
     this.modRevision = modRevision;
     this.version = version;
     this.lease = lease;
     // An entry without a value is only exposed as a KeyEntry.
-    this.value = value === null ? new Uint8Array(0) : value.slice();
+    this.value = value === null ? new Uint8Array(0) : isShared ? value : value.slice();
   }
 
   get key(): string {
@@ -71,7 +76,16 @@ class EntryView implements Entry {
 makeLoggable(EntryView.prototype);
 
 export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {
-  return new EntryView(keyValue, space);
+  return new EntryView(keyValue, space, false);
+}
+
+/** The values of a page with this much data make up most of their frame. */
+const minSharedBytes = 262_144;
+
+/** The values of a large page stay views of their frame, because a buffer for each would double the cost of a list. */
+export function toPage(keyValues: readonly KeyValue[], space: KeySpace): Entry[] {
+  const isShared = keyValues.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) >= minSharedBytes;
+  return keyValues.map((keyValue) => new EntryView(keyValue, space, isShared));
 }
 
 export function toEntryOrNull(keyValue: KeyValue | null | undefined, space: KeySpace): Entry | null {

@@ -3,7 +3,7 @@ import {
   encodeClientMessage,
   fromErrorBody,
   type Hello,
-  joinFrame,
+  joinFrames,
   type MemberMessage,
   ProtocolError,
   type Welcome,
@@ -203,6 +203,6 @@ class FrameWriter {
     if (messages.length === 0) return;
     this.#messages = [];
     this.#bytes = frameHeaderBytes;
-    this.#send(joinFrame(messages));
+    this.#send(joinFrames(messages));
   }
 }

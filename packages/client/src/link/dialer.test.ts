@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@conclave/protocol';
+import { encodeMemberMessage, joinFrames, protocolVersion, type Welcome } from '@conclave/protocol';
 import type { Environment, SocketEvents } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
 import { realEnvironment } from '../real-environment.ts';
@@ -137,7 +137,7 @@ class Scenario {
       send: () => {
         dialed.hasSent = true;
         if (typeof behavior === 'number')
-          emit(() => events.received(joinFrame([encodeMemberMessage(this.#welcome)])), 1);
+          emit(() => events.received(joinFrames([encodeMemberMessage(this.#welcome)])), 1);
       },
       close: () => {
         dialed.isClosed = true;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@conclave/protocol';
+import { encodeMemberMessage, joinFrames, protocolVersion, type Welcome } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { bounds } from '../bounds.ts';
 import type { Environment, SocketEvents } from '../environment.ts';
@@ -84,7 +84,7 @@ test('after a process pause, pending socket events are handled before an attempt
     link.start();
     due.shift()?.();
     const [first] = sockets;
-    const greet = (): void => first?.received(joinFrame([encodeMemberMessage(welcome)]));
+    const greet = (): void => first?.received(joinFrames([encodeMemberMessage(welcome)]));
     if (pending === 'welcome') first?.opened();
     // Timers run before sockets are read.
     due.shift()?.();

@@ -175,7 +175,9 @@ export async function encodeSorted(
       for (const entry of entries) {
         if (!passesFilters(request, entry)) continue;
         matches++;
-        if ((last === undefined || compare(entry, last) < 0) && kept.push(entry) > 2 * limit) trim();
+        if (last !== undefined && compare(entry, last) >= 0) continue;
+        // A view of the value would keep the values of its whole page.
+        if (kept.push({ ...entry, value: entry.value?.slice() ?? null }) > 2 * limit) trim();
       }
       trim();
       return sizeOfEntries(kept);

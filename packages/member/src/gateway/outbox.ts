@@ -1,4 +1,4 @@
-import { encodeMemberMessage, joinFrame, type MemberMessage, wireLimits } from '@conclave/protocol';
+import { encodeMemberMessage, joinFrames, type MemberMessage, wireLimits } from '@conclave/protocol';
 import { costMs } from '../admission/cost.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
@@ -58,7 +58,7 @@ export class Outbox {
 
   flush(): void {
     if (this.#messages.length === 0) return;
-    const frame = joinFrame(this.#messages);
+    const frame = joinFrames(this.#messages);
     this.#services.throttle.charge(this.#output.flow, 'requests', this.#chargedBytes * costMs.sentByte);
     this.#output.add(frame.length - this.#bytes);
     this.#socketBytes += frame.length;

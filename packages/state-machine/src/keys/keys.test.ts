@@ -170,7 +170,7 @@ test('a read-only transaction and a delete of nothing do not advance the revisio
 
 test('values read from disk are cached, except in large scans', () => {
   const member = new MachineMember();
-  for (let i = 0; i < 1_001; i++) member.do(put(`many/${1_000 + i}`, 'v'));
+  for (let i = 0; i < 1_001; i++) member.do(put(`many/${1_000 + i}`, 'v'.repeat(i < 2 ? 40_000 : 1)));
   member.do(put('few', 'v'));
   member.checkpoint();
   member.restart();
@@ -186,10 +186,11 @@ test('values read from disk are cached, except in large scans', () => {
       member.machine.query(operation);
       return reads;
     });
-  assert.deepEqual(readsOf(range(between('many/', 'many0'), { limit: 40 })), [2, 2], 'two blocks each time');
+  assert.deepEqual(readsOf(range(between('many/', 'many0'), { limit: 2 })), [2, 2], 'it looks like 40 MB');
   assert.deepEqual(readsOf(range(between('few', 'few0'))), [1, 0]);
   readsOf(range(one('many/1000')));
   assert.deepEqual(readsOf(range(one('few'))), [0, 0], 'cached, although another block was read in between');
+  assert.deepEqual(readsOf(range(between('many/1002', 'many0'))), [32, 0], 'many keys, but few bytes');
 });
 
 test('a delete at the compacted revision is still delivered to a watch from there (etcd#18089, #19179)', () => {

@@ -7,7 +7,9 @@ import { runToCompletion, type Steps, visitsPerStep, visitsPerValue } from '../s
 import { oldestReadable } from './retention.ts';
 
 /** Larger ranges bypass the value cache. They are usually one-time scans, such as exports. */
-const maxCachedRangeEntries = 1_000;
+const maxCachedRangeBytes = 33_554_432;
+
+const noBytes = new Uint8Array(0);
 
 /**
  * Sorts a range by revision, in the range's `order`, and returns only the first entry. Among equals, the lowest key
@@ -166,17 +168,18 @@ function* fillPage(
 
 /** Collects the entries of a range response, up to its count and size limits. */
 class Page {
-  readonly entries: KeyValue[] = [];
   isFull: boolean;
+  readonly #versions: Version[] = [];
+  /** The values that were read from disk, by position. Cached ones are copied all at once, when the page ends. */
+  readonly #read: Uint8Array[] = [];
   #bytes = 0;
+  #cachedBytes = 0;
   readonly #state: State;
   readonly #operation: Range;
   /** Number of keys in the range. */
   readonly #count: number;
   readonly #maxEntries: number;
   readonly #maxBytes: number;
-  /** The range is too large for a cache, so its values should not displace others. */
-  readonly #bypassCache: boolean;
 
   constructor(state: State, operation: Range, count: number, maxBytes: number) {
     this.#state = state;
@@ -185,36 +188,45 @@ class Page {
     const limit = operation.limit === 0 ? limits.maxRangeEntries : Math.min(operation.limit, limits.maxRangeEntries);
     this.#maxEntries = operation.countOnly ? 0 : Math.min(limit, count);
     this.#maxBytes = maxBytes;
-    this.#bypassCache = count > maxCachedRangeEntries;
     this.isFull = this.#maxEntries === 0;
   }
 
-  /** Adds a put if it fits. Returns whether its value was read. */
+  /** Adds a put if it fits. Returns whether its value was read from disk. */
   offer(version: Version): boolean {
     if (this.isFull) return false;
     const { keys } = this.#state;
     const withValue = this.#sendsValue(version);
     const bytes = overheadBytes + keys.key(version).length + (withValue ? keys.valueBytes(version) : 0);
-    const maxBytes = this.entries.length === 0 ? this.#maxBytes : Math.min(this.#maxBytes, limits.maxRangeBytes);
+    const maxBytes = this.#versions.length === 0 ? this.#maxBytes : Math.min(this.#maxBytes, limits.maxRangeBytes);
     if (this.#bytes + bytes > maxBytes) {
       this.isFull = true;
       return false;
     }
     this.#bytes += bytes;
-    const value = withValue ? this.#valueOf(version) : null;
-    this.entries.push(keys.entry(version, value));
-    this.isFull = this.entries.length === this.#maxEntries;
-    return withValue;
+    const position = this.#versions.push(version) - 1;
+    this.isFull = this.#versions.length === this.#maxEntries;
+    if (!withValue) return false;
+    if (this.#operation.range.end === null) this.#read[position] = keys.borrowValue(version);
+    else if (keys.isCached(version)) this.#cachedBytes += keys.valueBytes(version);
+    else this.#read[position] = keys.value(version, bytes * this.#count > maxCachedRangeBytes);
+    return position in this.#read;
   }
 
-  /** A range is read over several turns, so it copies its values. Views could retain evicted cache segments. */
-  #valueOf(version: Version): Uint8Array {
+  /** The values of a range share one buffer. Views of the cache could retain segments that it has evicted. */
+  #entries(): KeyValue[] {
     const { keys } = this.#state;
-    return this.#operation.range.end === null ? keys.borrowValue(version) : keys.value(version, this.#bypassCache);
+    const shared = this.#cachedBytes === 0 ? noBytes : new Uint8Array(this.#cachedBytes);
+    let offset = 0;
+    return this.#versions.map((version, position) => {
+      const read = this.#read[position] ?? null;
+      if (read !== null || !this.#sendsValue(version)) return keys.entry(version, read);
+      shared.set(keys.borrowValue(version), offset);
+      return keys.entry(version, shared.subarray(offset, (offset += keys.valueBytes(version))));
+    });
   }
 
   finish(revision: Revision): RangeRead {
-    const { entries } = this;
+    const entries = this.#entries();
     const more = !this.#operation.countOnly && this.#count > entries.length;
     return { result: { type: 'range', revision, entries, more, count: this.#count }, bytes: this.#bytes };
   }

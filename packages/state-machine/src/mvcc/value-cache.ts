@@ -43,6 +43,10 @@ export class ValueCache {
     return this.#segmentAt(address)?.subarray(offset, offset + length) ?? null;
   }
 
+  has(version: Version): boolean {
+    return this.#segments.has(Math.floor(this.#addresses.get(version) / segmentBytes));
+  }
+
   /** Copies the value into the cache. */
   add(version: Version, value: Uint8Array): void {
     const address = value.length > maxPackedBytes ? this.#addSegment(new Uint8Array(value)) : this.#pack(value);

@@ -185,6 +185,10 @@ export class VersionStore {
     return this.#cache.get(version, this.valueBytes(version)) ?? this.#readValue(version, false);
   }
 
+  isCached(version: Version): boolean {
+    return this.#cache.has(version);
+  }
+
   #readValue(version: Version, bypassCache: boolean): Uint8Array {
     const location = this.#locate(version);
     // A view would keep the whole block in memory, or see its memory reused.
