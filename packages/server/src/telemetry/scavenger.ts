@@ -9,7 +9,7 @@ const maxSampleMs = 100;
  * Collects the young generation whenever buffers have grown by `maxGrowthBytes`.
  *
  * V8 schedules a scavenge by the size of young objects, and a buffer of any length is a small object. Under a load of
- * large values, it would free dead buffers only in full collections, which take fifty times as long.
+ * large values, Node.js 24 would free dead buffers only in full collections, which take many times as long.
  */
 export function scavengeBuffers(): Disposable {
   setFlagsFromString('--expose-gc');

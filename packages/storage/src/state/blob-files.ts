@@ -60,7 +60,9 @@ export class BlobFiles {
 
   /** Returns the first damage that two reads in a row find, or `null`. */
   async scrub(pace: Pace): Promise<string | null> {
-    for (const summary of [...this.#files.values()]) {
+    // Checkpoints can add files faster than a scrub reads them.
+    const existing = [...this.#files.values()];
+    for (const summary of existing) {
       try {
         await this.#readFile(summary).catch(async () => this.#readFile(summary));
       } catch (error) {
