@@ -13,6 +13,7 @@ import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
 import { formatSoak, measureSoak } from './benchmarks/soak.ts';
 import { canSave, drawCharts, saveReport } from './charts.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
+import { formatKubernetes, measureKubernetes } from './etcd/kubernetes.ts';
 import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
 import { CannotRunError } from './harness/machine.ts';
 
@@ -27,6 +28,7 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- rollout [--connections N] [--sessions N] [--rounds N] [--ttl-ms MS] [--directory DIR] [--json]
        npm run bench -- put-cost --baseline DIR [--rounds N] [--seconds N] [--json]
        npm run bench -- etcd-api [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json]
+       npm run bench -- kubernetes [--keys N] [--rounds N] [--etcd PATH] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json] [--save]
        npm run bench -- charts`;
 
@@ -59,7 +61,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   compaction: async (values) => {
     const { directory } = values;
     const seconds = parseSeconds(values.seconds ?? '4');
-    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
+    const keys = parseInteger('keys', values.keys ?? '1000000', 1_000, 10_000_000);
     return toOutcome(await measureCompaction({ directory, progress, seconds, keys }), formatCompaction);
   },
   contend: async (values) => {
@@ -85,7 +87,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   },
   restart: async (values) => {
     const { directory } = values;
-    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
+    const keys = parseInteger('keys', values.keys ?? '1000000', 1_000, 10_000_000);
     return toOutcome(await measureRestart({ directory, progress, keys }), formatRestart);
   },
   'fan-out': async ({ directory, seconds: flagValue }) => {
@@ -100,19 +102,25 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const { directory } = values;
     const clients = parseInteger('connections', values.connections ?? '1000', 1, 10_000);
     const instances = parseInteger('sessions', values.sessions, 1, maxSessions);
-    const rounds = parseInteger('rounds', values.rounds, 1, 1_000);
+    const rounds = parseInteger('rounds', values.rounds ?? '20', 1, 1_000);
     const ttlMs = parseInteger('ttl-ms', values['ttl-ms'] ?? '10000', 1_000, 300_000);
     return toOutcome(await measureRollout({ directory, progress, clients, instances, rounds, ttlMs }), formatRollout);
   },
   'put-cost': async (values) => {
     const { baseline } = values;
     if (baseline === undefined) throw new CannotRunError(`--baseline is required\n${usage}`);
-    const rounds = parseInteger('rounds', values.rounds, 2, 1_000);
+    const rounds = parseInteger('rounds', values.rounds ?? '20', 2, 1_000);
     const seconds = parseSeconds(values.seconds ?? '4');
     return toOutcome(await measurePutCost({ baseline, progress, rounds, seconds }), formatPutCost);
   },
   'etcd-api': async ({ directory, etcd, only, quick }) =>
     toOutcome(await measureEtcdApi({ directory, progress, quick, only, etcd }), formatEtcdApi),
+  kubernetes: async (values) => {
+    const { directory, etcd } = values;
+    const objects = parseInteger('keys', values.keys ?? '5000', 1, 50_000);
+    const rounds = parseInteger('rounds', values.rounds ?? '3', 1, 100);
+    return toOutcome(await measureKubernetes({ directory, progress, etcd, objects, rounds }), formatKubernetes);
+  },
   etcd: async ({ directory, etcd, only, quick }) => {
     const comparison = await compareWithEtcd({ directory, progress, quick, only, etcd });
     // Put the rows first in the JSON output.
@@ -149,13 +157,13 @@ interface Flags {
   readonly values: {
     /** The default depends on the benchmark. */
     readonly seconds?: string;
-    readonly keys: string;
+    readonly keys?: string;
     readonly connections?: string;
     readonly sessions: string;
     readonly clients?: string;
     readonly minutes: string;
     readonly rate: string;
-    readonly rounds: string;
+    readonly rounds?: string;
     readonly 'ttl-ms'?: string;
     readonly directory: string;
     readonly baseline?: string;
@@ -175,13 +183,13 @@ function parseFlags(): Flags {
       allowPositionals: true,
       options: {
         seconds: { type: 'string' },
-        keys: { type: 'string', default: '1000000' },
+        keys: { type: 'string' },
         connections: { type: 'string' },
         sessions: { type: 'string', default: '10000' },
         clients: { type: 'string' },
         minutes: { type: 'string', default: '60' },
         rate: { type: 'string', default: '2000' },
-        rounds: { type: 'string', default: '20' },
+        rounds: { type: 'string' },
         'ttl-ms': { type: 'string' },
         directory: { type: 'string', default: defaultDirectory },
         baseline: { type: 'string' },

@@ -19,6 +19,8 @@ export interface KubeApiserverOptions {
   readonly storeEndpoints: readonly string[];
   /** Further flags, such as `--etcd-cafile=…`. */
   readonly flags?: readonly string[];
+  /** See `ChildOptions`. */
+  readonly detached?: boolean;
 }
 
 export interface ApiResponse {
@@ -36,7 +38,8 @@ export interface KubeApiserver extends AsyncDisposable {
 }
 
 /** Resolves once the server is ready. Guard the test with `requires('kube-apiserver')`. */
-export async function startKubeApiserver({ flags = [], storeEndpoints }: KubeApiserverOptions): Promise<KubeApiserver> {
+export async function startKubeApiserver(options: KubeApiserverOptions): Promise<KubeApiserver> {
+  const { detached = true, flags = [], storeEndpoints } = options;
   const [port = 0] = await stablePorts(1);
   const url = `https://127.0.0.1:${port}`;
   const token = randomUUID();
@@ -64,7 +67,7 @@ export async function startKubeApiserver({ flags = [], storeEndpoints }: KubeApi
     '--endpoint-reconciler-type=none',
   ];
   // Collecting garbage less often saves CPU time.
-  const child = new Child([...defaults, ...flags], { program: 'kube-apiserver', env: { GOGC: '300' } });
+  const child = new Child([...defaults, ...flags], { program: 'kube-apiserver', env: { GOGC: '300' }, detached });
   const send = async (method: string, path: string, body?: object): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
       const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
