@@ -5,6 +5,7 @@ import { campaign, leader, observe, proclaim, resign } from './calls/election.ts
 import { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } from './calls/lease.ts';
 import { lock, unlock } from './calls/lock.ts';
 import { range } from './calls/range.ts';
+import { rangeStream } from './calls/range-stream.ts';
 import { txn } from './calls/txn.ts';
 import { watch } from './calls/watch.ts';
 import { compact, deleteRange, put } from './calls/write.ts';
@@ -30,6 +31,8 @@ const authenticatePath = '/etcdserverpb.Auth/Authenticate';
 
 const methods: readonly Method[] = [
   unary('/etcdserverpb.KV/Range', range),
+  // etcd's gateway does not serve this call either.
+  { ...stream('/etcdserverpb.KV/RangeStream', rangeStream), jsonPaths: [] },
   unary('/etcdserverpb.KV/Put', put),
   unary('/etcdserverpb.KV/DeleteRange', deleteRange),
   unary('/etcdserverpb.KV/Txn', txn),

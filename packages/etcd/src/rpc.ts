@@ -158,7 +158,8 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
       const request = this.#wire.read();
       if (request === null) return;
       this.#inputWaitMs = 0;
-      if (this.#requests !== null) return this.#receive(this.#requests, request);
+      if (this.#requests !== null && (request !== 'end' || this.#method.streamsRequests))
+        return this.#receive(this.#requests, request);
       if (request === 'end') throw missingRequest;
       this.#input = 'done';
       if (this.#method.kind === 'unary') this.#runUnary(this.#method.handler, request);

@@ -105,6 +105,7 @@ test('each call is refused without its permission, and without credentials', asy
   const leader = protobuf({ 1: 'name', 2: 'name/1', 3: 2, 4: lease });
   const guarded: Readonly<Record<string, Buffer>> = {
     'etcdserverpb.KV/Range': key,
+    'etcdserverpb.KV/RangeStream': key,
     'etcdserverpb.KV/Put': key,
     'etcdserverpb.KV/DeleteRange': key,
     'etcdserverpb.KV/Txn': protobuf({ 3: protobuf({ 2: key }) }),

@@ -49,9 +49,12 @@ export function checkRange({ key, sort_order, sort_target }: RangeRequest): void
 
 /** Returns whether the adapter must see every key in the range before it can respond. */
 export function needsSorting(request: RangeRequest): boolean {
+  return !request.count_only && (hasFilter(request) || request.sort_target !== sortTargets.key);
+}
+
+export function hasFilter(request: RangeRequest): boolean {
   const { max_create_revision, max_mod_revision, min_create_revision, min_mod_revision } = request;
-  const hasFilter = (max_create_revision || max_mod_revision || min_create_revision || min_mod_revision) !== 0;
-  return !request.count_only && (hasFilter || request.sort_target !== sortTargets.key);
+  return (max_create_revision || max_mod_revision || min_create_revision || min_mod_revision) !== 0;
 }
 
 /**
@@ -135,9 +138,9 @@ export async function* readPages(
   const { end, key } = query.range;
   let page = first ?? (await call.query(query, { consistency: 'local' }));
   for (let left = limit; ; ) {
-    yield page;
     left -= page.entries.length;
     const last = page.entries.at(-1)?.key;
+    yield page;
     discard(page);
     if (!page.more || left === 0 || last === undefined) return;
     const rest = query.order === 'ascending' ? { key: successor(last), end } : { key, end: last };
@@ -213,4 +216,4 @@ function passesFilters(request: RangeRequest, { createRevision, modRevision }: E
   );
 }
 
-const limitOf = ({ limit }: RangeRequest): number => (limit > 0 ? limit : Infinity);
+export const limitOf = ({ limit }: RangeRequest): number => (limit > 0 ? limit : Infinity);

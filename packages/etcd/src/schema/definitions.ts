@@ -9,7 +9,12 @@ const etcdFiles = [
   readFileSync(new URL(import.meta.resolve('etcd3/proto/rpc.proto')), 'utf8'),
 ];
 
-// `etcd3` lacks the next two services.
+// `etcd3` lacks the call `RangeStream` of etcd 3.7, and the next two services.
+const rangeStreamFile = `
+  syntax = "proto3";
+  package etcdserverpb;
+  message RangeStreamResponse { RangeResponse range_response = 1; }`;
+
 const lockFile = `
   syntax = "proto3";
   package v3lockpb;
@@ -44,5 +49,9 @@ const electionFile = `
 
 /** All services and messages, with etcd's field names. */
 export const definitions: protobuf.Root = new protobuf.Root();
-for (const file of [...etcdFiles, lockFile, electionFile]) protobuf.parse(file, definitions, { keepCase: true });
+for (const file of [...etcdFiles, rangeStreamFile, lockFile, electionFile])
+  protobuf.parse(file, definitions, { keepCase: true });
+definitions
+  .lookupService('etcdserverpb.KV')
+  .add(new protobuf.Method('RangeStream', 'rpc', 'RangeRequest', 'RangeStreamResponse', false, true));
 definitions.resolveAll();

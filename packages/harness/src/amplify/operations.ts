@@ -100,11 +100,13 @@ export function listOperations(api: Api, cluster: Welcome): ApiOperation<PlainRe
         return { ...request, transport: 'grpc', describe: () => describeCall(method, request.body) };
       },
     },
-    {
-      name: `JSON ${method.path}`,
-      transport: 'http',
-      generate: (values) => overHttp(generateGatewayRequest(Object.assign(values, { leaseOffset }), method)),
-    },
+    ...method.jsonPaths.slice(0, 1).map(
+      (): ApiOperation<PlainRequest> => ({
+        name: `JSON ${method.path}`,
+        transport: 'http',
+        generate: (values) => overHttp(generateGatewayRequest(Object.assign(values, { leaseOffset }), method)),
+      }),
+    ),
   ]);
   return [...carried, ...native, ...http, ...etcd];
 }

@@ -13,6 +13,7 @@ type Message = readonly (readonly [Field, readonly Value[]])[];
 type Value = bigint | Buffer | Message;
 
 const methods = weighted([...methodsByGrpcPath.values()], ({ request }) => request.definition.fieldsArray.length);
+const jsonMethods = methods.filter(({ jsonPaths }) => jsonPaths.length > 0);
 
 /** etcd reports these mistakes of a client as `Unknown` or `Internal`, which its gateway turns into status 500. */
 const etcdErrors = /election: no|mutex: session|field must be provided|etcdserver: |unmarshall|call ended|grpc-timeout/;
@@ -100,7 +101,10 @@ export function generateGrpcRequest(
   return { operation: `gRPC ${method.path}`, method: 'POST', path: method.path, headers, body, call: method };
 }
 
-export function generateGatewayRequest(values: FuzzValues, method: Method = values.random.pick(methods)): HttpRequest {
+export function generateGatewayRequest(
+  values: FuzzValues,
+  method: Method = values.random.pick(jsonMethods),
+): HttpRequest {
   const { messages, metadata } = generateCall(values, method);
   const path = values.random.pick(method.jsonPaths);
   const body = values.corrupt('body', Buffer.from(messages.map((message) => toJson(values, message)).join('\n')));
