@@ -193,6 +193,20 @@ test('values read from disk are cached, except in large scans', () => {
   assert.deepEqual(readsOf(range(between('many/1002', 'many0'))), [32, 0], 'many keys, but few bytes');
 });
 
+test('a page does not evict its own cached values, which its last step would have to read all at once', () => {
+  const member = new MachineMember();
+  const value = 'v'.repeat(8 * kib);
+  for (const prefix of 'abc') for (let i = 0; i < 50; i++) member.do(put(`${prefix}${i}`, value));
+  member.checkpoint();
+  Object.assign(member.store, { cacheBytes: 100 * value.length });
+  member.restart();
+  // This fills the cache, and the values of `a` are the oldest in it.
+  for (const keys of [between('a', 'b'), between('c', 'd')]) member.machine.query(range(keys));
+  member.store.reads = 0;
+  member.machine.query(range(between('a', 'c')));
+  assert.equal(member.store.reads, 50);
+});
+
 test('a delete at the compacted revision is still delivered to a watch from there (etcd#18089, #19179)', () => {
   const member = new MachineMember();
   member.do(put('a', '1'));

@@ -43,8 +43,9 @@ export class ValueCache {
     return this.#segmentAt(address)?.subarray(offset, offset + length) ?? null;
   }
 
+  /** Counts as a use, so that the value is likely to be there when the caller reads it. */
   has(version: Version): boolean {
-    return this.#segments.has(Math.floor(this.#addresses.get(version) / segmentBytes));
+    return this.#segmentAt(this.#addresses.get(version)) !== undefined;
   }
 
   /** Copies the value into the cache. */
