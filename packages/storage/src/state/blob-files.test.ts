@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { founders, position } from '../../testing/conformance/fixtures.ts';
 import { flipByte, newDirectory, newestFile, reopen } from '../../testing/torture/directories.ts';
-import { minBlobFileBytes, scanBatchBytes, stateGarbageBytes } from '../bounds.ts';
+import { maxBlobFileBytes, minBlobFileBytes, scanBatchBytes, stateGarbageBytes } from '../bounds.ts';
 import { createReadOnlyCopy } from '../directory/read-only-copy.ts';
 import type { Storage } from '../storage.ts';
 
@@ -70,21 +70,48 @@ test('an export keeps the files that it needs, and no later ones', async (contex
   assert.deepEqual(blobs(), []);
 });
 
-test('files that are mostly garbage leave the disk without further writes', async (context) => {
-  const all = range(0, (1.25 * stateGarbageBytes) / valueBytes);
-  const { blobs, directory, storage } = await setUp(context, all.length);
-  const filesBefore = blobs().length;
-  const kept = all.filter((number) => number % 32 === 0);
-  await write(
-    storage,
-    [],
-    all.filter((number) => number % 32 !== 0),
-  );
-  while (blobs().length > 0.85 * filesBefore) await sleep(10);
+test('overlapping exports do not keep a file that neither needs anymore', async (context) => {
+  const { blobs, storage } = await setUp(context, 8);
+  const first = await storage.snapshots.export();
+  await write(storage, range(8, 16), range(0, 8));
+  await storage.snapshots.export();
+  await first.release();
+  assert.deepEqual(blobs(), ['000002.blob']);
+});
+
+test('sparse files are rewritten as soon as no export needs them, and do not flood LevelDB', async (context) => {
+  const all = range(0, (1.5 * stateGarbageBytes) / valueBytes);
+  const { blobs, directory, folder, storage } = await setUp(context, all.length);
+  const filesBefore = blobs();
+  const exported = await storage.snapshots.export();
+  const [kept, removed] = [all.filter((number) => number % 4 === 0), all.filter((number) => number % 4 > 0)];
+  await write(storage, [], removed);
+  // A relocation would run before this checkpoint.
+  await write(storage, []);
+  assert.deepEqual(blobs(), filesBefore);
+  await exported.release();
+  while (blobs().includes('000004.blob')) await sleep(10);
   await storage.close();
+  const others = readdirSync(folder).filter((name) => !name.endsWith('.blob'));
+  const levelBytes = others.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
+  assert.ok(levelBytes < 2 * minBlobFileBytes, `LevelDB has ${levelBytes} bytes`);
   const reopened = await reopen(directory);
   await assertContents(reopened, kept);
   await reopened.close();
+});
+
+test('relocation keeps up with large checkpoints that follow each other without a pause', async (context) => {
+  const [filesPerStep, valuesPerFile] = [4, maxBlobFileBytes / valueBytes];
+  const valuesOf = (step: number): number[] =>
+    range(step * filesPerStep * valuesPerFile, (step + 1) * filesPerStep * valuesPerFile);
+  const { blobs, storage } = await setUp(context, valuesOf(0).length);
+  for (let step = 1; step < 16; step++) {
+    const removed = valuesOf(step - 1).filter((number) => number % valuesPerFile > 0);
+    await write(storage, valuesOf(step), removed);
+  }
+  const files = blobs().length;
+  await storage.close();
+  assert.ok(files <= stateGarbageBytes / maxBlobFileBytes + 4 * filesPerStep, `${files} files are left`);
 });
 
 test('a start deletes a file that a crash has left, but a read-only copy leaves it alone', async (context) => {

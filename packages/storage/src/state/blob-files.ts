@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { open, readdir, readFile, unlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { crc32 } from '@node-rs/crc32';
 import { maxBlobFileBytes, minBlobBytes, minBlobFileBytes, stateGarbageBytes } from '../bounds.ts';
@@ -36,7 +36,8 @@ export class BlobFiles {
   readonly #changed = new Set<Summary>();
   /** Files without a summary, which an open view may still read. */
   readonly #obsolete = new Set<number>();
-  readonly #views = new Set<{ readonly lastNumber: number }>();
+  /** The files of each open view. */
+  readonly #views = new Set<ReadonlySet<number>>();
   #lastNumber = 0;
 
   /** The result has no files until `load`. `seed` is from `frameSeed`. */
@@ -55,7 +56,7 @@ export class BlobFiles {
     }
     const { location } = this.#level;
     for (const name of await readdir(location))
-      if (blobFileName.test(name) && !this.#files.has(Number.parseInt(name, 10))) await rm(join(location, name));
+      if (blobFileName.test(name) && !this.#files.has(Number.parseInt(name, 10))) await unlink(join(location, name));
   }
 
   /** Returns the first damage that two reads in a row find, or `null`. */
@@ -110,7 +111,7 @@ export class BlobFiles {
 
   /** Keeps the present files until the returned function is called. */
   pin(): () => Promise<void> {
-    const view = { lastNumber: this.#lastNumber };
+    const view = new Set(this.#files.keys());
     this.#views.add(view);
     return async () => {
       this.#views.delete(view);
@@ -167,14 +168,20 @@ export class BlobFiles {
 
   // Freeing space
 
-  /** Whether partly used files waste enough space to empty one. */
-  get isWasteful(): boolean {
+  /** Whether partly used files waste enough space to empty one, and no open view would keep it on disk. */
+  get isRelocationDue(): boolean {
+    if (this.#views.size > 0) return false;
+    const { totalBytes, usedBytes } = this.usage;
+    return totalBytes - usedBytes >= Math.max(stateGarbageBytes, usedBytes / 2);
+  }
+
+  get usage(): { readonly totalBytes: number; readonly usedBytes: number } {
     let [totalBytes, usedBytes] = [0, 0];
     for (const { bytes, liveBytes } of this.#files.values()) {
       totalBytes += bytes;
       usedBytes += liveBytes;
     }
-    return totalBytes - usedBytes >= Math.max(stateGarbageBytes, usedBytes / 2);
+    return { totalBytes, usedBytes };
   }
 
   /** Returns the live records of the file with the most garbage. Writing them again empties it. */
@@ -196,10 +203,10 @@ export class BlobFiles {
 
   async #deleteObsolete(): Promise<void> {
     for (const number of this.#obsolete) {
-      if ([...this.#views].some(({ lastNumber }) => number <= lastNumber)) continue;
+      if ([...this.#views].some((view) => view.has(number))) continue;
       this.#obsolete.delete(number);
       // The next start deletes a file that is left.
-      await rm(this.#pathOf(number)).catch(() => {});
+      await unlink(this.#pathOf(number)).catch(() => {});
     }
   }
 

@@ -13,7 +13,7 @@ import { type CheckpointRecord, encodeCheckpoint } from './checkpoint-record.ts'
 import { assertCheckpoint } from './checkpoint-rules.ts';
 import { frameSeed, frameValue, throwReadError, verifyValue } from './frame.ts';
 import { checkpointKey, dataKey } from './keys.ts';
-import { StateView } from './state-view.ts';
+import { StateView, type ViewOptions } from './state-view.ts';
 
 /** Space in LevelDB that a change has freed. */
 interface Garbage {
@@ -69,9 +69,7 @@ export class LevelState implements StateGeneration {
     try {
       await this.#queue.run(async () => {
         const changes = withoutRepeatedBulk(next.changes);
-        await this.#poison.guard('the state', async () =>
-          this.#write(encodedCheckpoint, changes, await this.#blobs.write(changes)),
-        );
+        await this.#poison.guard('the state', async () => this.#write(encodedCheckpoint, changes));
         this.#record = record;
       });
       void this.#emptySparseFiles();
@@ -94,7 +92,7 @@ export class LevelState implements StateGeneration {
 
   async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
     this.#assertOpen();
-    const view = this.#openView(true);
+    const view = this.#openView({ fillCache: true });
     try {
       for await (const batch of view.scan()) {
         yield batch;
@@ -111,7 +109,7 @@ export class LevelState implements StateGeneration {
     return this.#queue.run(async () => {
       this.#assertOpen();
       assertUse(this.checkpointed !== null, 'cannot export a snapshot before the first checkpoint');
-      const source = this.#openView(false);
+      const source = this.#openView({ fillCache: false, onRelease: () => void this.#emptySparseFiles() });
       return { checkpoint: this.checkpointed, source, bytes: await source.sizeFrom(new Uint8Array(0)) };
     });
   }
@@ -134,11 +132,8 @@ export class LevelState implements StateGeneration {
    * Builds one atomic batch in slices, so that a large checkpoint does not delay heartbeats. A chained batch allows
    * that, and takes 1.5 µs per record where an array of operations takes 15 µs.
    */
-  async #write(
-    encodedCheckpoint: Buffer,
-    changes: readonly StateChange[],
-    pointers?: ReadonlyMap<StateChange, Uint8Array>,
-  ): Promise<void> {
+  async #write(encodedCheckpoint: Buffer, changes: readonly StateChange[]): Promise<void> {
+    const pointers = await this.#blobs.write(changes);
     const garbage: Garbage[] = [];
     await using batch = this.#level.batch();
     // This goes first because it contains the store UUID, which `readBlockLog` looks for at the start of a batch.
@@ -152,7 +147,7 @@ export class LevelState implements StateGeneration {
       const { isBulk = false, key, value } = change;
       const freedBytes = isBulk && this.#blobs.release(key) ? pointerBytes : change.freedBytes;
       if (freedBytes !== undefined) garbage.push({ key, bytes: freedBytes });
-      const stored = value && (pointers?.get(change) ?? frameValue(key, value, this.#seed));
+      const stored = value && (pointers.get(change) ?? frameValue(key, value, this.#seed));
       if (stored === null) batch.del(dataKey(key));
       else batch.put(dataKey(key), stored);
       slice.records += 1;
@@ -171,26 +166,33 @@ export class LevelState implements StateGeneration {
     resume();
   }
 
-  /** Moves the values that outlive most of their blob file into LevelDB. Checkpoints get their turn after each file. */
+  /**
+   * Rewrites the values that remain in sparse blob files, taking turns with checkpoints. Each turn frees more than they
+   * have added since the last one, so the files shrink under any load.
+   */
   async #emptySparseFiles(): Promise<void> {
     if (this.#isEmptying) return;
     this.#isEmptying = true;
-    const emptyOne = async (): Promise<void> => {
-      if (!this.#blobs.isWasteful) return;
-      const changes = (await this.#blobs.readSparsest()).map(({ key, value }) => ({ key, value, isBulk: true }));
-      await this.#write(encodeCheckpoint(this.#record), changes);
+    const blobs = this.#blobs;
+    const isDue = (): boolean => !this.#closed && blobs.isRelocationDue;
+    let previousBytes = blobs.usage.totalBytes;
+    const takeTurn = async (): Promise<void> => {
+      while (isDue() && blobs.usage.totalBytes >= previousBytes) {
+        const changes = (await blobs.readSparsest()).map(({ key, value }) => ({ key, value, isBulk: true }));
+        await this.#write(encodeCheckpoint(this.#record), changes);
+      }
+      previousBytes = blobs.usage.totalBytes;
     };
     try {
-      while (!this.#closed && this.#blobs.isWasteful)
-        await this.#queue.run(async () => this.#poison.guard('the state', emptyOne));
+      while (isDue()) await this.#queue.run(async () => this.#poison.guard('the state', takeTurn));
     } catch {
       // The failure has poisoned the state, so the next call reports it.
     }
     this.#isEmptying = false;
   }
 
-  #openView(fillCache: boolean): StateView {
-    return new StateView(this.#level, { seed: this.#seed, fillCache, reclaimer: this.#reclaimer, blobs: this.#blobs });
+  #openView(options: Pick<ViewOptions, 'fillCache' | 'onRelease'>): StateView {
+    return new StateView(this.#level, { ...options, seed: this.#seed, reclaimer: this.#reclaimer, blobs: this.#blobs });
   }
 
   #assertOpen(): void {

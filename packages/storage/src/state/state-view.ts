@@ -17,6 +17,7 @@ export interface ViewOptions {
   /** Paused until the view is released. */
   readonly reclaimer: SpaceReclaimer;
   readonly blobs: BlobFiles;
+  readonly onRelease?: () => void;
 }
 
 /** A read for an export ends after this many records, or after one chunk's worth of bytes. */
@@ -70,6 +71,7 @@ export class StateView implements RecordSource {
     await this.#snapshot.close();
     this.#resumeReclaimer();
     await this.#unpinBlobs();
+    this.#options.onRelease?.();
   }
 
   #rangeFrom(from: Uint8Array, batchBytes: number): Range {
