@@ -38,7 +38,7 @@ const maxDocumentKeyBytes = limits.maxKeyBytes - 256;
  * before anything about it can show in an error. Throws POLICY_VIOLATION for a malformed key or record.
  */
 export async function changesOf(
-  { inTurn, stored, writes }: ReviewRequest,
+  { inTurn, stored, writes, writtenValue }: ReviewRequest,
   authorize: (key: Uint8Array) => void,
 ): Promise<ReadonlyMap<string, DocumentChanges>> {
   const entries = new Map(stored.map((entry) => [textOf(entry.key), entry]));
@@ -69,8 +69,23 @@ export async function changesOf(
   });
   const documents = new Map<string, DocumentChanges>();
   // A small write can make the member parse megabytes of stored records.
-  for (const key of keys) documents.set(key, await inTurn(() => describe(key)));
+  for (const key of keys) documents.set(key, await inTurn(() => withLiveRelease(describe(key), writtenValue)));
   return documents;
+}
+
+/**
+ * A release that never completed has overwritten the record of the live one. For a write that undoes the live one, this
+ * puts that record back as `release.before`, so that all rules of an ordinary undo apply.
+ */
+function withLiveRelease(changes: DocumentChanges, writtenValue: ReviewRequest['writtenValue']): DocumentChanges {
+  const { document, key, release } = changes;
+  if (!document.isWritten || !release.isWritten) return changes;
+  if (release.before?.state !== 'rolled-back' || release.after?.state !== 'rolled-back') return changes;
+  const bytes = writtenValue(bytesOf(releaseKey(key)), document.revision);
+  const live = bytes && parseRelease(key, bytes);
+  // Comparing the texts here also keeps the review from holding more than the write has paid for.
+  if (live?.state !== 'completed' || live.text !== documentText(document.after)) return changes;
+  return { ...changes, release: { ...release, before: live, revision: document.revision } };
 }
 
 type Parse<Value> = (bytes: Uint8Array) => Value;

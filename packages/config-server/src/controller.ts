@@ -215,9 +215,10 @@ function canAdvance({ policy, release }: StoredDocument): boolean {
 }
 
 /** Returns the reason that the history shows. A completion is written by the leader, so it names the people. */
-function describe({ approver, author, reason }: Release, { outcome, state, steps }: ReleaseChange): string {
+function describe({ approver, author, comment, reason }: Release, { outcome, state, steps }: ReleaseChange): string {
   if (state !== 'completed') return outcome ?? `step ${(steps?.[0]?.index ?? 0) + 1} of the rollout`;
   const released = author === null ? 'released' : `released by ${author}`;
   const people = approver === undefined ? released : `${released}, approved by ${approver}`;
-  return reason === null ? people : `${people}: ${reason}`;
+  const story = reason === null ? people : `${people}: ${reason}`;
+  return comment === undefined ? story : `${story} (${approver}: ${comment})`;
 }

@@ -92,6 +92,7 @@ const releaseShape = z.strictObject({
   emergency: z.enum(['rollback', 'kill-switch']).optional(),
   switchedOff: text(configLimits.maxFlagNameBytes).optional(),
   approver: principal.optional(),
+  comment: reason.optional(),
   id: integer(1).optional(),
   step: z
     .strictObject({

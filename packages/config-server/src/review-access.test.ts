@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { createToken, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
+import { once } from '@conclave/client/jobs';
 import {
   approveRelease,
   deleteConfig,
@@ -103,6 +104,8 @@ test('the roles of a namespace suffice for a rollout, and let people see the loc
   assert.deepEqual([(await cluster.ended(ana)).release.state, web.value], ['completed', 2]);
   await rollbackConfig(ana, 'limits');
 
+  for (const own of ['cart', 'config', 'config0', 'visits']) await app.put(own, '1');
+  await once(app, 'migration', () => {});
   await app.lock('checkout');
   await cluster.admin.lock('shopping');
   const names: string[] = [];
@@ -118,7 +121,7 @@ test('the roles of a namespace reach no policy and no other namespace, and its a
   await assert.rejects(approve(app.namespace('shop/')));
   await assert.rejects(app.put(releaseKey(key), '{}'), denied);
   await assert.rejects(rollbackConfig(app.namespace('shop/'), 'limits'), denied);
-  await refused(app.put(key, '3'), 'open-release');
+  for (const document of [key, 'shop/config/new']) await assert.rejects(app.put(document, '3'), denied);
   await assert.rejects(ana.put(`conclave/instances/${key}@live/forged`, '{}'), denied);
   for (const client of [app, ana, reviewer]) {
     await assert.rejects(client.put(policyKey(key), '{}'), denied);
@@ -135,6 +138,45 @@ test('the roles of a namespace reach no policy and no other namespace, and its a
   await assert.rejects(app.put('conclave/instances/shop/2', ''), { code: 'LIMIT_EXCEEDED' });
   for (const namespace of ['shop', 'shop:', 'conclave/', 'shop/config/'])
     await assert.rejects(setNamespaceRoles(cluster.admin, namespace), /the namespace must/);
+});
+
+test('past a later proposal, an editor can restore the value before the live release, and no other', async () => {
+  await using cluster = await ConfigCluster.start();
+  const roles = await setUpShop(cluster);
+  const [ana, bo] = [roles.editor.namespace('shop/'), roles.reviewer.namespace('shop/')];
+  await cluster.follow(roles.app.namespace('shop/'), { id: 'web' });
+  const versions = [await inspectConfig(ana, 'limits')];
+  for (const text of ['2', '3']) {
+    await propose(ana, text);
+    await approve(bo);
+    await cluster.ended(ana);
+    versions.push(await inspectConfig(ana, 'limits'));
+  }
+  const [first = 0, second = 0, third = 0] = versions.map(({ revisions }) => revisions.text);
+  const restore = async (to: number): Promise<unknown> => {
+    const result = await rollbackConfig(ana, 'limits', { to });
+    return [result.ok && result.proposed, (await inspectConfig(ana, 'limits')).text];
+  };
+  /** Claims to undo each earlier record, including the rejected one. */
+  const forge = async (value: string): Promise<void> => {
+    const current = await inspectConfig(ana, 'limits');
+    for (const { release } of [...versions.slice(1), current]) {
+      const record = JSON.stringify({ ...release, state: 'rolled-back', outcome: 'forged', text: current.text });
+      const then = [
+        { put: key, value },
+        { put: releaseKey(key), value: record },
+      ];
+      await refused(roles.editor.txn({ then }), 'transition');
+    }
+  };
+  assert.deepEqual(await restore(first), [true, '3']);
+  await rollbackConfig(ana, 'limits');
+  await assert.rejects(rollbackConfig(ana, 'limits'), { code: 'NOT_FOUND' });
+  for (const value of ['1', '4']) await forge(value);
+  await propose(ana, '4');
+  assert.deepEqual(await restore(second), [false, '2']);
+  for (const value of ['1', '3', '4']) await forge(value);
+  assert.deepEqual(await restore(third), [true, '2']);
 });
 
 test('R3: the permission for a record gives no access to its document', async () => {

@@ -1,7 +1,7 @@
 // The rules for writes to managed documents, policies and releases. R1 to R8 are listed in
 // docs/internals/configuration.md.
 import type { Schema } from '@conclave/config';
-import { isOpen, requiresRelease } from '@conclave/config/internal';
+import { isOpen, policyKey, requiresRelease } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { describeGrant, findPlaintext, limits, marksOf, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
@@ -98,7 +98,7 @@ function checkLifetime({ document, key, policy, release }: DocumentChanges): voi
     throw violation(
       'delete',
       key,
-      `${key} is managed: delete it together with its policy, as \`conclave config delete\` does`,
+      `${key} is managed: \`conclave config delete\` removes it, and needs keys write on "${policyKey(key)}"`,
     );
 }
 

@@ -66,7 +66,7 @@ test('a second rollback does not withdraw the proposal of the first, but one to 
   await rollbackConfig(client, 'twice');
   await assert.rejects(rollbackConfig(client, 'twice'), {
     ...notFound,
-    message: /already rolling config\/twice back/,
+    message: /already proposed/,
   });
   assert.equal((await inspectConfig(client, 'twice')).release?.text, '"good"');
   await rollbackConfig(client, 'twice', { to: bad });
@@ -110,6 +110,29 @@ test('a release is not undone if another of its documents has changed since', as
   await assert.rejects(rollbackConfig(client, 'left'), { ...notFound, message: /config\/right has changed since/ });
 });
 
+test('restoring the value before a release undoes all its documents, and ends their open releases', async () => {
+  const names = ['front', 'back'];
+  for (const name of names) {
+    await manage(client, name, { rollout });
+    await cluster.follow(client, { id: name }, name);
+  }
+  const to = (await inspectConfig(client, 'front')).revision;
+  await setConfigs(
+    client,
+    names.map((name) => ({ name, text: '2' })),
+  );
+  await cluster.ended(client, 'front');
+  // Nothing follows this document, so the release stays open.
+  await manage(client, 'side', { rollout });
+  await setConfigs(
+    client,
+    ['back', 'side'].map((name) => ({ name, text: '3' })),
+  );
+  const result = await rollbackConfig(client, 'front', { to });
+  assert.deepEqual(result.ok && result.ended, ['config/back', 'config/side']);
+  assert.deepEqual([await stored('front'), await stored('back')], ['1', '1']);
+});
+
 test('a rollback yields to a concurrent write, and follows a policy that appears during the call', async () => {
   let meanwhile: (() => Promise<unknown>) | null = null;
   const validator: Validate = async (validation) => {
@@ -147,7 +170,7 @@ test('a rollback skips writes that changed nothing, undoes a deletion, and recor
   const [latest] = (await listConfigHistory(client, 'plain')).revisions;
   assert.deepEqual([latest?.author, latest?.reason, latest?.emergency], ['ann', 'slow', 'rollback']);
   const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first, keptOff: [] };
-  assert.deepEqual(result, { ...expected, changed: true, proposed: false, previous: null });
+  assert.deepEqual(result, { ...expected, changed: true, proposed: false, ended: [], previous: null });
   assert.deepEqual(await rollbackConfig(client, 'plain', { to: first }), { ...result, changed: false });
   await client.delete('config/plain');
   await rollbackConfig(client, 'plain');

@@ -28,6 +28,7 @@ const fields: readonly Field[] = [
   'emergency',
   'switchedOff',
   'approver',
+  'comment',
   'id',
   'step',
   'outcome',
@@ -36,7 +37,7 @@ const fields: readonly Field[] = [
 /** The fields that each transition may change. A new release starts from an empty record. */
 const changeable: Readonly<Record<Transition, readonly Field[]>> = {
   propose: ['state', 'documents', 'text', 'author', 'authorSub', 'reason', 'emergency'],
-  approve: ['approver'],
+  approve: ['approver', 'comment'],
   advance: ['state', 'id', 'step'],
   complete: ['state', 'id', 'text'],
   withdraw: ['state', 'outcome'],
@@ -46,7 +47,7 @@ const changeable: Readonly<Record<Transition, readonly Field[]>> = {
 };
 
 /** Room for the fields that a record gains after its proposal, even if every character needs an escape. */
-const recordGrowthBytes = 16_384;
+const recordGrowthBytes = 24_576;
 
 /** Returns the transition that the command makes, or `null` if it puts no release. Throws if it is not allowed. */
 export function checkTransition(

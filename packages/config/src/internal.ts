@@ -14,6 +14,8 @@ export * from './fleet.ts';
 export { readVersions } from './history.ts';
 export { childrenOf, compactText, fieldsOf, type JsonNode, locateJson, textOf } from './json-text.ts';
 export { whyNoKillSwitch } from './kill-switch.ts';
+export { findRevivedFlags } from './killed-flags.ts';
+export { findLiveRelease, undoLiveRelease } from './live-release.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';

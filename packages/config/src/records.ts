@@ -56,6 +56,8 @@ export interface Release {
   readonly switchedOff?: string;
   /** The principal that approved it. */
   readonly approver?: string;
+  /** The `reason` that the approver gave. */
+  readonly comment?: string;
   /** Names the release in the keys of its reports. Set when it starts. */
   readonly id?: number;
   /** The latest step that the rollout has reached. Each document has its own, with the same `index`. */

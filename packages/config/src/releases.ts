@@ -31,7 +31,8 @@ export type ReleaseResult =
   | { readonly ok: false };
 
 /**
- * Approves the proposed release of a document, which includes all its other documents.
+ * Approves the proposed release of a document, which includes all its other documents. The release keeps the
+ * `reason` as its `comment`.
  * @throws `NOT_FOUND` if no release waits for approval.
  * @throws `POLICY_VIOLATION` if the caller is the author, lacks the policy's role or is not one of its `people`.
  */
@@ -41,7 +42,7 @@ export async function approveRelease(client: Client, name: string, options: Appr
   return changeRelease(client, name, ifRevision, write, ([{ key, policy, release }], principal) => {
     // A member refuses an approval without credentials, and says why.
     if (release?.state === 'proposed' && release.approver === undefined && policy?.approval !== undefined)
-      return { approver: principal ?? 'nobody' };
+      return { approver: principal ?? 'nobody', ...(write.reason ? { comment: write.reason } : {}) };
     throw new ConclaveError('NOT_FOUND', `${key} has no release that waits for approval`);
   });
 }
@@ -56,8 +57,9 @@ export async function undoRelease(
   return changeRelease(client, name, ifRevision, options, (documents, principal) => {
     const author = principal ?? unwrap(client).author;
     const [{ key, release, revisions }] = documents;
-    if (release === null || release.state === 'rolled-back')
-      throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
+    if (release === null) throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
+    if (release.state === 'rolled-back')
+      throw new ConclaveError('NOT_FOUND', `the latest release of ${key} has already ended (${release.outcome})`);
     if (!isOpen(release) && release.emergency === 'rollback')
       throw new ConclaveError('NOT_FOUND', `${key} is already rolled back`);
     if (release.emergency === 'kill-switch')

@@ -39,9 +39,7 @@ export async function setNamespaceRoles(
   };
   const editing = editorGrants(namespace);
   const roles = new Map([names.editor, names.reviewer].map((role) => [role, editing]));
-  const scope = scopeOf(namespace);
-  if (names.app !== null)
-    roles.set(names.app, [`keys read,write ${scope}`, ...lockAreas.map((area) => `${area} hold ${scope}`)]);
+  if (names.app !== null) roles.set(names.app, appGrants(namespace));
   const taken = (await listRoles(client, read)).find(
     (role) => roles.has(role.name) && role.grants.join() !== roles.get(role.name)?.join(),
   );
@@ -61,6 +59,18 @@ function checkNamespace(namespace: string): void {
   // Otherwise its roles could cover longer names, and its documents would lose their history after a day.
   if (!namespace.endsWith('/')) refuse('end with /');
   if (!isNamespace(namespace)) refuse(`be outside conclave/ and not contain ${configKeys.document}`);
+}
+
+/** Grants cannot exclude a prefix, so the application writes the keys before and after the documents. */
+function appGrants(namespace: string): string[] {
+  const [scope, documents] = [scopeOf(namespace), scopeOf(namespace + configKeys.document)];
+  const after = (prefix: string): string => prefix.replace(/\/$/, '0');
+  const writable = [`${scope} .. ${documents}`, `${after(documents)} .. ${after(scope)}`, configKeys.instances + scope];
+  return [
+    `keys read ${scope}`,
+    ...writable.map((range) => `keys write ${range}`),
+    ...lockAreas.map((area) => `${area} hold ${scope}`),
+  ];
 }
 
 function editorGrants(namespace: string): string[] {

@@ -7,6 +7,7 @@ import {
   needsValue,
   type Rules,
   revisionNumber,
+  toExactText,
   unwrap,
   writeRules,
 } from '@conclave/client/internal';
@@ -16,7 +17,8 @@ import { replaceDocument, type SetOptions } from './documents.ts';
 import { describeFlagChanges } from './flags/flag-changes.ts';
 import { withFlagOff } from './flags/flags.ts';
 import { listConfigHistory } from './history.ts';
-import { isOpen, policyKey, type ReleaseState, releaseKey } from './records.ts';
+import { findLiveRelease, undoLiveRelease } from './live-release.ts';
+import { isOpen, policyKey, type ReleaseState, releaseKey, requiresRelease } from './records.ts';
 import { undoRelease } from './releases.ts';
 import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
 
@@ -49,7 +51,12 @@ export type RollbackResult =
       readonly restored: Revision | null;
       /** The flags that stay off because of a kill switch, although the restored revision has them on. */
       readonly keptOff: readonly string[];
-      /** The state that the release was in, or `null` if a value was restored. */
+      /** The whole keys of the documents whose open release had to end, so that an earlier one could be undone. */
+      readonly ended: readonly string[];
+      /**
+       * The state that the release was in, or `null` if a value was restored. If it was `proposed` or `rolling`, the
+       * documents keep their values.
+       */
       readonly previous: ReleaseState | null;
     }
   | { readonly ok: false };
@@ -70,6 +77,9 @@ const rollbackRules: Rules<RollbackOptions> = {
 /**
  * Undoes the latest change of a document. A release is withdrawn or undone in all its documents, without approval or
  * steps. Any other value is restored as `setConfigs` would write it. This works when disks or quotas are full.
+ *
+ * If `to` has the value before the release that is live, that release is undone at once too, even if others were
+ * proposed since. Any open release of its documents then ends.
  * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback, a forced change and a
  * kill switch.
  * @throws `COMPACTED` if the revision `to` is no longer available.
@@ -87,7 +97,7 @@ export async function rollbackConfig(
   const stored = await readIfAllowed(client, key, call);
   const undo = async (revision: Revision | undefined): Promise<RollbackResult> => {
     const result = await undoRelease(client, name, revision, call);
-    return result.ok ? { ...result, changed: true, proposed: false, restored: null, keptOff: [] } : result;
+    return result.ok ? { ...result, changed: true, proposed: false, restored: null, keptOff: [], ended: [] } : result;
   };
   if (
     to === undefined &&
@@ -95,8 +105,10 @@ export async function rollbackConfig(
     stored.text !== null &&
     stored.revisions.release >= stored.revisions.text
   ) {
-    if (ifRevision === undefined && (await isUnderWay(client, name, stored, call)))
-      throw new ConclaveError('NOT_FOUND', `a release is already rolling ${key} back`);
+    if (ifRevision === undefined && (await isUnderWay(client, name, stored, call))) {
+      const state = stored.release?.state === 'rolling' ? 'rolling out' : 'proposed';
+      throw new ConclaveError('NOT_FOUND', `a rollback of ${key} is already ${state}, but is not live yet`);
+    }
     return undo(ifRevision);
   }
   const current = await client.get(documentKey(name), call);
@@ -107,12 +119,18 @@ export async function rollbackConfig(
   if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
   const { keptOff, value } = await keepKillSwitches(client, name, current, old, call);
-  const restoration = { documents: [key], restored: old.modRevision, keptOff, previous: null };
+  const restoration = { documents: [key], restored: old.modRevision, keptOff, ended: [], previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
     if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text)
       return undo(stored.revisions.release);
     return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
+  }
+  const live = force || !requiresRelease(stored?.policy ?? null) ? null : await findLiveRelease(client, name, call);
+  if (live !== null && live.revision === current?.modRevision && live.release.text === toExactText(value)) {
+    const result = await undoLiveRelease(client, name, live.revision, call);
+    const undone = { documents: live.release.documents, restored: null, keptOff, previous: 'completed' } as const;
+    return result.ok ? { ...result, changed: true, proposed: false, ...undone } : result;
   }
   const reason = call.reason ?? `rollback to revision ${old.modRevision}`;
   const result = await replaceDocument(client, name, current, value, {

@@ -4,7 +4,7 @@ import { type Release, type ReleaseRecord, releaseKey, type Step } from './recor
 import { recordsUnchanged, type StoredDocument } from './stored-document.ts';
 
 /** The fields of a release that change after its proposal. */
-export interface ReleaseChange extends Partial<Pick<Release, 'state' | 'approver' | 'id' | 'outcome'>> {
+export interface ReleaseChange extends Partial<Pick<Release, 'state' | 'approver' | 'comment' | 'id' | 'outcome'>> {
   /** The new step of each document. */
   readonly steps?: readonly Step[];
 }

@@ -206,6 +206,8 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   };
   /** Reads a key that is not in `stored`. A later change of that key does not outdate the verdict. */
   readonly storedValue: (key: Uint8Array) => Uint8Array | null;
+  /** Returns the value that a past revision has put into a key, or `null` if the history has none. */
+  readonly writtenValue: (key: Uint8Array, revision: number) => Uint8Array | null;
   /** Identifies the sender for fair scheduling. */
   readonly client: string;
   /** Whether the write is an emergency, which must not wait behind a flood of others. */

@@ -257,6 +257,14 @@ export class StateMachine {
     return version === null ? null : this.#state.keys.entry(version).value;
   }
 
+  /** Returns the value that `revision` has put into a key, or `null` if it has put none or that is not retained. */
+  writtenValue(key: Uint8Array, revision: Revision): Uint8Array | null {
+    this.#assertHealthy();
+    const { keys } = this.#state;
+    const version = keys.putAt(keys.latest(key), revision);
+    return version !== null && keys.revision(version) === revision ? keys.value(version) : null;
+  }
+
   hasKeysWithPrefix(prefix: string): boolean {
     return this.#state.keys.count({ low: prefix, high: prefixEnd(prefix) }) > 0;
   }

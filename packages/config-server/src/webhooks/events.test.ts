@@ -25,7 +25,7 @@ test('the data of each type of event has its documented fields', () => {
     fieldsOf(releaseEvent('a', change, { ...release, ...more }, null));
   const common = 'revision documents author reason approver';
   assert.equal(ofRelease({ state: 'proposed' }), `${common} approval`);
-  assert.equal(ofRelease({ state: 'proposed', approver: 'bo' }), common);
+  assert.equal(ofRelease({ state: 'proposed', approver: 'bo' }), `${common} comment`);
   assert.equal(ofRelease({ state: 'completed' }), common);
   assert.equal(ofRelease({ state: 'rolled-back', outcome: 'rejected' }), `${common} cause step by comment`);
   const policy = policyEvent('a', change, false);

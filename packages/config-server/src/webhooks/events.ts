@@ -52,7 +52,11 @@ export function releaseEvent(
   const whose = `${nameOf(author)}'s ${subject}`;
   if (state === 'rolling') return null;
   if (state === 'completed') return event('release.completed', `${whose} is now live.`);
-  if (state === 'proposed' && approver !== null) return event('release.approved', `${approver} approved ${whose}.`);
+  if (state === 'proposed' && approver !== null) {
+    const { comment = null } = release;
+    const summary = `${approver} approved ${whose}${comment === null ? '.' : `: ${comment}`}`;
+    return event('release.approved', summary, { comment });
+  }
   if (state === 'proposed') {
     const waits = approval === null ? '' : ` It waits for approval by the role ${approval}.`;
     return event('release.proposed', `${nameOf(author)} proposed a ${subject}.${waits}`, { approval });

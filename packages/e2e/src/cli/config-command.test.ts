@@ -82,6 +82,7 @@ test('config history, diff and rollback work across a member restart', {
     documents: ['config/limits'],
     restored: first,
     keptOff: [],
+    ended: [],
     previous: null,
   });
 

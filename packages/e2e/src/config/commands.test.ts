@@ -150,7 +150,7 @@ test('an approval is tied to the proposal that was read, and needs a second prin
   // The first release is still known by its revision.
   await run(`status approved --wait --revision ${Number(first['revision'])}`, 1);
   assert.equal((await json('rollback approved', asReviewer))['previous'], 'completed');
-  assert.match((await run('rollback approved', 1)).stderr, /no release to roll back\. Pass --to/);
+  assert.match((await run('rollback approved', 1)).stderr, /has already ended \(rolled back by .*\)\. Pass --to/);
   assert.equal(await valueOf('approved'), '{"n":1}');
 });
 

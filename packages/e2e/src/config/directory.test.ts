@@ -182,14 +182,10 @@ test('apply proposes once, follows its release on a second run, and respects ano
   writeFiles('team', { 'documents/a.json': '4' });
   await apply('team');
 
-  // Reverting one document and its policy withdraws the release, and proposes the other document again.
-  writeFiles('team', { 'documents/a.json': '1', 'policies/a.json': { rollout, schema: true } });
-  assert.match((await apply('team')).stdout, /^roll back the open release of a$/m);
-  const [a, b] = [await inspectConfig(team, 'a'), await inspectConfig(team, 'b')];
-  assert.deepEqual(
-    [a.release?.state, a.policy?.schema, b.release?.documents],
-    ['rolled-back', true, ['team/config/b']],
-  );
+  // Reverting one document leaves the release open.
+  writeFiles('team', { 'documents/a.json': '1' });
+  assert.match((await apply('team')).stdout, /^the release of a by .* stays open/m);
+  assert.equal((await inspectConfig(team, 'a')).release?.text, '4');
 });
 
 test('neither apply nor a second rollback undoes an emergency change (argo-cd#9570)', async () => {
@@ -240,8 +236,7 @@ test('a commit message does not make a change a rollback, and a rollback to the 
   const state = async (): Promise<unknown> => (await inspectConfig(app, 'a')).release?.state;
   writeFiles('worded', { 'documents/a.json': '2' });
   await apply('worded', 0, ' --reason rollback:plan');
-  writeFiles('worded', { 'documents/a.json': '1' });
-  await apply('worded');
+  await run('rollback a --namespace worded/');
   assert.equal(await state(), 'rolled-back');
 
   await setConfigs(app, [{ name: 'a', text: '3' }]);

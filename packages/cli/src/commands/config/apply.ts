@@ -1,25 +1,24 @@
 import { unwrap } from '@conclave/client/internal';
-import { type DocumentChange, inspectRelease, type ReleaseStatus, rollbackConfig, setConfigs } from '@conclave/config';
+import { type DocumentChange, inspectRelease, type ReleaseStatus, setConfigs } from '@conclave/config';
 import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
-import { type Connection, reason, withClient } from '../../client.ts';
+import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
 import { exitCode, NegativeResult } from '../../exit.ts';
 import { formatCount, printJson, printLine } from '../../output.ts';
 import { jsonDifference, printChanges, printDifferences } from './differences.ts';
 import { type Folder, fileOf } from './directory.ts';
-import { type DocumentFlags, documentFlags, mayRead } from './document.ts';
+import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocuments } from './document.ts';
 import { documentsPrefix } from './listing.ts';
 import type { Action, Change, Plan } from './plan.ts';
 import { followRelease, jsonRelease, printNextSteps, printRelease } from './release-status.ts';
 
-const headings: Readonly<Record<Action, string>> = {
+const headings: Readonly<Record<Exclude<Action, 'keep'>, string>> = {
   create: 'create',
   migrate: 'write, together with its policy,',
   write: 'write',
   propose: 'propose',
   follow: 'already proposed:',
-  withdraw: 'roll back the open release of',
 };
 
 export const apply: Command = command({
@@ -28,8 +27,8 @@ export const apply: Command = command({
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
     'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
     'values. It deletes nothing, and is safe to run again after an interruption.',
-    'If a file has the stable value while a release is open, the command rolls that release back. It refuses a file',
-    'that would undo a rollback or a forced change.',
+    'It never ends an open release: use `config rollback` for that. It refuses a file that would undo a rollback, a',
+    'forced change or a kill switch.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
   arguments: ['DIR'],
@@ -45,12 +44,12 @@ export const apply: Command = command({
   },
   async run(flags, directory) {
     const { makePlan } = await import('./plan.ts');
-    return withClient(flags, async (connection) => {
+    return withDocuments(flags, async (connection) => {
       const { changes, names } = await makePlan(connection, directory, flags.reapply);
       const missing = await findMissing(flags, connection, directory, names);
-      if (!flags.json) printPlan(changes, missing);
+      if (!flags.json) printPlan(flags, changes, missing);
       const proposals = flags.dryRun ? [] : await carryOut(connection, changes);
-      const count = changes.filter(({ value }) => value?.action !== 'follow').length;
+      const count = changes.filter(({ value }) => value?.action !== 'follow' && value?.action !== 'keep').length;
       const summary = `${flags.dryRun ? 'would change' : 'changed'} ${formatCount(count, 'document')}`;
       if (!flags.json) printLine(count === 0 ? 'no changes' : summary);
       const releases = await showReleases(flags, connection, proposals);
@@ -69,24 +68,15 @@ interface Proposal {
 async function carryOut({ call, client }: Connection, changes: readonly Change[]): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
   const last: DocumentChange[] = [];
-  /** The revisions at which releases were rolled back, by the keys of their documents. */
-  const withdrawn = new Map<string, number>();
-  for (const { name, stored, value } of changes) {
-    if (value?.action !== 'withdraw' || withdrawn.has(stored.key)) continue;
-    const result = await rollbackConfig(client, name, { ...call, ifRevision: stored.revisions.release });
-    if (!result.ok) throw outdated(name);
-    for (const key of result.documents) withdrawn.set(key, result.revision);
-  }
   for (const { name, policy, stored, value } of changes) {
-    const { key, revision } = stored;
-    const revisions = { ...stored.revisions, release: withdrawn.get(key) ?? stored.revisions.release };
+    const { key, revision, revisions } = stored;
     const then = policy === null ? [] : [{ put: policyKey(key), value: policy.text }];
     if (value?.action === 'create' || value?.action === 'migrate') then.push({ put: key, value: value.text });
     else if (value?.action === 'follow') proposals.push({ name, revision });
-    else if (value !== null && value.action !== 'withdraw')
+    else if (value !== null && value.action !== 'keep')
       last.push({ name, text: value.text, ifRevision: revisions.text });
     if (then.length === 0) continue;
-    const request = { if: [...recordsUnchanged({ ...stored, revisions }), isAt(key, revisions.text)], then };
+    const request = { if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then };
     if (!(await unwrap(client).root.txn(request, call)).ok) throw outdated(name);
   }
   if (last.length === 0) return proposals;
@@ -137,15 +127,18 @@ async function findMissing(
   return [...(await missingIn('documents', prefix)), ...(await missingIn('policies', policyKey(prefix)))];
 }
 
-function printPlan(changes: readonly Change[], missing: readonly string[]): void {
+function printPlan(flags: DocumentFlags, changes: readonly Change[], missing: readonly string[]): void {
   for (const { name, policy, stored, value } of changes) {
     if (policy !== null) {
       printLine(`write the policy of ${name}`);
       printDifferences(policy.differences, '  ');
     }
-    if (value !== null) {
+    if (value?.action === 'keep') {
+      const release = `the release of ${name} by ${stored.release?.author ?? 'someone'}`;
+      printLine(`${release} stays open. To stop it: ${formatCommand(flags, 'rollback', name)}`);
+    } else if (value !== null) {
       printLine(`${headings[value.action]} ${name}`);
-      printChanges(value.action === 'withdraw' ? (stored.release?.text ?? null) : stored.text, value.text, '  ');
+      printChanges(stored.text, value.text, '  ');
     }
   }
   for (const path of missing) printLine(`only in the cluster, where it stays: ${path}`);

@@ -1,6 +1,6 @@
 // The flags and helpers that all `config` commands share.
 
-import type { Selector } from '@conclave/client';
+import { ConclaveError, type Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { documentKey, findRepeatedField, suggestName, unwrap } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
@@ -18,13 +18,25 @@ export interface DocumentFlags extends ClientFlags {
 
 export const documentFlags: FlagTable<DocumentFlags> = { namespace, ...clientFlags };
 
-/** Like `withClient`, but first warns if the name seems to include a namespace or a typo. */
+/** Like `withClient`, but adds a hint to a refusal that a forgotten namespace would explain. */
+export async function withDocuments<T>(flags: DocumentFlags, work: (connection: Connection) => Promise<T>): Promise<T> {
+  return withClient(flags, async (connection) =>
+    work(connection).catch(async (error: unknown) => {
+      if (flags.namespace || !ConclaveError.is(error, 'PERMISSION_DENIED')) throw error;
+      if (!(await mayRead(connection, [{ prefix: configKeys.document }]).catch(() => true)))
+        warnOnce('no namespace is set. If your role is for one, pass --namespace or set $CONCLAVE_NAMESPACE');
+      throw error;
+    }),
+  );
+}
+
+/** Like `withDocuments`, but first warns if the name seems to include a namespace or a typo. */
 export async function withDocument<T>(
   flags: DocumentFlags,
   name: string,
   work: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  return withClient(flags, async (connection) => {
+  return withDocuments(flags, async (connection) => {
     await checkStoredName(flags, connection, name, (rest) => configKeys.document + rest);
     const names = await listNeighbors(connection, configKeys.document, documentKey(name));
     if (names.length === 0) await checkNamespace(flags, connection);

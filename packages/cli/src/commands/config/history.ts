@@ -26,8 +26,8 @@ export const history: Command = command({
   summary: 'List the revisions and failed releases of a document, newest first.',
   details: ['For the next page, pass next to --before.'],
   json: [
-    '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,emergency,time,approver?,outcome?}],',
-    'next,compacted}',
+    '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,emergency,time,approver?,comment?,',
+    'outcome?}],next,compacted}',
     'type is put, delete or rolled-back. The value of a release that was rolled back never became the stable one.',
   ].join('\n'),
   arguments: ['NAME'],
@@ -89,8 +89,8 @@ function jsonRevision(item: KeyRevision | FailedRelease): Readonly<Record<string
 
 function jsonChange(item: KeyRevision | FailedRelease): object {
   if ('release' in item) {
-    const { approver = null, outcome, text } = item.release;
-    return { type: 'rolled-back', value: text, approver, outcome };
+    const { approver = null, comment, outcome, text } = item.release;
+    return { type: 'rolled-back', value: text, approver, comment, outcome };
   }
   const { entry } = item;
   return entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
@@ -106,8 +106,9 @@ function formatRow(item: KeyRevision | FailedRelease, previous: KeyRevision | un
       reason,
       item.entry === null ? '(deleted)' : formatChange(previous, formatValue(item.entry.value)),
     ];
-  const { approver, outcome, text } = item.release;
-  const story = [reason, approver && `approved by ${approver}`, outcome].filter(Boolean).join('; ');
+  const { approver, comment, outcome, text } = item.release;
+  const approval = approver && `approved by ${approver}${comment === undefined ? '' : `: ${comment}`}`;
+  const story = [reason, approval, outcome].filter(Boolean).join('; ');
   return [...origin, story, `(not released) ${formatChange(previous, text)}`];
 }
 

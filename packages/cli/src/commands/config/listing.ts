@@ -5,13 +5,13 @@ import { unwrap } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
 import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
 import { makeDirectory, openOutputFile } from '@conclave/trust/files';
-import { type Connection, withClient } from '../../client.ts';
+import type { Connection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
 import { formatCount, report, warnOnce } from '../../output.ts';
 import { checkNamespace } from '../../unknown-names.ts';
 import { checkNames, type Folder, fileOf, namesIn } from './directory.ts';
-import { documentFlags, mayRead } from './document.ts';
+import { documentFlags, mayRead, withDocuments } from './document.ts';
 
 export const list: Command = command({
   summary: 'List the documents with the settings of their policies and the states of their releases.',
@@ -20,7 +20,7 @@ export const list: Command = command({
   async run(flags) {
     const prefix = documentsPrefix(flags);
     const records = [policyKey(prefix), releaseKey(prefix)];
-    const [stored, policies, releases] = await withClient(flags, async (connection) => {
+    const [stored, policies, releases] = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
       const selectors = records.map((record) => ({ prefix: record }));
       const isAllowed = await mayRead(connection, selectors);
@@ -49,7 +49,7 @@ export const exportDocuments: Command = command({
   flags: documentFlags,
   async run(flags, directory) {
     const prefix = documentsPrefix(flags);
-    const [documents, policies] = await withClient(flags, async (connection) => {
+    const [documents, policies] = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
       return readByName(connection, prefix, policyKey(prefix));
     });

@@ -18,9 +18,9 @@ import { findReversal } from './reversals.ts';
 /**
  * How a value gets into the cluster. `create` and `migrate` write it in one transaction with its new policy, if it has
  * one. `write` and `propose` are part of the final transaction. `follow` is for a value that is already proposed.
- * `withdraw` rolls back an open release, because the directory has the stable value.
+ * `keep` is for the stable value while a release is open. Every export has that value, so the release stays open.
  */
-export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow' | 'withdraw';
+export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow' | 'keep';
 
 /** The changes that `apply` makes to one document. A part is `null` if it stays as it is. */
 export interface Change {
@@ -72,13 +72,12 @@ export async function makePlan(connection: Connection, directory: string, reappl
     }
   }
   const texts = new Map(wanted.map(({ stored, text }) => [stored.key, text]));
-  const withdrawn = new Set(wanted.filter(isReverted).flatMap(({ stored }) => stored.release?.documents ?? []));
   const changes: Change[] = [];
   for (const document of wanted) {
     try {
       const reversal = reapply ? null : await findReversal(connection, document.name, document.stored, texts);
       if (reversal !== null) throw new Error(`${reversal}. Update the file, or pass --reapply`);
-      const change = await planDocument(document, withdrawn.has(document.stored.key));
+      const change = await planDocument(document);
       if (document.policy !== null) await checkPolicyNames(connection, document.name, document.stored, document.policy);
       if (change.policy !== null || change.value !== null) changes.push(change);
     } catch (error) {
@@ -102,13 +101,7 @@ function isFinal({ value }: Change): boolean {
   return value?.action === 'write' || value?.action === 'propose';
 }
 
-/** Returns whether an open release would replace the value that the directory has. */
-function isReverted({ stored, text }: Wanted): boolean {
-  return isOpen(stored.release) && text === stored.text && text !== stored.release?.text;
-}
-
-/** `isWithdrawn` says that the document's open release is rolled back first. */
-async function planDocument(wanted: Wanted, isWithdrawn: boolean): Promise<Change> {
+async function planDocument(wanted: Wanted): Promise<Change> {
   const { name, stored } = wanted;
   const [policy, text] = [wanted.policy ?? stored.policy, wanted.text ?? stored.text];
   const policyText = JSON.stringify(policy);
@@ -117,18 +110,16 @@ async function planDocument(wanted: Wanted, isWithdrawn: boolean): Promise<Chang
   const changesValue = text !== null && text !== stored.text;
   const bytes = Buffer.byteLength(text ?? '');
   if (bytes > limits.maxValueBytes) throw new Error(`it has ${bytes} bytes, the limit is ${limits.maxValueBytes}`);
-  const staysOpen = isOpen(stored.release) && !isWithdrawn;
-  const isProposed = staysOpen && stored.release?.text === text;
-  if (staysOpen && (changesPolicy || (changesValue && !isProposed)))
+  const hasRelease = isOpen(stored.release);
+  const isProposed = hasRelease && stored.release?.text === text;
+  if (hasRelease && (changesPolicy || (changesValue && !isProposed)))
     throw new Error('another release is open: wait for its end, or roll it back');
   if (text === null && requiresRelease(policy)) throw new Error('its policy requires releases, so it needs a document');
   const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text, stored) : null;
   if (problem !== null) throw new Error(problem);
   const change = { name, stored, policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null };
-  if (isReverted(wanted)) {
-    const undone = differences(stored.release?.text ?? null, text);
-    return { ...change, value: { action: 'withdraw', text: text as string, differences: undone } };
-  }
+  if (hasRelease && !isProposed && wanted.text !== null)
+    return { ...change, value: { action: 'keep', text: wanted.text, differences: [] } };
   if (!changesValue) return { ...change, value: null };
   const action = isProposed ? 'follow' : await chooseAction(stored, changesPolicy ? policy : null);
   return { ...change, value: { action, text, differences: differences(stored.text, text) } };

@@ -1,4 +1,6 @@
-import { approveRelease, inspectConfig, inspectRelease, listInstances } from '@conclave/config';
+import { unwrap } from '@conclave/client/internal';
+import { approveRelease, inspectConfig, inspectRelease, listInstances, type ReleaseStatus } from '@conclave/config';
+import { findRevivedFlags, isOpen } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { integer, toggle } from '../../command-line/flag.ts';
@@ -16,7 +18,7 @@ export const status: Command = command({
   ],
   json: [
     '{name,release,instances,rejecting:[{id,reason}]}, where release is null or',
-    '{state,revision,author,reason,approver?,outcome?,step?,waitingFor,documents:[{key,differences,progress}]}',
+    '{state,revision,author,reason,approver?,comment?,outcome?,step?,waitingFor,documents:[{key,differences,progress}]}',
   ].join('\n'),
   arguments: ['NAME'],
   flags: {
@@ -39,7 +41,7 @@ export const status: Command = command({
       if (flags.json) printJson({ name, release: shown && jsonRelease(shown), instances: instances.length, rejecting });
       else {
         if (shown === null) printLine(`${name} has no release, and ${formatCount(instances.length, 'instance')}`);
-        else printRelease(shown);
+        else await printForReview(connection, shown);
         printInstances(
           'rejects the stable value',
           rejecting.map((instance) => [instance.id, instance.reason]),
@@ -75,8 +77,8 @@ export const approve: Command = command({
 });
 
 /** Returns the revision of the proposal that the user has seen and accepted. */
-async function askApprover(flags: DocumentFlags, { call, client }: Connection, name: string): Promise<number> {
-  const proposal = await inspectRelease(client, name, call);
+async function askApprover(flags: DocumentFlags, connection: Connection, name: string): Promise<number> {
+  const proposal = await inspectRelease(connection.client, name, connection.call);
   if (proposal === null || !awaitsApproval(proposal))
     throw new NegativeResult(`${name} has no release that waits for approval`);
   if (flags.json || !process.stdin.isTTY) {
@@ -84,7 +86,18 @@ async function askApprover(flags: DocumentFlags, { call, client }: Connection, n
     const exact = formatCommand(flags, 'approve', name, '--if-revision', proposal.revision);
     throw new UsageError(`--if-revision is required in a script: review \`${review}\`, then run \`${exact}\``);
   }
-  printRelease(proposal);
+  await printForReview(connection, proposal);
   if (!(await confirm('Approve this release?'))) throw new UsageError('not confirmed, so nothing changed');
   return proposal.revision;
+}
+
+/** Also names the kill switches that an open release undoes, which its differences do not show. */
+async function printForReview({ call, client }: Connection, shown: ReleaseStatus): Promise<void> {
+  printRelease(shown);
+  for (const { base, candidate, key } of isOpen(shown.release) ? shown.documents : []) {
+    for (const killed of await findRevivedFlags(unwrap(client).root, key, base, candidate, call)) {
+      const origin = `by ${killed.author} at revision ${killed.revision}${killed.reason ? `: ${killed.reason}` : ''}`;
+      printLine(`in ${key}, this undoes the kill switch of ${killed.flag}, ${origin}`);
+    }
+  }
 }

@@ -2,7 +2,7 @@
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import { unwrap } from '@conclave/client/internal';
 import { type Difference, listConfigHistory, type StoredDocument } from '@conclave/config';
-import { differences, isOpen, policyKey, readReleased, withFlagOff } from '@conclave/config/internal';
+import { differences, findRevivedFlags, isOpen, policyKey, readReleased, withFlagOff } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 
 /**
@@ -17,13 +17,14 @@ export async function findReversal(
 ): Promise<string | null> {
   const { key, release } = stored;
   const text = texts.get(key) ?? null;
-  if (text === null || (isOpen(release) && text === release?.text)) return null;
+  if (text === null || text === stored.text || (isOpen(release) && text === release?.text)) return null;
   if (isOpen(release) && release?.emergency === 'rollback') return 'a rollback is under way';
   const flag = release?.switchedOff;
-  // An amended release completes as an ordinary change, so only its record remembers the kill switch.
-  if (flag !== undefined && isOn(text, flag) && !isOn(stored.text ?? text, flag))
-    return `it switches the flag ${flag} on again after its kill switch`;
+  // A kill switch may have changed only the candidate, and then only the record remembers it.
+  if (flag !== undefined && isOn(text, flag) && !isOn(stored.text ?? text, flag)) return revives(flag);
   if (stored.text === null || isSame(text, stored.text)) return null;
+  const [killed] = await findRevivedFlags(unwrap(connection.client).root, key, stored.text, text, connection.call);
+  if (killed !== undefined) return revives(killed.flag);
   if (release?.state === 'rolled-back' && isSame(text, release.text)) {
     // The fix for a release of several documents may be in just one of them.
     const released = await readReleased(unwrap(connection.client).root, stored, connection.call);
@@ -73,6 +74,10 @@ async function findInHistory(
 /** Returns the reason of a change behind its emergency, such as `forced: outage`. */
 export function formatReason({ emergency, reason }: Pick<KeyRevision, 'emergency' | 'reason'>): string | null {
   return emergency === null || !reason ? (emergency ?? reason) : `${emergency}: ${reason}`;
+}
+
+function revives(flag: string): string {
+  return `it switches the flag ${flag} on again after its kill switch`;
 }
 
 function isOn(text: string, flag: string): boolean {

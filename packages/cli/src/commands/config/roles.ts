@@ -9,9 +9,9 @@ export const roles: Command = command({
   summary: 'Set up a namespace: create the roles of its application, its editors and its reviewers.',
   details: [
     'For the namespace shop/, they are shop-app, shop-editor and shop-reviewer. The application uses the keys, locks',
-    'and jobs of the namespace, and takes part in rollouts. Editors and reviewers see all that, change documents, and',
-    'propose and roll back releases. A reviewer can also approve where the policy names that role. None of them can',
-    'change a policy. A role that exists with other grants is never replaced.',
+    'and jobs of the namespace, and takes part in rollouts, but cannot change documents. Editors and reviewers see all',
+    'that, change documents, and propose and roll back releases. A reviewer can also approve where the policy names',
+    'that role. None of them can change a policy. A role that exists with other grants is never replaced.',
     'Without a namespace, the command creates only the roles editor and reviewer, for the documents under config/.',
   ],
   json: '{app,editor,reviewer}',

@@ -1,11 +1,12 @@
 import { ConclaveError } from '@conclave/client';
 import { rollbackConfig } from '@conclave/config';
-import { reason } from '../../client.ts';
+import { findLiveRelease, keyOf, releaseKey } from '@conclave/config/internal';
+import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { printJson, printLine } from '../../output.ts';
-import { documentFlags, formatCommand, withDocument } from './document.ts';
+import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocument } from './document.ts';
 import { force, reportWrite } from './values.ts';
 
 export const rollback: Command = command({
@@ -14,10 +15,12 @@ export const rollback: Command = command({
     'If that is a release, this withdraws or undoes it, at once and in all of its documents. Otherwise it acts like',
     '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a',
     'forced change. A flag stays off after its kill switch, even with --to.',
+    'If --to has the value before the release that is live, that release is undone at once, and an open one ends.',
   ],
   json: [
-    '{name,revision,changed,proposed,documents,restored,keptOff,previous}',
+    '{name,revision,changed,proposed,documents,restored,keptOff,ended,previous}',
     'restored is the revision of the restored value, and previous is the state of the undone release. One is null.',
+    'ended has the documents whose open release had to end first.',
   ].join('\n'),
   arguments: ['NAME'],
   flags: { to: integer('N', 'restore the value of revision N', 1), force, reason, ...documentFlags },
@@ -26,21 +29,44 @@ export const rollback: Command = command({
     if (flags.force && to === undefined) throw new UsageError('--force requires --to N');
     await withDocument(flags, name, async (connection) => {
       const options = { ...connection.call, ...given({ to }), force: flags.force };
-      const result = await rollbackConfig(connection.client, name, options).catch((error: unknown) => {
+      const result = await rollbackConfig(connection.client, name, options).catch(async (error: unknown) => {
         if (to !== undefined || !ConclaveError.is(error, 'NOT_FOUND')) throw error;
-        const advice = `Pass --to with a revision of \`${formatCommand(flags, 'history', name)}\``;
-        throw new NegativeResult(`${error.message}. ${advice}, or set a value with --force`);
+        const undo = await formatUndo(flags, connection, name);
+        const advice =
+          undo === null
+            ? `Pass --to with a revision of \`${formatCommand(flags, 'history', name)}\`, or have an owner use --force`
+            : `To undo the release that is live, run \`${undo}\``;
+        throw new NegativeResult(`nothing changed: ${error.message}. ${advice}`);
       });
       if (!result.ok) throw new NegativeResult(`${name} was not rolled back: another client has just changed it`);
-      const { changed, documents, keptOff, previous, proposed, restored, revision } = result;
-      if (flags.json) return printJson({ name, revision, changed, proposed, documents, restored, keptOff, previous });
+      const { changed, documents, ended, keptOff, previous, proposed, restored, revision } = result;
+      if (flags.json)
+        return printJson({ name, revision, changed, proposed, documents, restored, keptOff, ended, previous });
       for (const flag of keptOff)
         printLine(`flag ${flag} stays off after its kill switch: set a value to switch it on`);
+      if (ended.length > 0) printLine(`ended the open release of ${ended.join(', ')}, which must be proposed again`);
+      const subject = `${documents.join(', ')} at revision ${revision}`;
       if (proposed) await reportWrite(flags, connection, name, { revision, proposed });
-      else if (previous !== null)
-        printLine(`rolled back the ${previous} release of ${documents.join(', ')} at revision ${revision}`);
-      else if (changed) printLine(`${name} rolled back to revision ${restored} (new revision ${revision})`);
+      else if (previous === 'completed') printLine(`rolled back the completed release of ${subject}`);
+      else if (previous !== null) {
+        printLine(
+          previous === 'proposed'
+            ? `closed the proposal for ${subject}. The live value has not changed`
+            : `stopped the rollout of ${subject}. Its instances return to the live value, which has not changed`,
+        );
+        // The rollback has succeeded, even if this read fails.
+        const undo = await formatUndo(flags, connection, name).catch(() => null);
+        if (undo !== null) printLine(`if the live value is the problem, undo its release: ${undo}`);
+      } else if (changed) printLine(`${name} rolled back to revision ${restored} (new revision ${revision})`);
       else printLine(`${name} ${keptOff.length > 0 ? 'otherwise' : 'already'} matches revision ${restored}`);
     });
   },
 });
+
+/** Returns the command that undoes the live release without approval, or `null` if there is none. */
+async function formatUndo(flags: DocumentFlags, connection: Connection, name: string): Promise<string | null> {
+  const { call, client } = connection;
+  if (!(await mayRead(connection, [releaseKey(keyOf(client, name))]))) return null;
+  const live = await findLiveRelease(client, name, call);
+  return live && formatCommand(flags, 'rollback', name, '--to', live.replaced);
+}

@@ -81,6 +81,7 @@ export class Reviews {
         isWanted,
         inTurn,
         storedValue,
+        writtenValue: (key, revision) => machine.writtenValue(key, revision),
       });
       return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
     } finally {

@@ -190,6 +190,8 @@ export class ConfigHistory implements MemberObserver {
   #trackCandidate(name: string, before: ReleaseRecord | null, record: ReleaseRecord, revision: number): void {
     const latest = this.#latest.get(name);
     if (record.emergency === 'kill-switch') return;
+    // This undoes an earlier release than the latest.
+    if (before?.state === 'rolled-back' && record.state === 'rolled-back') return;
     if (latest !== undefined && (isOpen(before) || !isOpen(record))) {
       latest.record = record;
       return;

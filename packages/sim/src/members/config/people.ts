@@ -9,7 +9,7 @@ import {
   switchOffFlag,
   updatePolicy,
 } from '@conclave/config';
-import { undoRelease } from '@conclave/config/internal';
+import { undoLiveRelease, undoRelease } from '@conclave/config/internal';
 import type { Random } from '@conclave/member/in-memory';
 import { Violation } from '../../violation.ts';
 import { setRoles } from '../access/rules-admin.ts';
@@ -212,7 +212,14 @@ export class People implements MemberObserver {
   /** Spares most open releases, so that enough of them complete. */
   async #rollBack({ name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;
-    if (history.document(name).record?.state !== 'completed' && random.chance(0.8)) return false;
+    const state = history.document(name).record?.state;
+    if (state === 'rolled-back') {
+      const revision = history.get(documentKey(name))?.revision ?? 0;
+      // Without the call's reason, because ending a release that has just been proposed takes a second write.
+      await undoLiveRelease(sdk, name, revision, { timeoutMs: 3_000 });
+      return false;
+    }
+    if (state !== 'completed' && random.chance(0.8)) return false;
     // `rollbackConfig` could propose an earlier value again, but the invariants identify a candidate by its text.
     return (await undoRelease(sdk, name, undefined, options)).ok;
   }

@@ -1,5 +1,5 @@
 import { assertInvariant } from '../../../violation.ts';
-import { type ConfigHistory, type LoggedRevision, namesOf, type Texts } from '../history.ts';
+import { type ConfigHistory, isOpen, type LoggedRevision, namesOf, type Texts } from '../history.ts';
 import { type ConfigObserver, formatTexts, type Witness } from '../observer.ts';
 
 /** A release changes all its documents at one revision, and no `Config` shows part of a release. */
@@ -15,8 +15,7 @@ export class AtomicReleases implements ConfigObserver {
     for (const { after, before, name, writes } of documents) {
       const { record } = after;
       if (!writes.record || record === null) continue;
-      const isSwap =
-        record.state === 'completed' || (record.state === 'rolled-back' && before.record?.state === 'completed');
+      const isSwap = record.state === 'completed' || (record.state === 'rolled-back' && !isOpen(before.record));
       for (const other of namesOf(record)) {
         const sibling = documents.find((change) => change.name === other);
         assertInvariant(

@@ -44,8 +44,8 @@ export class KillSwitches implements ConfigObserver {
   }
 
   #checkLasts({ after, before, name, writes }: DocumentChange, revision: number): void {
-    const [from, to] = [before.record?.state, writes.record ? after.record?.state : undefined];
-    const isSwap = to === 'completed' || (from === 'completed' && to === 'rolled-back');
+    const to = writes.record ? after.record?.state : undefined;
+    const isSwap = to === 'completed' || (to === 'rolled-back' && !isOpen(before.record));
     if (!isSwap && (writes.text || (to === 'proposed' && !isOpen(before.record)))) this.#off.delete(name);
     if (!isSwap && to !== 'rolling') return;
     const text = (isSwap ? after.text : after.record?.text) ?? '';

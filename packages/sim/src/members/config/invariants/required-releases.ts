@@ -32,7 +32,7 @@ export class RequiredReleases implements ConfigObserver {
   }
 
   #isUndo({ after, before, name }: DocumentChange): boolean {
-    const isRolledBack = before.record?.state === 'completed' && after.record?.state === 'rolled-back';
+    const isRolledBack = !isOpen(before.record) && after.record?.state === 'rolled-back';
     return isRolledBack && after.text === this.#replaced.get(name);
   }
 }

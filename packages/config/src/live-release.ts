@@ -1,0 +1,81 @@
+// A later proposal overwrites the record of a completed release, which then remains only in the history.
+import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import { listKeyHistory } from '@conclave/client/history';
+import { unwrap } from '@conclave/client/internal';
+import { untilCommitted } from './conflicts.ts';
+import { isOpen, type ReleaseRecord, requiresRelease } from './records.ts';
+import { isAt, keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
+import { endedBy, transition } from './transition.ts';
+
+/** The completed release whose values all its documents still have. */
+export interface LiveRelease {
+  /** The revision of its completion. */
+  readonly revision: Revision;
+  /** The revision that wrote the value which it replaced in the named document. */
+  readonly replaced: Revision;
+  /** The named document's record, whose `text` is that value. */
+  readonly release: ReleaseRecord;
+  /** Its documents at its completion, and now. */
+  readonly completed: readonly StoredDocument[];
+  readonly current: readonly StoredDocument[];
+}
+
+/** Returns `null` unless the latest change of the document is an ordinary release that the caller could undo. */
+export async function findLiveRelease(client: Client, name: string, options: CallOptions): Promise<LiveRelease | null> {
+  const [{ root }, key] = [unwrap(client), keyOf(client, name)];
+  try {
+    const stored = await readStored(root, key, options);
+    if (!requiresRelease(stored.policy)) return null;
+    const revision = stored.revisions.text;
+    const first = await readStored(root, key, { ...options, revision });
+    const { release } = first;
+    if (release?.state !== 'completed' || release.emergency !== undefined || first.revisions.release !== revision)
+      return null;
+    const now = { ...options, revision: stored.revision };
+    const current = await Promise.all(release.documents.map(async (other) => readStored(root, other, now)));
+    const [older] = (await listKeyHistory(root, key, { ...options, before: revision, limit: 1 })).revisions;
+    if (older === undefined || current.some(({ revisions }) => revisions.text !== revision)) return null;
+    const completed = await readReleased(root, first, options);
+    return { revision, replaced: older.revision, release, completed, current };
+  } catch (error) {
+    if (ConclaveError.is(error, 'COMPACTED') || ConclaveError.is(error, 'PERMISSION_DENIED')) return null;
+    throw error;
+  }
+}
+
+type UndoResult =
+  | { readonly ok: true; readonly revision: Revision; readonly ended: readonly string[] }
+  | { readonly ok: false };
+
+/**
+ * Undoes the release that completed at `completedAt`, if it is still live. It first ends the open releases of its
+ * documents, because their candidates were made from the values that it takes back.
+ */
+export async function undoLiveRelease(
+  client: Client,
+  name: string,
+  completedAt: Revision,
+  given: WriteOptions,
+): Promise<UndoResult> {
+  const { author, root } = unwrap(client);
+  const person = (await whoami(root, given)).principal ?? author;
+  const ended: string[] = [];
+  return untilCommitted(client, given, async (options): Promise<UndoResult | null> => {
+    const live = await findLiveRelease(client, name, options);
+    if (live?.revision !== completedAt) return { ok: false };
+    const write: WriteOptions = { ...options, emergency: 'rollback' };
+    const open = live.current.find(({ release }) => isOpen(release));
+    if (open?.release) {
+      const ending = endedBy(person, open.release, options.reason ?? 'the release before it was undone');
+      const { ok } = await root.txn(transition(await readReleased(root, open, options), ending), write);
+      if (ok) ended.push(...open.release.documents);
+      return null;
+    }
+    const documents = live.completed.map((stored, i) => ({ ...stored, revisions: live.current[i]!.revisions }));
+    const undo = transition(documents, endedBy(person, live.release, options.reason));
+    const unchanged = documents.map(({ key }) => isAt(key, completedAt));
+    const { ok, revision } = await root.txn({ ...undo, if: [...undo.if, ...unchanged] }, write);
+    return ok ? { ok, revision, ended } : null;
+  });
+}

@@ -1,0 +1,104 @@
+// Two editors and a reviewer share a namespace. Ann uses the command line, and none of them is an admin.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { createToken } from '@conclave/client/admin';
+import { approveRelease, inspectConfig, type Policy, setConfigs, switchOffFlag, updatePolicy } from '@conclave/config';
+import { setNamespaceRoles } from '@conclave/config/internal';
+import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+
+const cwd = temporaryDirectory().path;
+const cluster = await SecureCluster.start();
+after(async () => cluster[Symbol.asyncDispose]());
+await setNamespaceRoles(cluster.admin, 'shop/');
+const tokenOf = async (name: string, role: string): Promise<string> =>
+  (await createToken(cluster.admin, name, { roles: [role] })).token;
+const cy = (await cluster.connect(await tokenOf('cy', 'shop-editor'))).namespace('shop/');
+const bo = (await cluster.connect(await tokenOf('bo', 'shop-reviewer'))).namespace('shop/');
+const tokenFile = join(cwd, 'ann.token');
+writeFileSync(tokenFile, await tokenOf('ann', 'shop-editor'), { mode: 0o600 });
+
+async function ann(line: string, code = 0, scope = ['--namespace', 'shop/']): Promise<CommandResult> {
+  const env = { ...cluster.environment, CONCLAVE_TOKEN_FILE: tokenFile };
+  const result = await runConclave(['config', ...line.split(' '), ...scope], { cwd, env });
+  assert.equal(result.code, code, `${line}: ${result.stdout}\n${result.stderr}`);
+  return result;
+}
+
+async function manage(name: string, initialText: string, more: Policy = {}): Promise<number> {
+  const [shop, options] = [cluster.admin.namespace('shop/'), { initialText, timeoutMs: waitTimeoutMs }];
+  return (await updatePolicy(shop, name, () => ({ approval: 'shop-reviewer', ...more }), options)).revision;
+}
+
+async function release(name: string, text: string): Promise<void> {
+  await setConfigs(cy, [{ name, text }], { reason: 'sale' });
+  const ifRevision = (await inspectConfig(bo, name)).revisions.release;
+  await approveRelease(bo, name, { ifRevision, reason: 'load test passed' });
+  await waitFor(
+    async () => (await inspectConfig(bo, name)).text === text,
+    waitTimeoutMs,
+    () => `${name} is not released`,
+  );
+}
+
+test("applying an export leaves a colleague's proposal open", async () => {
+  await manage('waiting', '1');
+  await setConfigs(cy, [{ name: 'waiting', text: '2' }]);
+  await ann('export copy');
+  const { stdout } = await ann('apply copy');
+  assert.equal((await inspectConfig(cy, 'waiting')).release?.state, 'proposed');
+  assert.match(stdout, /^the release of waiting by cy stays open.*config rollback waiting --namespace shop\/$/m);
+  assert.match(stdout, /no changes$/);
+});
+
+test('an editor undoes the live value although a proposal waits or was rejected, and is told how', async () => {
+  const good = await manage('limits', '10');
+  await release('limits', '900');
+  await setConfigs(cy, [{ name: 'limits', text: '901' }]);
+  const advice = new RegExp(`conclave config rollback limits --to ${good} --namespace shop/`);
+  const { stdout } = await ann('rollback limits');
+  assert.match(
+    stdout,
+    /^closed the proposal for shop\/config\/limits at revision \d+\. The live value has not changed/,
+  );
+  assert.match(stdout, advice);
+  assert.match((await ann('rollback limits', 1)).stderr, advice);
+  await setConfigs(cy, [{ name: 'limits', text: '902' }]);
+  assert.match((await ann(`rollback limits --to ${good}`)).stdout, /^ended the open release of shop\/config\/limits/);
+  assert.equal((await inspectConfig(cy, 'limits')).text, '10');
+});
+
+test("status and history show the approver's comment", async () => {
+  await manage('commented', '1');
+  await release('commented', '2');
+  assert.match((await ann('status commented')).stdout, /^comment +load test passed$/m);
+  assert.match((await ann('history commented')).stdout, /sale.*load test passed/);
+});
+
+test('apply and the reviewer still know of a kill switch after another release', async () => {
+  const flag = (defaultVariant: string): object => ({
+    state: 'ENABLED',
+    variants: { on: true, off: false },
+    defaultVariant,
+  });
+  const flags = (a: string, b: string): string => JSON.stringify({ flags: { a: flag(a), b: flag(b) } });
+  await manage('flags', flags('on', 'off'), { schema: 'flagd' });
+  await switchOffFlag(cy, 'flags', 'a', { reason: 'crashes' });
+  await release('flags', flags('off', 'on'));
+  await ann('export stale');
+  writeFileSync(join(cwd, 'stale/documents/flags.json'), flags('on', 'on'));
+  assert.match((await ann('apply stale --dry-run', 1)).stderr, /^flags: it switches the flag a on again/);
+  await setConfigs(cy, [{ name: 'flags', text: flags('on', 'on') }]);
+  assert.match((await ann('status flags')).stdout, /undoes the kill switch of a, by cy at revision \d+: crashes$/m);
+});
+
+test('a refusal says who can delete a managed document, and hints at a forgotten namespace', async () => {
+  await manage('kept', '1');
+  assert.match((await ann('delete kept', 1)).stderr, /needs keys write on "conclave\/policy\/shop\/config\/kept"/);
+  assert.match((await ann('get kept', 7, [])).stderr, /pass --namespace/);
+});
