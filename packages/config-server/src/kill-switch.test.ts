@@ -162,7 +162,8 @@ test('a rollback to a revision before a kill switch leaves that flag off, until 
   assert.deepEqual(await rollBack(first), [false, ['b']]);
   await release(flags('on', 'off'));
   assert.deepEqual(await rollBack(first), [true, ['b']]);
-  assert.equal(await complete(), flags('off', 'off'));
+  // That is the value before the live release, so it needs no approval.
+  assert.equal((await read()).text, flags('off', 'off'));
 
   await release(flags('on', 'on'));
   const second = (await read()).revisions.text;
