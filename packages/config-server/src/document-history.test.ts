@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rollbackConfig, setConfigs } from '@conclave/config';
+import { approveRelease, rollbackConfig, setConfigs } from '@conclave/config';
 import { type DocumentHistory, listDocumentHistory } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
@@ -44,4 +44,19 @@ test('the history has each failed release once, at every page size, for those wh
   }
   const reader = await connectAs('web', 'app', ['keys read config/*']);
   assert.deepEqual(describe(await listDocumentHistory(reader, 'config/limits')), ['6', '1', '4', '1']);
+});
+
+test('a completed release has the people and the reason of its proposal, although the leader wrote it', async () => {
+  await using cluster = await ConfigCluster.start();
+  const connectAs = await cluster.secure();
+  const ann = await connectAs('ann', 'editor', ['keys read,write *']);
+  const bo = await connectAs('bo', 'reviewer', ['keys read,write *']);
+  await manage(ann, 'limits', { approval: 'reviewer' });
+  const { revision } = await setConfigs(ann, [{ name: 'limits', text: '2' }], { reason: 'more traffic' });
+  await approveRelease(bo, 'limits', { ifRevision: revision });
+  await cluster.ended(ann);
+  await rollbackConfig(bo, 'limits', { reason: 'too much' });
+  const [undone, completed] = (await listDocumentHistory(ann, 'config/limits')).revisions;
+  assert.equal(undone?.author, 'bo');
+  assert.deepEqual(completed, { ...completed, author: 'ann', approver: 'bo', reason: 'more traffic' });
 });

@@ -62,6 +62,49 @@ test('the lines show who gets what, and hide no change behind another', () => {
   assert.equal(linesOf(on, { ...on, targeting: {} }).at(-1), '+ targeting: {}');
 });
 
+const users = Array.from({ length: 300 }, (_, i) => `u${i}`);
+const swapped = ['mallory', ...users.toSpliced(17, 1)];
+const listed = (ids: readonly string[], variant = 'on', rest: unknown = 'off'): object => ({
+  if: [{ in: [{ var: 'id' }, ids] }, variant, rest],
+});
+
+test('a long list is shown as what was added and removed', () => {
+  const changes = ['- Removed from "id is one of" in rule 1: u17', '+ Added to "id is one of" in rule 1: mallory'];
+  assert.deepEqual(linesOf(targeted(listed(users)), targeted(listed(swapped))), [
+    '  If id is one of u0, u1, u2, … (299 unchanged): on',
+    '  Everyone else: off',
+    ...changes,
+  ]);
+  const kept = (ids: readonly string[]): object => targeted({ if: [true, 'off', listed(ids)] });
+  assert.deepEqual(linesOf(kept(users), kept(swapped)).slice(-2), changes);
+  // Switching on gives the flag to all of them, so the reviewer sees the whole list too.
+  const switchedOn = linesOf(kept(users), targeted(listed(swapped)));
+  assert.deepEqual(
+    [switchedOn[1], ...switchedOn.slice(-2)],
+    [`+ If id is one of ${swapped.join(', ')}: on`, ...changes],
+  );
+});
+
+test('a shortened list hides no other change', () => {
+  assert.deepEqual(linesOf(targeted(listed(users)), targeted(listed(users, 'off', 'on'))).slice(0, 3), [
+    '- If id is one of u0, u1, u2, … (300 unchanged): on',
+    '- Everyone else: off',
+    '+ If id is one of u0, u1, u2, … (300 unchanged): off',
+  ]);
+  const both = (a: string, b: string): object => targeted(listed([...users, a], 'on', listed([...users, b], 'off')));
+  assert.deepEqual(linesOf(both('x', 'y'), both('y', 'x')).slice(-3, -1), [
+    '+ Added to "id is one of" in rule 1: y',
+    '- Removed from "id is one of" in rule 2: y',
+  ]);
+});
+
+test('a list in any other place does not change in every item that has moved', () => {
+  const text = (allowed: readonly string[]): string => JSON.stringify({ allowed });
+  assert.equal(summarize(text(users), text(swapped)), '/allowed/17 removed; /allowed/0 added');
+  assert.equal(summarize(text(users), text(users.with(3, 'x'))), '/allowed/3 changed');
+  assert.equal(summarize(text(['a', 'b']), text(['b', 'a'])), '/allowed/0 changed; /allowed/1 changed');
+});
+
 test('a changed evaluator names the flags that use it', () => {
   const using = (email: string): string =>
     documentOf(targeted({ if: [{ $ref: 'staff' }, 'on'] }), { $evaluators: { staff: { in: [email, 'x'] } } });

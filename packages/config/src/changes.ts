@@ -13,7 +13,7 @@ export interface Changes {
 /** Compares two versions of a document, where `null` is a missing one. Flags are recognized by their shape. */
 export function describeChanges(before: string | null, after: string | null): Changes {
   const flags = describeFlagChanges(before, after);
-  const all = differences(before, after);
+  const all = differences(before, after, 'by-item');
   const described = new Set(flags.map(({ name }) => pointer('/flags', name)));
   return { flags, others: all.filter(({ path }) => !described.has(path.split('/', 3).join('/'))) };
 }

@@ -33,6 +33,17 @@ test('applied in order, differences turn one document into the other', () => {
   assert.deepEqual([differences(nested(1), nested(2)).length, differences(nested(1), ` ${nested(1)}`)], [1, []]);
 });
 
+test('differences that follow the items of a list also turn one document into the other', () => {
+  const list = fc.array(fc.nat(8), { maxLength: 6 });
+  fc.assert(
+    fc.property(list, list, (before, after) => {
+      const found = differences(JSON.stringify(before), JSON.stringify(after), 'by-item');
+      assert.deepEqual(applyPatch(before, found), after);
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
 /** Applies a JSON Patch (RFC 6902). */
 function applyPatch(document: Json, patch: readonly Difference[]): unknown {
   const holder: Record<string, unknown> = { root: structuredClone(document) };
@@ -46,7 +57,8 @@ function applyPatch(document: Json, patch: readonly Difference[]): unknown {
     if (step.op === 'remove') {
       if (Array.isArray(parent)) parent.splice(Number(name), 1);
       else Reflect.deleteProperty(parent as object, name);
-    } else
+    } else if (step.op === 'add' && Array.isArray(parent)) parent.splice(Number(name), 0, step.value);
+    else
       Object.defineProperty(parent, name, { value: step.value, enumerable: true, writable: true, configurable: true });
   }
   return holder['root'];

@@ -1,4 +1,13 @@
-import { childrenOf, compactText, exactNumber, type JsonNode, locateJson, pointer, textOf } from './json-text.ts';
+import {
+  childrenOf,
+  compactText,
+  exactNumber,
+  type JsonArray,
+  type JsonNode,
+  locateJson,
+  pointer,
+  textOf,
+} from './json-text.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -21,16 +30,19 @@ export type Difference =
       readonly valueText: string;
     };
 
+type Arrays = 'by-index' | 'by-item';
+
 /** Maximum depth of the comparison. A deeper change is reported as a replacement of the value at this depth. */
 const maxDepth = 100;
 
 /**
  * Returns the changes that turn `before` into `after`, where `null` is a missing document. Ignores formatting, field
- * order and number notation. Arrays are compared by index. Invalid JSON is compared as a single string.
+ * order and number notation. Invalid JSON is compared as a single string. Arrays are compared by index. With `by-item`,
+ * an array of scalars is compared by what it lost and gained instead, if that takes fewer changes.
  */
-export function differences(before: string | null, after: string | null): Difference[] {
+export function differences(before: string | null, after: string | null, arrays: Arrays = 'by-index'): Difference[] {
   const changes: Difference[] = [];
-  if (before !== after) compare(parseContent(before), parseContent(after), '', 0, changes);
+  if (before !== after) compare(parseContent(before), parseContent(after), '', 0, arrays, changes);
   return changes;
 }
 
@@ -46,7 +58,14 @@ function parseContent(text: string | null): Content {
   }
 }
 
-function compare(before: Content, after: Content, path: string, depth: number, changes: Difference[]): void {
+function compare(
+  before: Content,
+  after: Content,
+  path: string,
+  depth: number,
+  arrays: Arrays,
+  changes: Difference[],
+): void {
   if (before === undefined) {
     if (after !== undefined) changes.push({ op: 'add', path, ...newValue(after) });
     return;
@@ -63,14 +82,37 @@ function compare(before: Content, after: Content, path: string, depth: number, c
         const steps = [...new Set([...old.keys(), ...current.keys()])];
         // Remove elements from the end, so that the indices of the remaining ones do not change.
         const removed = before.kind === 'array' ? steps.splice(current.size).toReversed() : [];
+        const start = changes.length;
         for (const step of [...steps, ...removed]) {
-          compare(old.get(step), current.get(step), pointer(path, step), depth + 1, changes);
+          compare(old.get(step), current.get(step), pointer(path, step), depth + 1, arrays, changes);
+        }
+        if (arrays === 'by-item' && before.kind === 'array' && changes.length > start + 1) {
+          const byItem = compareItems(before, after as JsonArray, path);
+          if (byItem === null || byItem.length >= changes.length - start) return;
+          changes.length = start;
+          for (const change of byItem) changes.push(change);
         }
         return;
       }
     } else if (compactText(before) === compactText(after)) return;
   }
   changes.push({ op: 'replace', path, ...oldValue(before), ...newValue(after) });
+}
+
+/** Returns `null` unless both arrays hold only scalars, and those that they share are in the same order. */
+function compareItems({ items: before }: JsonArray, { items: after }: JsonArray, path: string): Difference[] | null {
+  if ([...before, ...after].some(({ kind }) => kind !== 'scalar')) return null;
+  const [old, current] = [before.map(textOf), after.map(textOf)];
+  const [inOld, inCurrent] = [new Set(old), new Set(current)];
+  if (old.filter((text) => inCurrent.has(text)).join() !== current.filter((text) => inOld.has(text)).join())
+    return null;
+  const removed = before.flatMap((item, index): Difference[] =>
+    inCurrent.has(textOf(item)) ? [] : [{ op: 'remove', path: pointer(path, index), ...oldValue(item) }],
+  );
+  const added = after.flatMap((item, index): Difference[] =>
+    inOld.has(textOf(item)) ? [] : [{ op: 'add', path: pointer(path, index), ...newValue(item) }],
+  );
+  return [...removed.toReversed(), ...added];
 }
 
 /** Compares two JSON scalars by exact value, ignoring number notation and string escapes. */

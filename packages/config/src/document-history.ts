@@ -9,9 +9,14 @@ export interface FailedRelease extends Omit<KeyRevision, 'entry'> {
   readonly release: ReleaseRecord;
 }
 
+/** A write of a document. The leader completes a release, but its `author` and `reason` are those of the proposal. */
+export interface DocumentRevision extends KeyRevision {
+  readonly approver?: string | undefined;
+}
+
 export interface DocumentHistory extends Omit<KeyHistory, 'revisions'> {
   /** Newest first. A forced change shares its revision with the release that it replaced. */
-  readonly revisions: readonly (KeyRevision | FailedRelease)[];
+  readonly revisions: readonly (DocumentRevision | FailedRelease)[];
 }
 
 /** A write or deletion of a key, with the entry that it replaced. */
@@ -25,8 +30,9 @@ const defaultLimit = 20;
 const versionsPerRead = 4;
 
 /**
- * Returns the history of the document with the whole key `key`. It includes failed releases if the caller may read
- * them. A page can exceed the limit by one, so that it does not end in the middle of a revision.
+ * Returns the history of the document with the whole key `key`. If the caller may read its releases, it includes
+ * the failed ones and names the people of the completed ones. A page can exceed the limit by one, so that it does
+ * not end in the middle of a revision.
  */
 export async function listDocumentHistory(
   root: Client,
@@ -38,9 +44,12 @@ export async function listDocumentHistory(
   // Asks for the permission first, because a refused read would appear in the audit log.
   if (!(await whoami(root, call)).allows('keys read', releaseKey(key))) return written;
   const failed: FailedRelease[] = [];
+  const completed = new Map<Revision, Pick<DocumentRevision, 'author' | 'approver' | 'reason'>>();
   for await (const { entry, previous, revision, time } of readChanges(root, releaseKey(key), options)) {
     if (revision < (written.next ?? 0) || failed.length > limit) break;
     const release = toRelease(entry);
+    if (release?.state === 'completed')
+      completed.set(revision, { author: release.author, approver: release.approver, reason: release.reason });
     if (release?.state !== 'rolled-back') continue;
     // Undoing a completed release writes the document, so its history already has that change.
     const hasFailed =
@@ -48,7 +57,8 @@ export async function listDocumentHistory(
     const { author, emergency = null, reason } = release;
     if (hasFailed) failed.push({ revision, time, author, reason, emergency, release });
   }
-  const all = [...written.revisions, ...failed].toSorted((a, b) => b.revision - a.revision);
+  const credited = written.revisions.map((item) => ({ ...item, ...completed.get(item.revision) }));
+  const all = [...credited, ...failed].toSorted((a, b) => b.revision - a.revision);
   const last = all[limit - 1]?.revision ?? 0;
   const revisions = all.filter(({ revision }) => revision >= last);
   return revisions.length < all.length ? { revisions, next: last, compacted: null } : { ...written, revisions };

@@ -6,7 +6,7 @@ export * from './changes.ts';
 export { differences } from './difference.ts';
 export * from './document-history.ts';
 export { type PolicyResult, replaceDocument } from './documents.ts';
-export { type Condition, inputFor, operators, parseValue } from './flags/conditions.ts';
+export { type Condition, inputFor, itemsOf, operators, parseValue } from './flags/conditions.ts';
 export type { ChangedLine } from './flags/flag-changes.ts';
 export * from './flags/flags.ts';
 export { type Outcome, type Rule, type Split, type Targeting, weightsPerPercent, withShare } from './flags/rules.ts';

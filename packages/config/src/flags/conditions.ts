@@ -38,13 +38,19 @@ export function inputFor(operator: string): { readonly pattern: string; readonly
   return { pattern: String.raw`[\s,]*[^\s,].*`, placeholder: takes === 'list' ? 'one, another' : 'value' };
 }
 
-export function writeCondition({ attribute, operator, text }: Condition): string {
+/** Returns the items of a condition's list as the user types them, or `null` if its operator takes no list. */
+export function itemsOf({ operator, text }: Condition): string[] | null {
+  if (templates[operator]?.takes !== 'list') return null;
+  return (text.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,\r\n\t]*/g) ?? []).map((item) => item.trim());
+}
+
+export function writeCondition(condition: Condition): string {
+  const { attribute, operator, text } = condition;
   const { takes, write } = templates[operator] as Template;
   const [name, trimmed] = [attribute.trim(), text.trim()];
-  const parse = (item: string): unknown => parseValue(name, item.trim());
   let value: unknown = trimmed;
-  if (takes === 'value') value = parse(trimmed);
-  if (takes === 'list') value = (trimmed.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,]*/g) ?? []).map(parse);
+  if (takes === 'value') value = parseValue(name, trimmed);
+  if (takes === 'list') value = itemsOf(condition)?.flatMap((item) => parseItem(name, item));
   if (takes === 'number') value = Number(trimmed);
   return write(JSON.stringify({ var: name }), JSON.stringify(value));
 }
@@ -57,7 +63,7 @@ export function readCondition(json: string): Condition | null {
     const [before = '', after = ''] = write(variable, '\0').split('\0');
     if (!json.startsWith(before) || !json.endsWith(after)) continue;
     const value = parseOr(json.slice(before.length, -after.length), null);
-    const items = [value].flat().map((item) => formatValue(attribute, item));
+    const items = takes === 'list' ? formatItems(attribute, [value].flat()) : [formatValue(attribute, value)];
     const isVerbatim = typeof value === 'string' && takes !== 'value';
     const condition = { attribute, operator, text: isVerbatim ? value : items.join(', ') };
     const isAccepted = new RegExp(`^${inputFor(operator).pattern}$`).test(condition.text);
@@ -77,8 +83,33 @@ export function parseValue(attribute: string, text: string): unknown {
 }
 
 function formatValue(attribute: string, value: unknown): string {
-  const isPlain = typeof value === 'string' && /^(?! )[^,"\p{C}]+(?<! )$/u.test(value);
-  return isPlain && parseValue(attribute, value) === value ? value : JSON.stringify(value);
+  return isPlain(value) && parseValue(attribute, value) === value ? value : JSON.stringify(value);
+}
+
+function isPlain(value: unknown): value is string {
+  return typeof value === 'string' && /^(?! )[^,"\p{C}]+(?<! )$/u.test(value);
+}
+
+const numberMark = ' (number)';
+
+/**
+ * Returns the values that an item of a list stands for. flagd's `in` compares types, unlike its `==`, and applications
+ * pass an ID as a number or as text. So `42` stands for both, `"42"` for the text and `42 (number)` for the number.
+ */
+function parseItem(attribute: string, item: string): unknown[] {
+  const digits = item.endsWith(numberMark) ? item.slice(0, -numberMark.length) : item;
+  const number = Number(digits);
+  if (!Number.isFinite(number) || String(number) !== digits) return [parseValue(attribute, item)];
+  return digits === item ? [number, digits] : [number];
+}
+
+function formatItems(attribute: string, values: readonly unknown[]): string[] {
+  const isPairAt = (at: number): boolean => typeof values[at] === 'number' && values[at + 1] === String(values[at]);
+  return values.flatMap((value, at) => {
+    if (isPairAt(at - 1)) return [];
+    if (typeof value === 'number') return isPairAt(at) ? String(value) : `${value}${numberMark}`;
+    return isPlain(value) && parseItem(attribute, value)[0] === value ? value : JSON.stringify(value);
+  });
 }
 
 function parseOr(json: string, otherwise: unknown): unknown {

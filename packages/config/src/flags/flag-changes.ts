@@ -1,6 +1,7 @@
 import { differences } from '../difference.ts';
 import { compactText, fieldsOf, type JsonNode, locateJson, textOf } from '../json-text.ts';
 import { type Flag, hasRules, readFlag } from './flags.ts';
+import { compareLists, type ListChanges } from './list-changes.ts';
 import type { Outcome, Rule } from './rules.ts';
 
 export interface FlagChange {
@@ -98,14 +99,19 @@ function describeAudience(flag: Flag): string {
 }
 
 function compareFlags(from: Flag | undefined, to: Flag | undefined): ChangedLine[] {
-  const lines = compareLines(describeEffect(from), describeEffect(to));
+  const lists = compareLists(from?.targeting.rules ?? [], to?.targeting.rules ?? []);
+  // Switching on changes the result for everyone in a list.
+  const shortened = from?.state !== 'on' && to?.state === 'on' ? undefined : lists.shortened;
+  const lines = compareLines(describeEffect(from, shortened), describeEffect(to, shortened));
   if (to !== undefined && to.state !== 'on' && (hasRules(to) || to.state === 'disabled')) {
     // These rules apply once someone switches the flag on.
-    const kept = (flag?: Flag): string[] => (flag ? describeRules(flag).map((line) => `(kept) ${line}`) : []);
+    const kept = (flag?: Flag): string[] =>
+      flag ? describeRules(flag, shortened).map((line) => `(kept) ${line}`) : [];
     const changed = compareLines(kept(from), kept(to));
-    if (changed.some(({ kind }) => kind !== 'same')) lines.push(...changed);
+    if ([...changed, ...lists.lines].some(({ kind }) => kind !== 'same')) lines.push(...changed);
     else if (from?.state === 'on') lines.push({ kind: 'same', line: 'The rules are kept for switching on again' });
   }
+  lines.push(...lists.lines);
   // If the words cannot show how the rules differ, their JSON does.
   const isSilent = lines.every(({ kind }) => kind === 'same');
   const fields = isSilent ? changedNames(fieldsOf(from?.node), fieldsOf(to?.node)) : otherChangedFields(from, to);
@@ -138,24 +144,30 @@ function compareLines(before: readonly string[], after: readonly string[]): Chan
 
 const codeDefault = 'the default in the code';
 
-function describeEffect(flag: Flag | undefined): string[] {
+type Shortened = ListChanges['shortened'] | undefined;
+
+function describeEffect(flag: Flag | undefined, shortened: Shortened): string[] {
   if (flag === undefined) return [];
-  if (flag.state === 'on') return describeRules(flag);
+  if (flag.state === 'on') return describeRules(flag, shortened);
   return [`Everyone: ${flag.state === 'off' ? flag.booleans?.off : codeDefault}`];
 }
 
-function describeRules({ targeting: { defaultVariant, otherwise, rules } }: Flag): string[] {
+function describeRules({ targeting: { defaultVariant, otherwise, rules } }: Flag, shortened?: Shortened): string[] {
   const canYieldNothing = [otherwise, ...rules.map(({ outcome }) => outcome)].some((each) => !('variant' in each));
   return [
-    ...rules.map(({ conditions, outcome }) => `If ${describeConditions(conditions)}: ${describeOutcome(outcome)}`),
+    ...rules.map(
+      ({ conditions, outcome }) => `If ${describeConditions(conditions, shortened)}: ${describeOutcome(outcome)}`,
+    ),
     `${rules.length === 0 ? 'Everyone' : 'Everyone else'}: ${describeOutcome(otherwise)}`,
     ...(canYieldNothing ? [`Users without an ID: ${defaultVariant ?? codeDefault}`] : []),
   ];
 }
 
-function describeConditions(conditions: Rule['conditions']): string {
+function describeConditions(conditions: Rule['conditions'], shortened: Shortened): string {
   return conditions
-    .map((each) => ('json' in each ? each.json : `${each.attribute} ${each.operator} ${each.text}`))
+    .map((each) =>
+      'json' in each ? each.json : `${each.attribute} ${each.operator} ${shortened?.get(each) ?? each.text}`,
+    )
     .join(' and ');
 }
 

@@ -112,19 +112,27 @@ test('a percentage keeps the order of the buckets and what they hash, and can ha
   assert.deepEqual(set(split(3, 1), '100'), { targeting: {}, defaultVariant: 'on' });
 });
 
-test('a list keeps the types of its items, and IDs keep their digits', () => {
+test('a list has each number as text too, and IDs keep their digits', () => {
   const list = (attribute: string, typed: string): unknown =>
     (JSON.parse(writeCondition({ attribute, operator: 'is one of', text: typed })) as { in: unknown[] }).in[1];
-  assert.deepEqual(list('id', ' 42, "42",007 , 9007199254740993,, true, "a, b", New York'), [
+  assert.deepEqual(list('id', ' 42, "43",007 , 9007199254740993,, true, "a, b", New York'), [
     42,
     '42',
+    '43',
     '007',
     '9007199254740993',
     true,
     'a, b',
     'New York',
   ]);
-  assert.deepEqual(list('targetingKey', '42, true'), ['42', 'true']);
+  assert.deepEqual(list('targetingKey', '42\r\ntrue\tana\n'), [42, '42', 'true', 'ana']);
+});
+
+test('a list says if it has a number in only one type', () => {
+  const json = '{"in":[{"var":"id"},[1,"1",2,"3","007","4 (number)"]]}';
+  const condition = readCondition(json) as Condition;
+  assert.equal(condition.text, '1, 2 (number), "3", 007, "4 (number)"');
+  assert.equal(writeCondition(condition), json);
 });
 
 test('a huge value that an input cannot hold stays JSON, without freezing the page', () => {

@@ -10,15 +10,23 @@ export const tick: ReadonlySignal<number> = count;
 const periodMs = 1_000;
 
 setInterval(() => {
-  if (client.state === 'ready') refreshNow();
+  if (client.state === 'ready') count.value++;
 }, periodMs);
 client.on('state', (state) => {
   if (state === 'ready') refreshNow();
 });
 
-/** Refreshes all live queries immediately, for example after a user action. */
+let requestedMs = 0;
+
+/** Refreshes all live queries and scans immediately, for example after a user action. */
 export function refreshNow(): void {
+  requestedMs = performance.now();
   count.value++;
+}
+
+/** Returns true if a scan that started at this time may have missed what `refreshNow` was called for. */
+export function isOutdated(startedMs: number): boolean {
+  return startedMs <= requestedMs;
 }
 
 /** Wraps `work` so that a call does nothing while an earlier one is still running. `work` must not reject. */
@@ -106,8 +114,9 @@ export function useScan<T>(
     let isFirst = true;
     let previousDurationMs = periodMs;
     let dueMs = Number.POSITIVE_INFINITY;
+    let startedMs = 0;
     const runScan = async (): Promise<void> => {
-      const startedMs = performance.now();
+      startedMs = performance.now();
       dueMs = Number.POSITIVE_INFINITY;
       const found: T[] = [];
       let scanned = 0;
@@ -132,7 +141,8 @@ export function useScan<T>(
     };
     const timer = setTimeout(() => void runScan(), debounceMs);
     const stop = tick.subscribe(() => {
-      if ((!once || isFirst) && performance.now() >= dueMs && !document.hidden) void runScan();
+      const isDue = performance.now() >= dueMs || (Number.isFinite(dueMs) && isOutdated(startedMs));
+      if ((!once || isFirst) && isDue && !document.hidden) void runScan();
     });
     return () => {
       abort.abort();

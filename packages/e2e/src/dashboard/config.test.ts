@@ -214,6 +214,8 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   await approve();
   await expectState(reviewer, 'Completed');
   assert.equal(await textOf('limits'), stored(100));
+  await button(alice, 'Value').click();
+  await expectText(alice, /in revision \d+ by alice, approved by reviewer: a smaller sale/);
   await button(reviewer, 'Roll back').click();
   await confirm(reviewer, 'Roll back');
   assert.equal(await textOf('limits'), stored(12));
@@ -235,9 +237,9 @@ test('the history lists failed and rejected releases with their changes, and fol
   await checkAppearance(alice, 'config-history');
 });
 
-test('a restore proposes a release, which then tops the list of all namespaces', options, async () => {
+test('a restore proposes a release, and the list of all namespaces keeps its order', options, async () => {
   await button(reviewer, 'History').click();
-  await button(reviewer, /released by alice, approved by reviewer: a smaller sale/).click();
+  await button(reviewer, /\d a smaller sale alice, approved by reviewer/).click();
   await button(reviewer, 'Restore this revision').click();
   await expectText(reviewer, 'This proposes a release');
   assert.equal(await reviewer.getByLabel('Emergency').count(), 0);
@@ -245,13 +247,13 @@ test('a restore proposes a release, which then tops the list of all namespaces',
   await expectState(reviewer, 'Proposed');
 
   await cluster.admin.put('config/logging', '{"level":"debug"}', { reason: 'incident 4711' });
-  await expectText(rows(admin).nth(1), 'root: incident 4711');
+  await expectText(rows(admin).first(), 'root: incident 4711');
   await rows(admin).filter({ hasText: 'Proposed' }).waitFor();
   assert.deepEqual(await rows(admin).locator('strong').allInnerTexts(), [
-    key,
     'config/logging',
-    'search/config/synonyms',
     'search/config/ranking',
+    'search/config/synonyms',
+    key,
   ]);
   await checkAppearance(admin, 'config');
 

@@ -82,6 +82,7 @@ test('flags are described in words, and a test user gets what the provider retur
 
 test('the switch turns a flag off for everyone, and back on with its rules', options, async () => {
   await row('new-checkout').getByRole('switch').click();
+  await expectText(dialog(), 'Switch off new-checkout in shop/config/flags?');
   await checkAppearance(page, 'flags-switch');
   await confirm('Switch off');
   await expectText(row('new-checkout'), 'These rules are kept');
@@ -181,14 +182,16 @@ test('a form creates a flag, takes a pasted list, and retires the flag', options
   await confirm('Create');
   await button('Rules: gift-cards').click();
   await button('Add rule').click();
-  await page.getByLabel('Attribute').fill('targetingKey');
+  await page.getByLabel('Attribute').fill('userId');
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await page.evaluate(`navigator.clipboard.writeText(${JSON.stringify('ana\r\n 7,\n\nNew York\n')})`);
   await page.getByLabel('Value', { exact: true }).press('ControlOrMeta+v');
-  await expectText(dialog(), 'If targetingKey is one of ana, 7, New York: on');
+  await expectText(dialog(), 'If userId is one of ana, 7, New York: on');
+  await page.getByLabel('Value', { exact: true }).pressSequentially('\n1001\n007');
+  await checkAppearance(page, 'flags-list');
   await confirm('Save');
-  const listed = ['ana', '7', 'New York'].map((targetingKey) => ({ targetingKey }));
-  assert.deepEqual(await enabledFor('gift-cards', [...listed, { targetingKey: 'bo' }]), listed);
+  const listed = ['ana', '7', 7, 'New York', '1001', 1001, '007'].map((userId) => ({ userId }));
+  assert.deepEqual(await enabledFor('gift-cards', [...listed, { userId: 'bo' }, { userId: 100 }, {}]), listed);
   await button('Retire: gift-cards').click();
   await checkAppearance(page, 'flags-retire');
   await confirm('Retire');
@@ -196,7 +199,7 @@ test('a form creates a flag, takes a pasted list, and retires the flag', options
   await button('History').click();
   await expectText(page, 'gift-cards retired');
   await page.getByRole('button', { name: 'gift-cards switched on' }).click();
-  await expectText(page.locator('.added'), 'If targetingKey is one of');
+  await expectText(page.locator('.added'), 'If userId is one of');
   await checkAppearance(page, 'flags-history');
   await button('Value').click();
 });
@@ -238,8 +241,11 @@ test('a policy can forbid the kill switch, and an open release is explained befo
   await expectText(page, 'new-checkout switched off');
   await checkAppearance(page, 'flags-release');
   await button('Value').click();
-  await row('fast-search').getByRole('switch').click();
+  await expectText(page, 'A release by bo is open. You can propose another change once it has ended.');
+  await checkAppearance(page, 'flags-open-release');
+  await button('Rules: fast-search').click();
   await expectText(dialog(), 'A release by bo is open.');
+  assert.match(await dialog().innerText(), /^Rules of fast-search in shop\/config\/flags\s+A release by bo is open/);
   assert.equal(await button('Propose', dialog()).isDisabled(), true);
   await checkAppearance(page, 'flags-blocked');
   assert.deepEqual(team.problems.flat(), []);

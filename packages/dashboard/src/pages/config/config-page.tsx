@@ -1,4 +1,3 @@
-import { isOpen } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
@@ -41,7 +40,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
   const { error, found, isDone } = useScan('documents', listDocuments, () => true);
   const shown = found
     .filter(({ document }) => document.key.toLowerCase().includes(searchText.toLowerCase()))
-    .toSorted((a, b) => Number(isOpen(b.release)) - Number(isOpen(a.release)));
+    .toSorted((a, b) => a.document.key.localeCompare(b.document.key));
   return (
     <section class="panel choices" aria-label="Documents">
       <header>
@@ -61,10 +60,11 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
       ) : (
         <Empty title="Loading…" />
       )}
-      <footer class="list-footer muted">
-        Open releases come first, then the latest changes.
-        {found.length < maxMatches ? null : ` Only the latest ${formatCount(maxMatches)} documents are listed.`}
-      </footer>
+      {found.length < maxMatches ? null : (
+        <footer class="list-footer muted">
+          Only the {formatCount(maxMatches)} documents that changed last are listed.
+        </footer>
+      )}
     </section>
   );
 }

@@ -12,6 +12,7 @@ import { drafts, startDraft } from '../keys/drafts.ts';
 import { KeyEditor } from '../keys/key-editor.tsx';
 import { KeyHistory } from '../keys/key-history.tsx';
 import { type LiveEntry, useEntry } from '../keys/queries.ts';
+import { describeOpenRelease } from '../keys/saving.tsx';
 import type { Document } from './document.ts';
 import { DocumentValue } from './document-value.tsx';
 import { RejectingInstances } from './instances.tsx';
@@ -29,6 +30,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
   const entry = value?.entry ?? null;
   const policy = (policyRecord?.entry?.json() as Policy | undefined) ?? null;
   const release = (releaseRecord?.entry?.json() ?? null) as Release | null;
+  const isReleased = release?.state === 'completed' && releaseRecord?.entry?.modRevision === entry?.modRevision;
   const { show = '' } = route.value.query;
   const section = Object.hasOwn(sections, show) ? (show as Section) : 'value';
   const content = (): JSX.Element => {
@@ -44,7 +46,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
       <FlagTable document={document} entry={entry} policy={policy} release={release} />
     ) : (
       <>
-        <DocumentValue live={value} />
+        <DocumentValue live={value} release={isReleased ? release : null} />
         <SecretFields document={document} entry={entry} policy={policy} />
       </>
     );
@@ -81,8 +83,11 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           value={section}
           onChange={(next) => navigate('config', { key, show: next })}
         />
-        {section !== 'release' && isOpen(release) ? (
-          <Callout tone="warn">A release is open. The document keeps its stable value until that completes.</Callout>
+        {section !== 'release' && isOpen(release) && !(section === 'value' && drafts.value.has(key)) ? (
+          <Callout tone="warn">
+            {describeOpenRelease(release)} The document keeps its stable value until then.
+            {policy?.schema === 'flagd' && policy.killSwitch !== false ? ' A flag can still be switched off.' : null}
+          </Callout>
         ) : null}
         {section !== 'value' && value?.entry === null && !releaseRecord?.entry ? (
           <Callout tone="warn">There is no document {key}.</Callout>

@@ -1,3 +1,4 @@
+import type { Release } from '@conclave/config';
 import { abbreviateSecrets } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { Empty } from '../../design/feedback.tsx';
@@ -7,8 +8,16 @@ import { ValueText } from '../keys/key-detail.tsx';
 import type { LiveEntry } from '../keys/queries.ts';
 import { detectView, formatValue } from '../keys/value.ts';
 
+export interface DocumentValueProps {
+  readonly live: LiveEntry;
+  /** The release whose completion wrote the value. The author of that write is the leader. */
+  readonly release?: Release | null;
+}
+
 /** Shows a document or a policy with its latest change. The Keys page has its bytes and its lease. */
-export function DocumentValue({ live: { author, entry, reason, time } }: { readonly live: LiveEntry }): JSX.Element {
+export function DocumentValue({ live, release }: DocumentValueProps): JSX.Element {
+  const { entry, time } = live;
+  const { author, reason } = release ?? live;
   if (entry === null)
     return <Empty title="Document not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
   return (
@@ -20,6 +29,7 @@ export function DocumentValue({ live: { author, entry, reason, time } }: { reado
       <p class="muted byline">
         Changed {time === null ? null : <Ago timeMs={time.getTime()} />} in revision {formatCount(entry.modRevision)}
         {author === null ? null : ` by ${author}`}
+        {release?.approver === undefined ? null : `, approved by ${release.approver}`}
         {reason === null ? null : `: ${reason}`}
       </p>
     </>

@@ -72,7 +72,7 @@ function SetSecretDialog(
 ): JSX.Element {
   const { document, entry, onClose, path, policy } = props;
   const [[input, setInput], [reason, setReason]] = [useState(''), useState('')];
-  const { action, notice, save } = useSaving(document.key, 'Save');
+  const { action, notice, save, warning } = useSaving(document.key, 'Save');
   const [secret, recipients] = [withoutLineEnd(input), policy?.recipients ?? []];
   const submit = async (): Promise<void> => {
     const key = document.namespace + configKeys.document + document.name;
@@ -88,6 +88,7 @@ function SetSecretDialog(
       onClose={onClose}
       onSubmit={submit}
     >
+      {warning}
       {isSecureContext ? null : <Callout tone="warn">Browsers encrypt only on pages that use HTTPS.</Callout>}
       <Field label="Secret" hint="It is encrypted in this browser, and cannot be shown again.">
         {/* A password input would drop the line ends of a pasted key. A spell checker may upload the text. */}

@@ -62,7 +62,7 @@ export function FlagDialog({ opened, ...props }: DialogProps & { readonly opened
     dialog === 'retire' ? removeFlag(text, name) : switchFlag(flag, dialog === 'on').node.source;
   return (
     <SaveDialog
-      title={`${action} ${name}?`}
+      title={`${action} ${name} in ${document.key}?`}
       action={action}
       danger={dialog === 'retire'}
       disabled={!isCurrent}
@@ -95,10 +95,16 @@ function DisablingWarning({ flag }: { readonly flag: Flag }): JSX.Element | null
 function KillSwitchDialog({ document, flag, onClose, release }: DialogProps & { readonly flag: Flag }): JSX.Element {
   const switchOff = async (options: WriteOptions): Promise<void> => {
     await switchOffFlag(clientIn(document.namespace), document.name, flag.name, options);
-    notify(`Switched off ${flag.name}.`);
+    notify(`Switched off ${flag.name} in ${document.key}.`);
   };
   return (
-    <ChangeDialog title={`Switch off ${flag.name}?`} action="Switch off" danger change={switchOff} onClose={onClose}>
+    <ChangeDialog
+      title={`Switch off ${flag.name} in ${document.key}?`}
+      action="Switch off"
+      danger
+      change={switchOff}
+      onClose={onClose}
+    >
       <FlagSummary flag={{ ...flag, state: flag.booleans === null ? 'disabled' : 'off' }} />
       <DisablingWarning flag={flag} />
       <Callout tone="plain">
@@ -120,7 +126,7 @@ function RulesDialog(props: DialogProps & { readonly flag: Flag; readonly isCurr
   );
   return (
     <SaveDialog
-      title={`Rules of ${flag.name}`}
+      title={`Rules of ${flag.name} in ${document.key}`}
       action="Save"
       disabled={!isCurrent}
       name={document.key}
@@ -152,7 +158,7 @@ function CreateDialog({ document, entry, flags, onClose, text }: DialogProps): J
   const isValid = name !== '' && !isTaken;
   return (
     <SaveDialog
-      title="New flag"
+      title={`New flag in ${document.key}`}
       action="Create"
       disabled={!isValid}
       name={document.key}

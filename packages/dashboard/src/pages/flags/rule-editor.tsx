@@ -2,6 +2,7 @@ import {
   type Condition,
   type Flag,
   inputFor,
+  itemsOf,
   type Outcome,
   operators,
   type Rule,
@@ -11,6 +12,7 @@ import {
   withShare,
 } from '@conclave/config/internal';
 import type { JSX } from 'preact';
+import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { describeVariant } from './flag-summary.tsx';
 import { pasteAsList } from './pasted-list.ts';
@@ -135,6 +137,7 @@ function ConditionEditor({ onChange, value }: Omit<EditorProps<Condition>, 'flag
     const text = pasteAsList(event);
     if (text !== null) onChange({ ...value, operator, text });
   };
+  const items = itemsOf(value);
   const input = { class: 'input', required: true, autocapitalize: 'off' } as const;
   return (
     <div>
@@ -144,7 +147,26 @@ function ConditionEditor({ onChange, value }: Omit<EditorProps<Condition>, 'flag
           <option key={operator}>{operator}</option>
         ))}
       </select>
-      <input {...input} aria-label="Value" {...inputFor(value.operator)} {...bind('text')} onPaste={paste} />
+      {items === null ? (
+        <input {...input} aria-label="Value" {...inputFor(value.operator)} {...bind('text')} onPaste={paste} />
+      ) : (
+        <>
+          <textarea
+            {...input}
+            class="textarea flag-list"
+            aria-label="Value"
+            placeholder={inputFor(value.operator).placeholder}
+            spellcheck={false}
+            ref={(element) => element?.setCustomValidity(items.length === 0 ? 'Enter at least one value.' : '')}
+            {...bind('text')}
+            onPaste={paste}
+          />
+          <span class="muted flag-list">
+            {items.length === 1 ? '1 value' : `${formatCount(items.length)} values`}. 42 matches both the number and the
+            text.
+          </span>
+        </>
+      )}
     </div>
   );
 }

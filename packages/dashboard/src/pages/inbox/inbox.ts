@@ -1,7 +1,7 @@
 import type { AccessInfo } from '@conclave/client/admin';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../../auth/user.ts';
-import { skipWhileRunning, tick } from '../../cluster/polling.ts';
+import { isOutdated, skipWhileRunning, tick } from '../../cluster/polling.ts';
 import { route } from '../../router.ts';
 import { jobScanner } from './jobs.ts';
 import { releaseScanner } from './releases.ts';
@@ -33,9 +33,10 @@ function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => 
     if (identity === null) return undefined;
     const abort = new AbortController();
     const scan = createScanner(identity, abort.signal);
+    let startedMs = 0;
     const refresh = async (): Promise<void> => {
-      const startedMs = performance.now();
-      if (document.hidden || startedMs < dueMs) return;
+      if (document.hidden || (performance.now() < dueMs && !isOutdated(startedMs))) return;
+      startedMs = performance.now();
       const next = await scan().then(
         (findings) => ({ ...findings, isLoaded: true, error: null }),
         (error: unknown) => ({ ...result.peek(), error }),

@@ -37,7 +37,7 @@ function DraftForm({
   const { base, editable, reason } = draft;
   const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
   const setEditable = (next: Editable): void => update({ editable: next });
-  const { action, isBlocked, isManaged, notice, save } = useSaving(name, 'Save');
+  const { action, isBlocked, isManaged, notice, save, warning } = useSaving(name, 'Save');
   const [submittedText, setSubmittedText] = useState<string | null>(null);
   const [refusedNotation, setRefusedNotation] = useState<Notation | null>(null);
   const { notation, text } = editable;
@@ -69,6 +69,7 @@ function DraftForm({
   );
   return (
     <form class="stack" onSubmit={submit}>
+      {warning}
       <Field
         isGroup
         label={label}

@@ -1,6 +1,11 @@
 import type { Entry } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
-import { type DocumentHistory, type FailedRelease, listDocumentHistory } from '@conclave/config/internal';
+import {
+  type DocumentHistory,
+  type DocumentRevision,
+  type FailedRelease,
+  listDocumentHistory,
+} from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -88,7 +93,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
       )}
       {restoring === null ? null : (
         <SaveDialog
-          title="Restore this value?"
+          title={`Restore this value of ${name}?`}
           action="Restore"
           name={name}
           entry={entry}
@@ -104,7 +109,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
 }
 
 interface RowProps {
-  readonly item: Omit<KeyRevision, 'entry'>;
+  readonly item: Omit<DocumentRevision, 'entry'>;
   /** `undefined` if there was no value, or it has not been loaded. */
   readonly before: Uint8Array | undefined;
   readonly after: Uint8Array | undefined;
@@ -118,7 +123,7 @@ function Row({
   badge,
   before,
   children,
-  item: { author, emergency, reason, revision, time },
+  item: { approver, author, emergency, reason, revision, time },
 }: RowProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const summary = useMemo(() => summarize(before, after), [before, after]);
@@ -132,6 +137,7 @@ function Row({
         </span>
         <span class="muted">
           {author ?? 'unknown'}
+          {approver === undefined ? null : `, approved by ${approver}`}
           {time === null ? null : [' · ', <Ago key="ago" timeMs={time.getTime()} />]}
         </span>
         {summary === null || isOpen ? null : <span class="summary">{summary}</span>}

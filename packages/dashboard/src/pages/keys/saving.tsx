@@ -18,6 +18,8 @@ export interface Saving {
   readonly isManaged: boolean;
   /** Whether an open release must end first. */
   readonly isBlocked: boolean;
+  /** Says that a release is open. It belongs above a form, so that nobody fills that in for nothing. */
+  readonly warning: ComponentChildren;
   /** The label of the button that saves. */
   readonly action: string;
   /** Says that saving proposes a release, and lets an owner skip it. */
@@ -45,10 +47,9 @@ export function useSaving(name: string, verb: string): Saving {
     );
     if (isProposed) navigate('config', { key: name, show: 'release' });
   };
-  const blocked = `A release by ${release?.author ?? 'someone'} is open. You can propose this once it has ended.`;
   const notice = needsRelease && (
-    <Callout tone={force || isBlocked ? 'warn' : 'plain'}>
-      <p>{force ? 'Every instance gets this value at once.' : isBlocked ? blocked : describeRelease(policy ?? {})}</p>
+    <Callout tone={force ? 'warn' : 'plain'}>
+      <p>{force ? 'Every instance gets this value at once.' : describeRelease(policy ?? {})}</p>
       {policyName !== null && may.value.writeKey(policyName) ? (
         <label class="check force">
           <input type="checkbox" checked={force} onChange={() => setChecked(!force)} />
@@ -60,10 +61,15 @@ export function useSaving(name: string, verb: string): Saving {
   return {
     isManaged: policy !== null,
     isBlocked,
+    warning: isOpen(release) && <Callout tone="warn">{describeOpenRelease(release)}</Callout>,
     action: force ? 'Force now' : needsRelease ? 'Propose' : verb,
     notice,
     save,
   };
+}
+
+export function describeOpenRelease(release: Release | null): string {
+  return `A release by ${release?.author ?? 'someone'} is open. You can propose another change once it has ended.`;
 }
 
 function describeRelease(policy: Policy): string {
@@ -101,13 +107,14 @@ export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {
 /** Shows how `value` differs from the entry, and saves it once the user confirms. */
 export function SaveDialog(props: SaveDialogProps): JSX.Element {
   const { children, entry, name, restores, value, ...dialog } = props;
-  const { action, isBlocked, notice, save } = useSaving(name, dialog.action);
+  const { action, isBlocked, notice, save, warning } = useSaving(name, dialog.action);
   const change: ChangeDialogProps['change'] = async (options) => {
     if (restores === undefined) return save(entry, value, options);
     return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
   };
   return (
     <ChangeDialog {...dialog} action={action} disabled={isBlocked || dialog.disabled === true} change={change}>
+      {warning}
       {children}
       {dialog.disabled === true ? null : <Diff before={entry?.value ?? null} after={value} />}
       {notice}
