@@ -24,8 +24,7 @@ export const pagePermissions: Readonly<Record<PageName, PagePermission>> = {
   config: keys,
   locks: {
     needs: 'locks read',
-    isMet: ({ listedLockKinds, readSessions, unlistedLockKinds }) =>
-      readSessions || listedLockKinds.length + unlistedLockKinds.length > 0,
+    isMet: ({ readSessions, readsAnyLocks }) => readSessions || readsAnyLocks,
   },
   jobs: { needs: 'keys read jobs/', isMet: ({ jobNamespaces }) => jobNamespaces.length > 0 },
   services: { needs: 'sessions read', isMet: ({ readSessions }) => readSessions },

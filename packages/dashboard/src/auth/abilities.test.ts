@@ -44,8 +44,9 @@ test('a grant for all keys covers binary prefixes but not reserved keys', () => 
 
 test('locks are listed under the prefixes that the user may read', () => {
   const may = granting({ 'locks read': [range('shop/', 'shop0')], 'elections read': [range('')] });
-  assert.deepEqual([may.listedLockKinds, may.unlistedLockKinds], [['election'], ['lock']]);
+  assert.deepEqual([may.listedLockKinds, may.unlistedLockKinds], [['election'], []]);
   assert.deepEqual([may.lockPrefixes('lock'), may.lockPrefixes('election')], [[parseKey('shop/')], [parseKey('')]]);
-  assert.deepEqual(granting({ 'locks read': [range('deploy', 'deploy\0')] }).lockPrefixes('lock'), []);
+  const one = granting({ 'locks read': [range('deploy', 'deploy\0')] });
+  assert.deepEqual([one.lockPrefixes('lock'), one.unlistedLockKinds], [[], ['lock']]);
   assert.deepEqual([may.readLock('lock', 'shop/1'), may.revokeLock('lock', 'shop/1')], [true, false]);
 });

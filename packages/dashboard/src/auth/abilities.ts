@@ -20,9 +20,10 @@ export interface Abilities {
   readonly operateCluster: boolean;
   readonly readSessions: boolean;
   readonly revokeSessions: boolean;
+  readonly readsAnyLocks: boolean;
   /** The kinds of which the user may read all locks. */
   readonly listedLockKinds: readonly LockKind[];
-  /** The kinds of which the user may read only some. */
+  /** The kinds of which the user may read a lock that is under none of the `lockPrefixes`. */
   readonly unlistedLockKinds: readonly LockKind[];
   /** The outermost namespaces whose job records the user may read. */
   readonly jobNamespaces: readonly string[];
@@ -63,8 +64,9 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
     operateCluster: covers('cluster operate'),
     readSessions: covers('sessions read'),
     revokeSessions: covers('sessions revoke'),
+    readsAnyLocks: readableKinds.length > 0,
     listedLockKinds: readableKinds.filter((kind) => covers(`${kind}s read`)),
-    unlistedLockKinds: readableKinds.filter((kind) => !covers(`${kind}s read`)),
+    unlistedLockKinds: readableKinds.filter((kind) => !identity.ranges(`${kind}s read`).every(isPrefix)),
     jobNamespaces: [...new Set(['', ...namespaces])].filter(
       (namespace) => !namespace.startsWith('conclave/') && readPrefix(`${namespace}jobs/`),
     ),
@@ -99,6 +101,11 @@ function prefixRange(prefix: string): KeyRange {
   const from = parseKey(prefix);
   const last = from.findLastIndex((byte) => byte !== 0xff);
   return last === -1 ? { from } : { from, to: from.slice(0, last + 1).with(last, (from[last] as number) + 1) };
+}
+
+function isPrefix(range: KeyRange): boolean {
+  const whole = prefixRange(formatKey(range.from));
+  return contains(range, whole) && contains(whole, range);
 }
 
 function contains(outer: KeyRange, inner: KeyRange): boolean {

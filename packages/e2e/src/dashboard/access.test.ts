@@ -150,7 +150,7 @@ for (const role of ['viewer', 'operator']) {
 }
 
 test('a role with a prefix sees and edits only its own keys, and the page follows a revocation', options, async () => {
-  const grants = ['keys read,write shop/', 'keys read config/shop', 'locks hold shop/'];
+  const grants = ['keys read,write shop/', 'keys read config/shop', 'locks hold shop/', 'locks read deploy'];
   await using tab = await openTab(await cluster.tokenFor('shop', ...grants));
   const { page } = tab;
   assert.equal(await offeredPages(page), 'Inbox Config Keys Events Locks Jobs');

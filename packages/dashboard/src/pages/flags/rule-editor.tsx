@@ -162,8 +162,7 @@ function ConditionEditor({ onChange, value }: Omit<EditorProps<Condition>, 'flag
             onPaste={paste}
           />
           <span class="muted flag-list">
-            {items.length === 1 ? '1 value' : `${formatCount(items.length)} values`}. 42 matches both the number and the
-            text.
+            {items.length === 1 ? '1 value' : `${formatCount(items.length)} values`}. A number also matches as text.
           </span>
         </>
       )}

@@ -5,7 +5,7 @@ import { Segments } from '../../design/controls.tsx';
 import { navigate } from '../../router.ts';
 import { kinds } from './queries.ts';
 
-/** Opens a lock by name, for a user who may read some locks of a kind. Listing them requires `read` on all. */
+/** Opens a lock by name, for a user whose grants name single locks. Listing requires `read` on a prefix. */
 export function LockLookup(): JSX.Element {
   const offered = may.value.unlistedLockKinds;
   const [kind, setKind] = useState<string>(offered[0] ?? 'lock');
@@ -21,7 +21,7 @@ export function LockLookup(): JSX.Element {
         <h2 id="lookup">Find by name</h2>
       </header>
       <form class="body stack" onSubmit={open}>
-        <p class="muted">Your roles cover only some {kind}s, so they cannot be listed. Enter a full name instead.</p>
+        <p class="muted">Your roles name single {kind}s, which cannot be listed. Enter a full name to see one.</p>
         <div class="toolbar">
           {offered.length < 2 ? null : <Segments label="Kind" options={options} value={kind} onChange={setKind} />}
           <input

@@ -12,9 +12,9 @@ type ViewName = keyof typeof views;
 
 export function LocksPage(): JSX.Element {
   const { show = '' } = route.value.query;
-  const { listedLockKinds, readSessions, unlistedLockKinds } = may.value;
+  const { listedLockKinds, readSessions, readsAnyLocks } = may.value;
   const options: Readonly<Record<string, string>> = {
-    ...(listedLockKinds.length + unlistedLockKinds.length > 0 && { locks: 'In use' }),
+    ...(readsAnyLocks && { locks: 'In use' }),
     ...(readSessions && { sessions: 'Sessions' }),
     ...(listedLockKinds.length > 0 && { waits: 'Wait graph' }),
   };
