@@ -53,10 +53,11 @@ test('a completed release has the people and the reason of its proposal, althoug
   const bo = await connectAs('bo', 'reviewer', ['keys read,write *']);
   await manage(ann, 'limits', { approval: 'reviewer' });
   const { revision } = await setConfigs(ann, [{ name: 'limits', text: '2' }], { reason: 'more traffic' });
-  await approveRelease(bo, 'limits', { ifRevision: revision });
+  await approveRelease(bo, 'limits', { ifRevision: revision, reason: 'tested' });
   await cluster.ended(ann);
   await rollbackConfig(bo, 'limits', { reason: 'too much' });
   const [undone, completed] = (await listDocumentHistory(ann, 'config/limits')).revisions;
-  assert.equal(undone?.author, 'bo');
-  assert.deepEqual(completed, { ...completed, author: 'ann', approver: 'bo', reason: 'more traffic' });
+  assert.deepEqual(undone, { ...undone, author: 'bo', credits: undefined });
+  const credits = { author: 'ann', reason: 'more traffic', approver: 'bo', comment: 'tested' };
+  assert.deepEqual(completed, { ...completed, credits });
 });

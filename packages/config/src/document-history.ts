@@ -2,16 +2,19 @@
 import type { CallOptions, Client, Entry, Revision } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from '@conclave/client/history';
-import { isOpen, type ReleaseRecord, releaseKey } from './records.ts';
+import { isOpen, type Release, type ReleaseRecord, releaseKey } from './records.ts';
 
 /** A release that was rolled back before it completed. Its origin, such as `author`, is that of its proposal. */
 export interface FailedRelease extends Omit<KeyRevision, 'entry'> {
   readonly release: ReleaseRecord;
 }
 
-/** A write of a document. The leader completes a release, but its `author` and `reason` are those of the proposal. */
+/** The people of a release, and what they said. */
+export type Credits = Pick<Release, 'author' | 'reason' | 'approver' | 'comment'>;
+
 export interface DocumentRevision extends KeyRevision {
-  readonly approver?: string | undefined;
+  /** Set if the write completed a release. The leader does that, so `author` names no person. */
+  readonly credits?: Credits | undefined;
 }
 
 export interface DocumentHistory extends Omit<KeyHistory, 'revisions'> {
@@ -44,12 +47,11 @@ export async function listDocumentHistory(
   // Asks for the permission first, because a refused read would appear in the audit log.
   if (!(await whoami(root, call)).allows('keys read', releaseKey(key))) return written;
   const failed: FailedRelease[] = [];
-  const completed = new Map<Revision, Pick<DocumentRevision, 'author' | 'approver' | 'reason'>>();
+  const completed = new Map<Revision, Credits>();
   for await (const { entry, previous, revision, time } of readChanges(root, releaseKey(key), options)) {
     if (revision < (written.next ?? 0) || failed.length > limit) break;
     const release = toRelease(entry);
-    if (release?.state === 'completed')
-      completed.set(revision, { author: release.author, approver: release.approver, reason: release.reason });
+    if (release?.state === 'completed') completed.set(revision, creditsOf(release));
     if (release?.state !== 'rolled-back') continue;
     // Undoing a completed release writes the document, so its history already has that change.
     const hasFailed =
@@ -57,11 +59,15 @@ export async function listDocumentHistory(
     const { author, emergency = null, reason } = release;
     if (hasFailed) failed.push({ revision, time, author, reason, emergency, release });
   }
-  const credited = written.revisions.map((item) => ({ ...item, ...completed.get(item.revision) }));
+  const credited = written.revisions.map((item) => ({ ...item, credits: completed.get(item.revision) }));
   const all = [...credited, ...failed].toSorted((a, b) => b.revision - a.revision);
   const last = all[limit - 1]?.revision ?? 0;
   const revisions = all.filter(({ revision }) => revision >= last);
   return revisions.length < all.length ? { revisions, next: last, compacted: null } : { ...written, revisions };
+}
+
+function creditsOf({ approver, author, comment, reason }: Release): Credits {
+  return { author, reason, ...(approver !== undefined && { approver }), ...(comment !== undefined && { comment }) };
 }
 
 /** Yields the changes of a key, newest first, as far back as they have not been compacted. */

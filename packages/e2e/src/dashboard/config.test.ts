@@ -179,7 +179,9 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   );
   const approve = async (): Promise<void> => {
     await button(reviewer, 'Approve').click();
+    await reviewer.getByLabel('Reason').fill('load test passed');
     await confirm(reviewer, 'Approve');
+    await expectText(reviewer, 'reviewer: load test passed');
   };
   await setConfigs(shop, [{ name: 'limits', text: stored(20) }]);
   await approve();
@@ -228,7 +230,7 @@ test('the history lists failed and rejected releases with their changes, and fol
   await expectText(failed, 'error rate is 14%');
   await expectText(failed.locator('.removed'), '/perSecond: 12');
   await expectText(failed.locator('.added'), '/perSecond: 500');
-  assert.match(await failed.innerText(), /Approved by\s+reviewer/);
+  assert.match(await failed.innerText(), /Approved by\s+reviewer: load test passed/);
   assert.equal(await button(failed, 'Restore this revision').count(), 0);
   await button(alice, /Rejected a first try/).waitFor();
   await setConfigs(shop, [{ name: 'limits', text: stored(30) }], { reason: 'while the history is open' });
@@ -240,6 +242,7 @@ test('the history lists failed and rejected releases with their changes, and fol
 test('a restore proposes a release, and the list of all namespaces keeps its order', options, async () => {
   await button(reviewer, 'History').click();
   await button(reviewer, /\d a smaller sale alice, approved by reviewer/).click();
+  await expectText(reviewer, 'Approved by reviewer: load test passed');
   await button(reviewer, 'Restore this revision').click();
   await expectText(reviewer, 'This proposes a release');
   assert.equal(await reviewer.getByLabel('Emergency').count(), 0);

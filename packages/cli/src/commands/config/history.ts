@@ -2,6 +2,7 @@ import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import { unwrap } from '@conclave/client/internal';
 import {
   abbreviateSecrets,
+  type DocumentRevision,
   describeChanges,
   differences,
   type FailedRelease,
@@ -96,20 +97,16 @@ function jsonChange(item: KeyRevision | FailedRelease): object {
   return entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
 }
 
-function formatRow(item: KeyRevision | FailedRelease, previous: KeyRevision | undefined): Cell[] {
-  const { author, revision, time } = item;
-  const reason = formatReason(item);
-  const origin = [revision, time?.toISOString() ?? null, author];
-  if (!('release' in item))
-    return [
-      ...origin,
-      reason,
-      item.entry === null ? '(deleted)' : formatChange(previous, formatValue(item.entry.value)),
-    ];
-  const { approver, comment, outcome, text } = item.release;
+function formatRow(item: DocumentRevision | FailedRelease, previous: KeyRevision | undefined): Cell[] {
+  const credits = 'release' in item ? item.release : item.credits;
+  const { author, reason } = credits ?? item;
+  const { approver, comment } = credits ?? {};
   const approval = approver && `approved by ${approver}${comment === undefined ? '' : `: ${comment}`}`;
-  const story = [reason, approval, outcome].filter(Boolean).join('; ');
-  return [...origin, story, `(not released) ${formatChange(previous, text)}`];
+  const outcome = 'release' in item ? item.release.outcome : null;
+  const story = [formatReason({ ...item, reason }), approval, outcome].filter(Boolean).join('; ');
+  const origin = [item.revision, item.time?.toISOString() ?? null, author, story || null];
+  if ('release' in item) return [...origin, `(not released) ${formatChange(previous, item.release.text)}`];
+  return [...origin, item.entry === null ? '(deleted)' : formatChange(previous, formatValue(item.entry.value))];
 }
 
 /** Returns the value itself if there is no earlier one, or if it was replaced as a whole. */

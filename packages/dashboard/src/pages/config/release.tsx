@@ -77,7 +77,10 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
         {release.approver === undefined ? null : (
           <>
             <dt>Approved by</dt>
-            <dd>{release.approver}</dd>
+            <dd>
+              {release.approver}
+              {release.comment === undefined ? null : `: ${release.comment}`}
+            </dd>
           </>
         )}
       </dl>

@@ -118,13 +118,9 @@ interface RowProps {
   readonly children: ComponentChildren;
 }
 
-function Row({
-  after,
-  badge,
-  before,
-  children,
-  item: { approver, author, emergency, reason, revision, time },
-}: RowProps): JSX.Element {
+function Row({ after, badge, before, children, item }: RowProps): JSX.Element {
+  const { credits, emergency, revision, time } = item;
+  const { author, reason } = credits ?? item;
   const [isOpen, setOpen] = useState(false);
   const summary = useMemo(() => summarize(before, after), [before, after]);
   return (
@@ -137,12 +133,21 @@ function Row({
         </span>
         <span class="muted">
           {author ?? 'unknown'}
-          {approver === undefined ? null : `, approved by ${approver}`}
+          {credits?.approver === undefined ? null : `, approved by ${credits.approver}`}
           {time === null ? null : [' · ', <Ago key="ago" timeMs={time.getTime()} />]}
         </span>
         {summary === null || isOpen ? null : <span class="summary">{summary}</span>}
       </button>
-      {isOpen ? <div class="stack history-detail">{children}</div> : null}
+      {isOpen ? (
+        <div class="stack history-detail">
+          {credits?.comment === undefined ? null : (
+            <p class="byline">
+              Approved by {credits.approver}: {credits.comment}
+            </p>
+          )}
+          {children}
+        </div>
+      ) : null}
     </li>
   );
 }
@@ -153,7 +158,7 @@ interface FailedRowProps extends Pick<RowProps, 'before'> {
 }
 
 function FailedRow({ before, item, name }: FailedRowProps): JSX.Element {
-  const { approver, outcome, text } = item.release;
+  const { approver, comment, outcome, text } = item.release;
   const after = useMemo(() => new TextEncoder().encode(text), [text]);
   return (
     <Row item={item} before={before} after={after} badge={<StateBadge release={item.release} />}>
@@ -161,7 +166,10 @@ function FailedRow({ before, item, name }: FailedRowProps): JSX.Element {
         <dt>Outcome</dt>
         <dd>{outcome}</dd>
         <dt>Approved by</dt>
-        <dd>{approver ?? 'nobody'}</dd>
+        <dd>
+          {approver ?? 'nobody'}
+          {comment === undefined ? null : `: ${comment}`}
+        </dd>
       </dl>
       <Change name={name} revision={item.revision} after={after} />
     </Row>
