@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { approveRelease, rollbackConfig, setConfigs } from '@conclave/config';
+import { approveRelease, inspectConfig, rollbackConfig, setConfigs } from '@conclave/config';
 import { type DocumentHistory, listDocumentHistory } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
@@ -52,8 +52,9 @@ test('a completed release has the people and the reason of its proposal, althoug
   const ann = await connectAs('ann', 'editor', ['keys read,write *']);
   const bo = await connectAs('bo', 'reviewer', ['keys read,write *']);
   await manage(ann, 'limits', { approval: 'reviewer' });
-  const { revision } = await setConfigs(ann, [{ name: 'limits', text: '2' }], { reason: 'more traffic' });
-  await approveRelease(bo, 'limits', { ifRevision: revision, reason: 'tested' });
+  await setConfigs(ann, [{ name: 'limits', text: '2' }], { reason: 'more traffic' });
+  const ifRevision = (await inspectConfig(bo, 'limits')).revisions.release;
+  await approveRelease(bo, 'limits', { ifRevision, reason: 'tested' });
   await cluster.ended(ann);
   await rollbackConfig(bo, 'limits', { reason: 'too much' });
   const [undone, completed] = (await listDocumentHistory(ann, 'config/limits')).revisions;

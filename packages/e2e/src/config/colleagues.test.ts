@@ -77,7 +77,7 @@ test("status and history show the approver's comment", async () => {
   await manage('commented', '1');
   await release('commented', '2');
   assert.match((await ann('status commented')).stdout, /^comment +load test passed$/m);
-  assert.match((await ann('history commented')).stdout, /Z +ann +sale; approved by bo: load test passed/);
+  assert.match((await ann('history commented')).stdout, /Z +cy +sale; approved by bo: load test passed/);
 });
 
 test('apply and the reviewer still know of a kill switch after another release', async () => {
