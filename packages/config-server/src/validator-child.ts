@@ -1,7 +1,8 @@
-// The child process of `Validator`. It answers each message with its problem or `null`.
+// The child process of `Validator`. It sends one answer for each question.
 import { Worker } from 'node:worker_threads';
-import type { Validation } from './review.ts';
+import { describeChanges, summarizeChanges } from '@conclave/config/internal';
 import { validate } from './validate.ts';
+import type { Answer, Question } from './validator.ts';
 
 /** The limit of the heap does not cover V8's compiler of regular expressions, so the whole process has one too. */
 const maxResidentBytes = process.memoryUsage.rss() + Number(process.argv[2]) * 2 ** 20;
@@ -12,9 +13,12 @@ const watchdog = `setInterval(() => {
 }, 50)`;
 new Worker(watchdog, { eval: true, execArgv: [] }).unref();
 
-process.on(
-  'message',
-  (validation: Validation) => void validate(validation).then((problem) => process.send?.({ problem })),
-);
+async function answer(question: Question): Promise<Answer> {
+  if ('validation' in question) return { result: await validate(question.validation) };
+  const { after, before } = question.comparison;
+  return { result: summarizeChanges(describeChanges(before, after)) };
+}
+
+process.on('message', (question: Question) => void answer(question).then((message) => process.send?.(message)));
 // The time limit of the first validation starts with this message.
-process.send?.({ problem: null });
+process.send?.({ result: null } satisfies Answer);

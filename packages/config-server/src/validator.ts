@@ -4,6 +4,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { FairQueue, type ReviewRequest } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
+import type { Comparison } from './webhooks/change-summary.ts';
 
 export const validatorLimits = {
   /** Time for one validation. A value of 1 MiB takes about a second on a busy machine. */
@@ -28,21 +29,31 @@ const childProgram = isSource
   ? `import ${JSON.stringify(new URL('validator-child.ts', import.meta.url))};`
   : readFileSync(new URL('validator-child.js', import.meta.url));
 
+/** A message to the child. */
+export type Question = { readonly validation: Validation } | { readonly comparison: Comparison };
+/** A message from the child. A validation results in its problem, and a comparison in its summary. */
+export interface Answer {
+  readonly result: Problem | string | null;
+}
+
+type Asker = Pick<ReviewRequest, 'client' | 'isWanted'>;
+
 interface Job {
   readonly client: string;
-  readonly validation: Validation;
+  readonly question: Question;
   readonly isWanted: () => boolean;
-  readonly resolve: (problem: Problem | null) => void;
+  readonly resolve: (result: Answer['result']) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /**
- * Validates in a child process, which starts on demand and is killed if a schema takes too long. Clients take turns.
+ * Validates and compares documents in a child process, which starts on demand and is killed if it takes too much time
+ * or memory. Clients take turns.
  *
  * A worker thread is not enough, because one that runs out of memory can abort the member (nodejs/node#47224).
  */
 export class Validator {
-  /** The member's pool of reviews bounds it. */
+  /** The member's pool of reviews bounds it, and each webhook waits for at most one job. */
   readonly #queue = new FairQueue<Job>();
   readonly #heapMib: number;
   #child: ChildProcess | null = null;
@@ -57,12 +68,18 @@ export class Validator {
   }
 
   /** Implements `Validate`. */
-  async validate(
-    validation: Validation,
-    { client, isWanted }: Pick<ReviewRequest, 'client' | 'isWanted'>,
-  ): Promise<Problem | null> {
+  async validate(validation: Validation, asker: Asker): Promise<Problem | null> {
+    return (await this.#ask({ validation }, asker)) as Problem | null;
+  }
+
+  /** Implements `Summarize`. All webhooks together count as one client. */
+  async summarize(comparison: Comparison, signal: AbortSignal): Promise<string | null> {
+    return (await this.#ask({ comparison }, { client: 'webhooks', isWanted: () => !signal.aborted })) as string | null;
+  }
+
+  async #ask(question: Question, { client, isWanted }: Asker): Promise<Answer['result']> {
     return new Promise((resolve, reject) => {
-      this.#queue.add(client, { client, validation, isWanted, resolve, reject });
+      this.#queue.add(client, { client, question, isWanted, resolve, reject });
       if (!this.#isBusy) void this.#work();
     });
   }
@@ -88,7 +105,7 @@ export class Validator {
     return this.#queue.takeOne(null);
   }
 
-  async #run({ isWanted, validation }: Job): Promise<Problem | null> {
+  async #run({ isWanted, question }: Job): Promise<Answer['result']> {
     const { startupMs, validationMs } = validatorLimits;
     if (!isWanted()) throw new ProtocolError('UNAVAILABLE', 'the request has ended');
     if (this.#child?.connected !== true) {
@@ -97,11 +114,11 @@ export class Validator {
       if (typeof started === 'string')
         throw new ProtocolError('UNAVAILABLE', `the validator did not start: ${started}`);
     }
-    this.#child.send(validation);
+    this.#child.send(question);
     const startMs = performance.now();
     const answer = await this.#nextAnswer(this.#child, validationMs);
     this.#spentMs += performance.now() - startMs;
-    if (typeof answer !== 'string') return answer.problem;
+    if (typeof answer !== 'string') return answer.result;
     // V8 aborts when its heap is full. Any other end is not the schema's fault.
     if (answer !== 'timeout' && answer !== 'SIGABRT')
       throw new ProtocolError('UNAVAILABLE', `the validator stopped: ${answer}`);
@@ -110,9 +127,9 @@ export class Validator {
   }
 
   /** Resolves with the child's message. If there is none, stops the child and resolves with the reason. */
-  async #nextAnswer(child: ChildProcess, timeoutMs: number): Promise<{ readonly problem: Problem | null } | string> {
-    const answer = await new Promise<{ readonly problem: Problem | null } | string>((resolve) => {
-      const settle = (result: { readonly problem: Problem | null } | string): void => {
+  async #nextAnswer(child: ChildProcess, timeoutMs: number): Promise<Answer | string> {
+    const answer = await new Promise<Answer | string>((resolve) => {
+      const settle = (result: Answer | string): void => {
         clearTimeout(timer);
         child.off('message', settle).off('exit', onExit).off('error', onError);
         resolve(result);

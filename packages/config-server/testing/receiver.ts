@@ -1,6 +1,6 @@
 import type { Client } from '@conclave/client';
 import type { Alarm } from '@conclave/client/internal';
-import { configKeys } from '@conclave/config/internal';
+import { configKeys, describeChanges, summarizeChanges } from '@conclave/config/internal';
 import type { Member } from '@conclave/member';
 import { Random } from '@conclave/member/in-memory';
 import type { Subscription } from '../src/webhooks/backlog.ts';
@@ -111,6 +111,7 @@ export class Notifiers implements Disposable {
       random: { fraction: () => 0.5, bytes: (length) => random.bytes(length) },
       log: { info: () => {}, warn: () => {}, error: () => {} },
       member,
+      summarize: async ({ after, before }) => summarizeChanges(describeChanges(before, after)),
       clusterName: 'orders',
       dashboardUrl: 'https://conclave.example',
       startRevision: member.stats.contents.revision,

@@ -1,4 +1,4 @@
-import { Controller, ReleaseCensus, review } from '@conclave/config-server';
+import { Controller, ReleaseCensus, review, type Summarize } from '@conclave/config-server';
 import { Validator } from '@conclave/config-server/validator';
 import type { Clock, LeaderDuty, Logger, Member, ReviewRequest, Timers } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
@@ -12,7 +12,7 @@ interface Dependencies {
   readonly memoryBudgetBytes: number;
 }
 
-/** Gives a member its reviews and its release controller. */
+/** Gives a member its reviews, its release controller and the summaries in its notifications. */
 export class ManagedConfig {
   readonly controller: LeaderDuty;
   readonly #log: Logger;
@@ -39,6 +39,8 @@ export class ManagedConfig {
       throw new ProtocolError('INTERNAL', 'the review of a configuration change failed: see the log of the member');
     }
   }
+
+  readonly summarize: Summarize = async (comparison, signal) => this.#ordinary.summarize(comparison, signal);
 
   close(): void {
     this.#ordinary.stop();

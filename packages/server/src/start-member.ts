@@ -219,7 +219,7 @@ async function run(
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
   const notifier = options.webhooks?.length
-    ? createNotifier(options, member, ownAddress(identity).clientUrl, log)
+    ? createNotifier(options, member, ownAddress(identity).clientUrl, log, managedConfig.summarize)
     : null;
   host.alarms.set('webhookFailing', () => notifier?.problem ?? null);
   logIgnoredOptions(options, enrollment, member, log);

@@ -1,9 +1,21 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
-import { describeChanges, releaseKey, summarizeChanges, toRelease } from '@conclave/config/internal';
+import { releaseKey, toRelease } from '@conclave/config/internal';
 import type { WebhookEvent } from './events.ts';
 
-/** Comparing blocks the leader's event loop, so an event leaves out the changes of documents that exceed this. */
+/** Two versions of a document. */
+export interface Comparison {
+  readonly before: string;
+  readonly after: string;
+}
+
+/**
+ * Returns the result of `summarizeChanges`, or rejects if that takes too much. An editor can make a comparison of small
+ * documents take gigabytes, so a member must not run it in its own process.
+ */
+export type Summarize = (comparison: Comparison, signal: AbortSignal) => Promise<string | null>;
+
+/** An event leaves out the changes of documents that exceed this. */
 const maxComparedLength = 524_288;
 const maxSummarizedDocuments = 3;
 
@@ -12,29 +24,29 @@ export async function withChanges(
   client: Client,
   event: WebhookEvent,
   prefix: string,
-  options: CallOptions,
+  summarize: Summarize,
+  signal: AbortSignal,
 ): Promise<WebhookEvent> {
   if (event.type === 'flag.switched-off') return event;
   const { documents = [], revision = 0 } = event.data as { documents?: readonly string[]; revision?: Revision };
   let { summary } = event;
   let remaining = maxComparedLength;
   for (const key of documents.filter((each) => each.startsWith(prefix)).slice(0, maxSummarizedDocuments)) {
-    const compared = await readCompared(client, event, key, revision, options);
+    const compared = await readCompared(client, event, key, revision, { signal });
     if (compared === null) continue;
     const { after, before, label } = compared;
     remaining -= before.length + after.length;
     if (remaining < 0) break;
-    const changes = summarizeChanges(describeChanges(before, after));
+    // The event must get out even if its changes cannot be named.
+    const changes = await summarize({ before, after }, signal).catch(() => null);
     const place = documents.length === 1 ? '' : ` in ${key}`;
     if (changes !== null) summary += `${summary.endsWith('.') ? '' : '.'} ${label}${place}: ${changes}.`;
   }
   return { ...event, summary };
 }
 
-interface Compared {
+interface Compared extends Comparison {
   readonly label: string;
-  readonly before: string;
-  readonly after: string;
 }
 
 /** Returns `null` if the event changes no value, or if one of the values has been compacted. */

@@ -3,7 +3,7 @@ import { type Environment, findProblems, sleep, unwrap } from '@conclave/client/
 import type { Logger, Member } from '@conclave/member';
 import { AlarmChanges } from './alarm-changes.ts';
 import { type Backlog, isExpired, readBacklog, type Subscription } from './backlog.ts';
-import { withChanges } from './change-summary.ts';
+import { type Summarize, withChanges } from './change-summary.ts';
 import { type Cursor, cursorKey, readCursor } from './cursor.ts';
 import { formatBody, refusalGap, type WebhookEvent } from './events.ts';
 
@@ -32,6 +32,7 @@ export interface DeliveryHost extends Pick<Environment, 'clock' | 'timers' | 'ra
   readonly member: Pick<Member, 'connectClient' | 'isOutOfSpace' | 'status'> & {
     readonly stats: Pick<Member['stats'], 'alarms' | 'meters'>;
   };
+  readonly summarize: Summarize;
   readonly clusterName: string;
   readonly dashboardUrl: string;
   /** The member's revision when it started. A new webhook receives the events after it. */
@@ -92,7 +93,7 @@ export class Delivery {
 
   /** Delivers the next event, if there is one. Alarms go first, so that a flood of releases cannot delay them. */
   async #step(client: Client): Promise<void> {
-    const { clock, member } = this.#host;
+    const { clock, member, summarize } = this.#host;
     let cursor = this.#cursor ?? (await this.#resume(client));
     const problems = findProblems(member.status, member.stats.alarms);
     const alarm = this.#alarms.next(problems, cursor, clock.nowMs(), new Date(clock.wallMs()));
@@ -106,7 +107,7 @@ export class Delivery {
     const { end, pending } = this.#backlog;
     const [next] = pending;
     if (next !== undefined)
-      await this.#deliver(await withChanges(client, next.event, this.webhook.prefix, { signal: this.#signal }));
+      await this.#deliver(await withChanges(client, next.event, this.webhook.prefix, summarize, this.#signal));
     pending.shift();
     const position = (pending.length === 0 ? end : null) ?? next?.position ?? cursor.position;
     await this.#save(client, { ...cursor, position });

@@ -189,3 +189,26 @@ test('an HTTPS receiver needs a trusted certificate, and a proxy cannot answer f
   status = 204;
   assert.match(await run(trusted), /sent HTTP status 204 instead of a tunnel/);
 });
+
+test('documents whose comparison takes gigabytes cost their event only its list of changes', async () => {
+  await using receiver = await WebhookReceiver.start({ events: ['policy.changed'] });
+  await using cluster = await ProcessCluster.start({
+    members: 1,
+    env: { ...receiver.environment, NODE_OPTIONS: '--max-old-space-size=256' },
+  });
+  await using client = await cluster.connect();
+  const force = async (value: unknown): Promise<string> => {
+    const then = [
+      { put: 'config/limits', value: JSON.stringify(value) },
+      { put: 'conclave/policy/config/limits', value: '{}' },
+    ];
+    await client.txn({ then }, { timeoutMs: waitTimeoutMs });
+    return (await receiver.next('policy.changed')).text;
+  };
+  // The path of each changed item repeats the long name.
+  const [name, items] = ['x'.repeat(100_000), Array.from({ length: 50_000 }, () => 0)];
+  await force({ [name]: items });
+  assert.doesNotMatch(await force({ [name]: items.map(() => 1) }), /Changes/);
+  await force({ max: 1 });
+  assert.match(await force({ max: 2 }), /Changes: \/max changed\./);
+});
