@@ -1,14 +1,13 @@
 // An HTTP request from a member to a server outside the cluster, which may be hostile. The limits apply to the raw
 // bytes of the socket, so they cover every layer above it: a proxy's response, TLS records, 1xx responses and chunks.
-import { constants } from 'node:crypto';
 import { on, once } from 'node:events';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { type ConnectionOptions, connect as connectTls } from 'node:tls';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ConnectionOptions } from 'node:tls';
 import { checkServerIdentity } from '@conclave/trust';
-import { HandshakeScreen, isRecordStart, noCertificateCompression, recordEnd } from '../tls/handshake-screen.ts';
+import { connectScreened } from '../tls/connect-screened.ts';
 
 /** Room for the handshakes, the headers and the framing. */
 const maxOverheadBytes = 65_536;
@@ -116,35 +115,6 @@ async function exchange(
     sent.on('close', () => reject(Object.assign(new Error('the server sent no response'), { code: 'ECONNRESET' })));
     sent.end(body);
   });
-}
-
-/** Starts TLS on `stream`, and passes the server's handshake through a `HandshakeScreen`. */
-function connectScreened(stream: Duplex, options: ConnectionOptions): Duplex {
-  const screened = new Duplex({ read: () => {}, write: (chunk: Buffer, _, done) => void stream.write(chunk, done) });
-  // A second handshake would not be screened.
-  const secureOptions = constants.SSL_OP_NO_RENEGOTIATION + noCertificateCompression;
-  const transport = connectTls({ ...options, socket: screened, secureOptions });
-  const screen = new HandshakeScreen(transport, 'SERVER');
-  let isSecure = false;
-  transport.once('secure', () => (isSecure = true));
-  const passOn = async (): Promise<void> => {
-    let received: Buffer = Buffer.alloc(0);
-    for await (const chunk of stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-      received = Buffer.concat([received, chunk]);
-      while (received.length > 0 && !transport.destroyed) {
-        // OpenSSL has the best error for a server that does not speak TLS.
-        const end = !isSecure && isRecordStart(received) ? recordEnd(received, 0) : received.length;
-        if (end === null) break;
-        if (!isSecure) screen.check(received.subarray(0, end));
-        screened.push(received.subarray(0, end));
-        received = received.subarray(end);
-        if (!isSecure) await nextTurn();
-      }
-    }
-    screened.push(null);
-  };
-  passOn().catch((error: unknown) => transport.destroy(error as Error));
-  return transport;
 }
 
 /** Asks the proxy at the other end of `connection` for a tunnel to the host of `url`. */

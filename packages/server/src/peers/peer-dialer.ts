@@ -25,8 +25,8 @@ import {
   repairSubprotocol,
   verdictCodes,
 } from './peer-listener.ts';
-import { lookupOf, type PeerLocation, PeerLocator, type PeerSource, secureUrl } from './peer-locator.ts';
-import { type DialerOptions, describeConnection } from './peer-tls.ts';
+import { lookupOf, type PeerLocation, PeerLocator, type PeerSource, parseEndpoint, secureUrl } from './peer-locator.ts';
+import { type DialerOptions, describeConnection, dial } from './peer-tls.ts';
 
 /** State that the connections to one peer share. */
 interface ConnectionContext {
@@ -237,11 +237,10 @@ export class OutboundConnection {
   #connect(url: string, location: PeerLocation): void {
     // A repair requires that the URL itself leads to the damaged member.
     const subprotocols = location.isSource ? [peerSubprotocol] : [peerSubprotocol, repairSubprotocol];
-    const socket = new WebSocket(new URL(`/${this.#channel}`, secureUrl(url)).href, subprotocols, {
-      ...this.#tls,
-      lookup: lookupOf(location),
+    const isAdmitted = (): boolean => socket === this.#socket && this.#isReady;
+    const socket: WebSocket = new WebSocket(new URL(`/${this.#channel}`, secureUrl(url)).href, subprotocols, {
+      createConnection: () => dial(this.#tls, { ...parseEndpoint(url), lookup: lookupOf(location), isAdmitted }),
       perMessageDeflate: false,
-      handshakeTimeout: bounds.peerSilenceMs,
       // The peer sends only its hello or its request for a repair on this connection.
       maxPayload: bounds.maxPeerHelloBytes,
       // Masking only protects proxies from browsers. A zero mask saves a copy of every frame.
@@ -252,6 +251,10 @@ export class OutboundConnection {
     const onError = (error: Error): void => {
       if (socket === this.#socket) this.#failure ??= { kind: 'unreachable', reason: describeNetworkError(error) };
     };
+    // The `handshakeTimeout` of ws starts again with each byte.
+    const timeoutMs = bounds.peerSilenceMs;
+    const timer = setTimeout(() => failWebSocket(socket, `no connection within ${timeoutMs} ms`), timeoutMs);
+    for (const event of ['open', 'close']) socket.once(event, () => clearTimeout(timer));
     socket.on('upgrade', ({ socket: transport }) => {
       // ws does not pass on the errors of an open connection.
       this.#transport = transport.on('error', onError);

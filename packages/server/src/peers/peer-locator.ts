@@ -1,10 +1,10 @@
 import { ADDRCONFIG, type LookupAddress, lookup } from 'node:dns';
 import { isIP, isIPv4, type LookupFunction } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { bounds } from '../bounds.ts';
 import { presentedCertificate } from '../tls/presented-certificate.ts';
 import { encodePublicKey } from './member-key.ts';
-import type { DialerOptions } from './peer-tls.ts';
+import { type DialerOptions, dial } from './peer-tls.ts';
 
 /** The other end of an admitted connection from a peer. */
 export interface PeerSource {
@@ -55,7 +55,8 @@ export class PeerLocator {
     const address = withoutIpv6Prefix(source.address);
     if (isIP(host) !== 0 || this.#probe?.address === address) return;
     this.#probe?.socket.destroy();
-    const socket = connect({ ...this.#tls, host: address, port, servername: host });
+    const location = { addresses: [{ address, family: isIP(address) }], isSource: true };
+    const socket = dial(this.#tls, { host, port, lookup: lookupOf(location), isAdmitted: () => false });
     const timer = setTimeout(() => socket.destroy(), bounds.peerSilenceMs);
     this.#probe = { address, socket };
     // Every error is followed by `close`.
@@ -66,9 +67,9 @@ export class PeerLocator {
     });
     socket.once('secureConnect', () => {
       const isPeer = encodePublicKey(presentedCertificate(socket)) === source.key;
-      socket.end().resume();
+      socket.destroySoon();
       if (!isPeer) return;
-      this.#found = { url, location: { addresses: [{ address, family: isIP(address) }], isSource: true } };
+      this.#found = { url, location };
       this.#onFound(address);
     });
   }
@@ -103,7 +104,7 @@ export function secureUrl(url: string): URL {
   return new URL(url.replace(/^ws:/i, 'wss:'));
 }
 
-function parseEndpoint(url: string): { readonly host: string; readonly port: number } {
+export function parseEndpoint(url: string): { readonly host: string; readonly port: number } {
   const { hostname, port } = secureUrl(url);
   return { host: hostname.replace(/^\[(.*)]$/, '$1'), port: port === '' ? 443 : Number(port) };
 }

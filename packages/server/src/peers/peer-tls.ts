@@ -1,8 +1,11 @@
 // TLS between members. Certificates only carry keys: `Member` checks the key, and nothing checks names or dates.
 import { constants } from 'node:crypto';
+import { connect, isIP, type LookupFunction } from 'node:net';
 import { type ConnectionOptions, createSecureContext, type TLSSocket, type TlsOptions } from 'node:tls';
 import { type MemberId, type PeerConnection, PeerRefusedError } from '@conclave/member';
+import { bounds } from '../bounds.ts';
 import type { KeyedCertificate } from '../tls/certificates.ts';
+import { connectScreened, screenedOptions } from '../tls/connect-screened.ts';
 import { presentedCertificate } from '../tls/presented-certificate.ts';
 import { encodePublicKey } from './member-key.ts';
 
@@ -26,11 +29,37 @@ export type DialerOptions = Pick<ConnectionOptions, 'secureContext' | 'rejectUna
 
 export function dialerOptions(certificate: KeyedCertificate, self: MemberId): DialerOptions {
   return {
-    secureContext: createSecureContext({ ...certificate, minVersion }),
+    secureContext: createSecureContext({ ...certificate, minVersion, secureOptions: screenedOptions }),
     rejectUnauthorized: false,
     // The second name is never selected. It labels the connection for packet captures and fault-injecting proxies.
     ALPNProtocols: ['http/1.1', `conclave-member(${self})`],
   };
+}
+
+/** Room for the handshakes of TLS and WebSocket, and for a hello. */
+const maxStrangerBytes = 2 * bounds.maxPeerHelloBytes;
+
+interface DialTarget {
+  readonly host: string;
+  readonly port: number;
+  /** Resolves `host`. */
+  readonly lookup: LookupFunction;
+  /** Returns whether the other end has proved that it is a member. */
+  readonly isAdmitted: () => boolean;
+}
+
+/** Connects to the address of a peer. Anyone may answer there, so input is screened and limited until it is admitted. */
+export function dial(options: DialerOptions, { host, isAdmitted, lookup, port }: DialTarget): TLSSocket {
+  // Every error also reaches the TLS socket.
+  const socket = connect({ host, port, lookup, noDelay: true }).on('error', () => {});
+  let receivedBytes = 0;
+  const limit = (bytes: number): void => {
+    if (!isAdmitted() && (receivedBytes += bytes) > maxStrangerBytes)
+      throw new Error(`received more than ${maxStrangerBytes} bytes before the hello was accepted`);
+  };
+  const transport = connectScreened(socket, { ...options, host, ...(isIP(host) === 0 && { servername: host }) }, limit);
+  transport.once('close', () => socket.destroy());
+  return Object.defineProperty(transport, 'remoteAddress', { get: () => socket.remoteAddress });
 }
 
 /** Describes an open connection. Throws `PeerRefusedError` if the other end has no key that a member could have. */

@@ -5,8 +5,15 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
+import type { Member, MemberId } from '@conclave/member';
+import { pino } from 'pino';
 import { clientAdmission } from '../../testing/admission.ts';
+import { LivenessMonitor } from '../net/liveness.ts';
 import { sendRequest } from '../net/outbound-request.ts';
+import { DialFailures } from '../peers/dial-failures.ts';
+import { OutboundConnection } from '../peers/peer-dialer.ts';
+import { PeerLocator } from '../peers/peer-locator.ts';
+import { dialerOptions } from '../peers/peer-tls.ts';
 import { createAuthority, issueCertificate } from './certificates.ts';
 import { HandshakeScreen } from './handshake-screen.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
@@ -112,4 +119,29 @@ test("an outbound request refuses a server's certificate with its own curve", as
     assert.equal(await requestFrom(ordinary), 200);
     await assert.rejects(requestFrom(withOwnCurve()), refusal);
   }
+});
+
+/** Resolves to the reason why the first attempt to connect to `server` as a peer has failed. */
+async function dialAsPeer(context: TestContext, server: Server): Promise<string> {
+  const [peer, log, tls] = [2 as MemberId, pino({ level: 'silent' }), dialerOptions(ordinary, 1 as MemberId)];
+  const failures = new DialFailures(peer, log);
+  const reason = new Promise<string>((resolve) => (failures.record = (_url, failure) => resolve(failure.reason)));
+  const liveness = new LivenessMonitor({ pingIntervalMs: 60_000, silenceMs: 120_000 });
+  const shared = { peer, log, tls, failures, liveness, locator: new PeerLocator(tls, () => {}) };
+  const connection = new OutboundConnection('control', { ...shared, member: () => ({}) as Member });
+  connection.setRoute({ id: peer, key: null, urls: [`ws://${host}:${await listen(context, server)}`] });
+  return reason.finally(() => {
+    connection.close();
+    liveness.close();
+  });
+}
+
+test("a stranger at a peer's address can send neither a certificate with its own curve nor much else", async (context) => {
+  const withCurve = createHttpsServer(withOwnCurve(), (_, response) => response.end());
+  assert.match(await dialAsPeer(context, withCurve), refusal);
+  const talkative = createHttpsServer(ordinary, (_, response) => {
+    for (let i = 0; i < 2_000; i++) response.writeProcessing();
+    response.end();
+  });
+  assert.match(await dialAsPeer(context, talkative), /received more than \d+ bytes before the hello/);
 });
