@@ -33,6 +33,11 @@ test('applied in order, differences turn one document into the other', () => {
   assert.deepEqual([differences(nested(1), nested(2)).length, differences(nested(1), ` ${nested(1)}`)], [1, []]);
 });
 
+test('a long name is not repeated in the path of each item below it', () => {
+  const document = (item: number): string => JSON.stringify({ ['x'.repeat(40_000)]: Array(20_000).fill(item) });
+  assert.equal(differences(document(0), document(1)).length, 1);
+});
+
 test('differences that follow the items of a list also turn one document into the other', () => {
   const list = fc.array(fc.nat(8), { maxLength: 6 });
   fc.assert(

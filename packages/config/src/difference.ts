@@ -32,8 +32,11 @@ export type Difference =
 
 type Arrays = 'by-index' | 'by-item';
 
-/** Maximum depth of the comparison. A deeper change is reported as a replacement of the value at this depth. */
-const maxDepth = 100;
+/**
+ * A value with a longer path is replaced as a whole. This bounds the depth of the comparison, and also the size of its
+ * result, in which every change repeats the path of its parent.
+ */
+const maxPathLength = 256;
 
 /**
  * Returns the changes that turn `before` into `after`, where `null` is a missing document. Ignores formatting, field
@@ -42,7 +45,7 @@ const maxDepth = 100;
  */
 export function differences(before: string | null, after: string | null, arrays: Arrays = 'by-index'): Difference[] {
   const changes: Difference[] = [];
-  if (before !== after) compare(parseContent(before), parseContent(after), '', 0, arrays, changes);
+  if (before !== after) compare(parseContent(before), parseContent(after), '', arrays, changes);
   return changes;
 }
 
@@ -58,14 +61,7 @@ function parseContent(text: string | null): Content {
   }
 }
 
-function compare(
-  before: Content,
-  after: Content,
-  path: string,
-  depth: number,
-  arrays: Arrays,
-  changes: Difference[],
-): void {
+function compare(before: Content, after: Content, path: string, arrays: Arrays, changes: Difference[]): void {
   if (before === undefined) {
     if (after !== undefined) changes.push({ op: 'add', path, ...newValue(after) });
     return;
@@ -76,7 +72,7 @@ function compare(
   }
   if (typeof before === 'object' && typeof after === 'object') {
     if (before.kind === 'scalar' && after.kind === 'scalar' && scalarsEqual(textOf(before), textOf(after))) return;
-    if (depth < maxDepth) {
+    if (path.length <= maxPathLength) {
       if (before.kind !== 'scalar' && after.kind === before.kind) {
         const [old, current] = [childrenOf(before), childrenOf(after)];
         const steps = [...new Set([...old.keys(), ...current.keys()])];
@@ -84,7 +80,7 @@ function compare(
         const removed = before.kind === 'array' ? steps.splice(current.size).toReversed() : [];
         const start = changes.length;
         for (const step of [...steps, ...removed]) {
-          compare(old.get(step), current.get(step), pointer(path, step), depth + 1, arrays, changes);
+          compare(old.get(step), current.get(step), pointer(path, step), arrays, changes);
         }
         if (arrays === 'by-item' && before.kind === 'array' && changes.length > start + 1) {
           const byItem = compareItems(before, after as JsonArray, path);

@@ -10,8 +10,8 @@ export interface Comparison {
 }
 
 /**
- * Returns the result of `summarizeChanges`, or rejects if that takes too much. An editor can make a comparison of small
- * documents take gigabytes, so a member must not run it in its own process.
+ * Returns the result of `summarizeChanges`, or rejects if that takes too much. A comparison can take hundreds of times
+ * the size of its documents, so a member must not run it in its own process.
  */
 export type Summarize = (comparison: Comparison, signal: AbortSignal) => Promise<string | null>;
 
