@@ -30,6 +30,10 @@ export class MessageBuffer {
   #start = 0;
   #end = 0;
   #reservedBytes = 0;
+  /** Whether the last message is a view of `#buffer`. */
+  #isLent = false;
+  /** The reservation for an earlier buffer, of which the last message is a view. */
+  #lentBytes = 0;
 
   constructor(limits: Pick<RequestLimits, 'checkBytes'>, memory: { reserve(bytes: number): void }) {
     this.#limits = limits;
@@ -52,13 +56,20 @@ export class MessageBuffer {
     return this.length >= this.#nextBytes();
   }
 
-  /** Returns the next message, or `null` if it is incomplete. Its bytes are never overwritten. */
+  /**
+   * Returns the next message, or `null` if it is incomplete. Its bytes are never overwritten. They stay reserved until
+   * the next call, because the handler of a stream can keep its request for as long as it is busy.
+   */
   shift(): Buffer | null {
+    if (this.#lentBytes > 0) this.#memory.reserve(-this.#lentBytes);
+    this.#lentBytes = 0;
+    this.#isLent = false;
     if (this.length === 0) this.#replace(emptyBuffer, 0, 0);
     const end = this.#start + this.#nextBytes();
     if (end > this.#end) return null;
     const message = this.#buffer.subarray(this.#start + prefixBytes, end);
     this.#start = end;
+    this.#isLent = true;
     return message;
   }
 
@@ -79,6 +90,11 @@ export class MessageBuffer {
   }
 
   #replace(buffer: Buffer, end: number, reservedBytes: number): void {
+    if (this.#isLent) {
+      this.#lentBytes = this.#reservedBytes;
+      this.#reservedBytes = 0;
+      this.#isLent = false;
+    }
     if (reservedBytes !== this.#reservedBytes) this.#memory.reserve(reservedBytes - this.#reservedBytes);
     this.#reservedBytes = reservedBytes;
     this.#buffer = buffer;
