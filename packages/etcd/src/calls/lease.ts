@@ -2,6 +2,7 @@
 //
 // etcd's TTLs are in seconds, and its Go client counts them from the moment of the response. The cluster restarts a TTL
 // some time before that, so every reported TTL is reduced by the time that its request took.
+import { entryOverheadBytes } from '@conclave/member';
 import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
 import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
@@ -22,8 +23,8 @@ const marginMs = 500;
 /** Attempts to renew a lease quickly enough that at least one second of it is left. */
 const maxRenewals = 3;
 
-/** Memory for one entry of a list, apart from its key. */
-const entryBytes = 64;
+/** Memory for one ID in a list of leases. */
+const idBytes = 64;
 
 const leasesResponse = messageType('etcdserverpb.LeaseLeasesResponse');
 const chosenId = new StatusError(codes.unimplemented, 'Conclave chooses lease IDs itself, so ID must be 0');
@@ -83,7 +84,7 @@ async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
       { type: 'leaseKeys', lease, after: keys.at(-1) ?? null, limit: 0 },
       { consistency: 'local' },
     );
-    call.reserve(page.keys.reduce((bytes, key) => bytes + key.length + entryBytes, 0));
+    call.reserve(page.keys.reduce((bytes, key) => bytes + key.length + entryOverheadBytes, 0));
     keys.push(...page.keys);
     more = page.more;
   }
@@ -94,12 +95,16 @@ export const leaseLeases: UnaryHandler<object, object> = async (call) => {
   const pieces: Uint8Array[] = [];
   for (let after = 0, more = true; more; ) {
     const consistency = after === 0 ? 'linearizable' : 'local';
-    const page = await call.query({ type: 'leases', after, limit: 0 }, { consistency });
-    call.reserve(page.leases.length * entryBytes);
-    const ids = page.leases.flatMap(({ isSession, lease }) => (isSession ? [] : toEtcdLease(call.cluster, lease)));
-    const encode = (): Uint8Array => leasesResponse.encode({ leases: ids.map((ID) => ({ ID })) });
-    pieces.push(await call.inTurn(ids.length * entryBytes, encode));
-    after = page.leases.at(-1)?.lease ?? after;
+    // This function never sees the metadata of sessions, because it would keep it while it waits.
+    const page = await call.query({ type: 'leases', after, limit: 0 }, { consistency }, (result) => ({
+      ids: result.leases.flatMap(({ isSession, lease }) => (isSession ? [] : toEtcdLease(call.cluster, lease))),
+      last: result.leases.at(-1)?.lease,
+      more: result.more,
+    }));
+    call.reserve(page.ids.length * idBytes);
+    const encode = (): Uint8Array => leasesResponse.encode({ leases: page.ids.map((ID) => ({ ID })) });
+    pieces.push(await call.inTurn(page.ids.length * idBytes, encode));
+    after = page.last ?? after;
     more = page.more;
   }
   return [leasesResponse.encode({ header: call.header() }), ...pieces];

@@ -132,6 +132,19 @@ async function locate(call: Call, queue: KeyRange, key: Uint8Array, createRevisi
 /** Returns the create revision of the key. */
 async function join(call: Call, key: Uint8Array, lease: LeaseId, value: Uint8Array | null): Promise<Revision> {
   const put: Put = { type: 'put', key, value: value ?? noBytes, lease, returnPrevious: false };
+  const { createRevision, isOutdated } = await create(call, put, value);
+  if (isOutdated)
+    await call.mutate({ type: 'txn', compares: [isCreatedAt(key, createRevision)], then: [put], else: [] });
+  return createRevision;
+}
+
+/** Puts the key unless it exists. Only this function sees its old value, so that a waiting call keeps none. */
+async function create(
+  call: Call,
+  put: Put,
+  value: Uint8Array | null,
+): Promise<{ createRevision: Revision; isOutdated: boolean }> {
+  const { key } = put;
   const { results, revision } = await call.mutate({
     type: 'txn',
     compares: [isCreatedAt(key, 0)],
@@ -139,8 +152,6 @@ async function join(call: Call, key: Uint8Array, lease: LeaseId, value: Uint8Arr
     else: [rangeQuery(oneKey(key), { keysOnly: value === null })],
   });
   const existing = results[0]?.type === 'range' ? results[0].entries[0] : undefined;
-  if (existing === undefined) return revision;
-  if (value !== null && Buffer.compare(value, existing.value!) !== 0)
-    await call.mutate({ type: 'txn', compares: [isCreatedAt(key, existing.createRevision)], then: [put], else: [] });
-  return existing.createRevision;
+  const isOutdated = existing !== undefined && value !== null && Buffer.compare(value, existing.value!) !== 0;
+  return { createRevision: existing?.createRevision ?? revision, isOutdated };
 }
