@@ -206,7 +206,7 @@ class Page {
     const position = this.#versions.push(version) - 1;
     this.isFull = this.#versions.length === this.#maxEntries;
     if (!withValue) return false;
-    if (this.#operation.range.end === null) this.#read[position] = keys.borrowValue(version);
+    if (this.#operation.range.end === null) this.#read[position] = withoutSegment(keys.borrowValue(version));
     else if (keys.isCached(version)) this.#cachedBytes += keys.valueBytes(version);
     else this.#read[position] = keys.value(version, bytes * this.#count > maxCachedRangeBytes);
     return position in this.#read;
@@ -235,6 +235,11 @@ class Page {
     const { keysOnly, modifiedSince } = this.#operation;
     return !keysOnly && (modifiedSince === null || this.#state.keys.revision(version) > modifiedSince);
   }
+}
+
+/** Copies a value that shares a segment of the cache. A result that waits would keep the segment after its eviction. */
+function withoutSegment(value: Uint8Array): Uint8Array {
+  return value.length === value.buffer.byteLength ? value : value.slice();
 }
 
 /**

@@ -149,8 +149,10 @@ test('the entries of a range do not keep the segments of the cache in memory', (
   member.do(put('a', 'small'));
   member.checkpoint();
   member.machine.query(range(one('a')));
-  const result = member.machine.query(range(between('a', 'b')));
-  assert.equal(result.type === 'range' && result.entries[0]?.value?.buffer.byteLength, 5);
+  for (const keys of [between('a', 'b'), one('a')]) {
+    const result = member.machine.query(range(keys));
+    assert.equal(result.type === 'range' && result.entries[0]?.value?.buffer.byteLength, 5);
+  }
 });
 
 test('steady churn uses bounded space and keeps an old removal', () => {
