@@ -10,8 +10,8 @@ const emptyBuffer = Buffer.alloc(0);
 export const compressionError: StatusError = new StatusError(codes.unimplemented, 'compression is not supported');
 
 export function frameMessage(pieces: Encoded): Encoded {
-  const prefix = Buffer.allocUnsafe(prefixBytes);
-  prefix[0] = 0;
+  // A prefix from Node's buffer pool would keep a whole slab for as long as its message waits.
+  const prefix = Buffer.alloc(prefixBytes);
   prefix.writeUInt32BE(
     pieces.reduce((bytes, { length }) => bytes + length, 0),
     1,

@@ -46,6 +46,12 @@ function countObjects(value: unknown): number {
   return value instanceof Uint8Array ? 1 : Object.values(value).reduce((sum, part) => sum + countObjects(part), 1);
 }
 
+/** Copies a small response that has to wait. Each of its pieces could keep a whole slab of Node's buffer pool. */
+function withoutSlabs(pieces: Encoded): Encoded {
+  const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
+  return bytes < Buffer.poolSize ? [new Uint8Array(Buffer.concat(pieces))] : pieces;
+}
+
 /** Runs one call from its metadata to its status, for any transport. */
 export class Rpc implements ConnectionCall, CallOwner, Turn {
   readonly deadlineMs: number;
@@ -229,7 +235,8 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
   #send(response: object | Encoded, onWritten: (() => void) | undefined): void {
     if (this.#status !== undefined) return;
     if (this.#unsent.length === 0 && !this.#isWriting) queueMicrotask(() => this.#flush());
-    this.#enqueue(this.#wire.frame(response), onWritten);
+    const pieces: Encoded = Array.isArray(response) ? response : [this.#method.response.encode(response)];
+    this.#enqueue(this.#wire.frame(this.#isWriting ? withoutSlabs(pieces) : pieces), onWritten);
   }
 
   #enqueue(pieces: Encoded, onWritten: (() => void) | undefined): void {

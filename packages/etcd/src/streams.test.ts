@@ -83,6 +83,25 @@ test('a stream passes large events to its transport in small writes', async (con
   assert.equal(Math.max(...writes.map((call) => (call.arguments[0] as Buffer).length)), etcdLimits.maxPieceBytes);
 });
 
+test('a small response that waits for its client keeps no slab of the buffer pool', async (context) => {
+  const { service } = cluster.member();
+  using stream = watch(create('stalled'));
+  await stream.next(1);
+  stream.stream.pause();
+  await etcd.put('stalled', 'x'.repeat(500_000));
+  await until(() => stream.stream.readableLength > 0);
+  const before = service.counts.watches;
+  stream.send(create('stalled', { watch_id: 0x7e7e }));
+  await until(() => service.counts.watches > before);
+  const { mock } = context.mock.method(Buffer, 'concat');
+  stream.stream.resume();
+  await stream.next(2);
+  const created = Buffer.from([0x10, 0xfe, 0xfc, 0x01]);
+  const write = mock.calls.find(({ result }) => result?.includes(created))?.arguments[0] ?? [];
+  assert.equal(write.length, 2);
+  for (const piece of write) assert.equal(piece.buffer.byteLength, piece.length);
+});
+
 test('a revision arrives whole, or in fragments if the watch allows them', async () => {
   for (const key of ['f1', 'f2', 'f3']) await etcd.put(key, 'x'.repeat(700_000));
   const options = { range_end: 'g', prev_kv: true };
