@@ -240,6 +240,11 @@ export class Member {
     for (const component of this.#components) component.stop?.(reason);
   }
 
+  /** Shrinks the pools of memory for a while, because the process is close to its limit. */
+  shrinkPools(): void {
+    this.#replication.memory.applyPressure();
+  }
+
   /** Frees memory that no pool counts: closes half of the client connections, and pauses the leader's own clients. */
   shedClients(): void {
     this.#context.limitConnections?.('halve');

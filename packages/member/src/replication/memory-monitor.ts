@@ -99,6 +99,11 @@ export class MemoryMonitor {
     this.#timer?.();
   }
 
+  /** Shrinks the buffers for a while, whatever this monitor measures. */
+  applyPressure(): void {
+    this.#updatePressure(true);
+  }
+
   async #sample(memory: HostMemory): Promise<void> {
     const { clock } = this.#context;
     const { fineStep, high, shed, step } = memoryShares;

@@ -37,7 +37,7 @@ test('resident memory calls for relief when it grows near the limit, but not whe
   context.mock.timers.enable({ apis: ['setInterval'] });
   const residentBytes = 1_024 * Number(/RssAnon:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]);
   let reliefs = 0;
-  using _ = watchResidentMemory((residentBytes + 100 * mib) / 0.9, () => reliefs++);
+  using _ = watchResidentMemory((residentBytes + 100 * mib) / 0.9, (isUrgent) => (reliefs += Number(isUrgent)));
   const kept: Buffer[] = [];
   const reliefsAfter = (bytes: number): number => {
     kept.push(Buffer.alloc(bytes, 1));
@@ -47,12 +47,25 @@ test('resident memory calls for relief when it grows near the limit, but not whe
   assert.deepEqual([0, 200 * mib, 0, 100 * mib].map(reliefsAfter), [0, 1, 1, 2]);
 });
 
+test('resident memory calls for gentle relief before it is urgent', (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] });
+  const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
+  context.after(() => rmSync(cgroup, { recursive: true }));
+  const reliefs: boolean[] = [];
+  using _ = watchResidentMemory(200_000 * mib, (isUrgent) => reliefs.push(isUrgent), cgroup);
+  for (const percent of [70, 80, 80, 85, 95]) {
+    writeFileSync(join(cgroup, 'memory.stat'), `sock ${percent * 1_000 * mib}\n`);
+    context.mock.timers.tick(100);
+  }
+  assert.deepEqual(reliefs, [false, false, true]);
+});
+
 test('the socket buffers of a container call for relief before they fill it', (context) => {
   context.mock.timers.enable({ apis: ['setInterval'] });
   const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
   context.after(() => rmSync(cgroup, { recursive: true }));
   let reliefs = 0;
-  using _ = watchResidentMemory(100_000 * mib, () => reliefs++, cgroup);
+  using _ = watchResidentMemory(100_000 * mib, (isUrgent) => (reliefs += Number(isUrgent)), cgroup);
   const reliefsWith = (socketBytes: number): number => {
     writeFileSync(join(cgroup, 'memory.stat'), `anon 4096\npercpu 72\nsock ${socketBytes}\nvmalloc 0\n`);
     context.mock.timers.tick(100);

@@ -13,8 +13,8 @@ const sweepMs = 20;
 const ownCollectionMs = 2_000;
 const pollMs = 50;
 
-/** From this share of the available memory on, each further step of growth calls for relief. */
-const residentShares = { max: 0.9, step: 0.01 };
+/** From the share `high` of the available memory on, each further step of growth calls for relief. */
+const residentShares = { high: 0.75, urgent: 0.9, step: 0.01 };
 const residentSampleMs = 100;
 /** Socket buffers can grow by tens of megabytes between two samples, so they need a larger margin. */
 const socketWeight = 2;
@@ -22,20 +22,25 @@ const socketWeight = 2;
 /**
  * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
  * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident.
+ *
+ * It also collects garbage then. V8 cannot reuse what `malloc` has freed, and would grow its heap on top of that.
  */
 export function watchResidentMemory(
   availableBytes: number,
-  relieve: () => void,
+  relieve: (isUrgent: boolean) => void,
   cgroup: string | null = findOwnCgroup(),
 ): Disposable {
-  let toleratedShare = residentShares.max;
+  let toleratedShare = residentShares.high;
+  let collection: Promise<void> | null = null;
   const sample = (): void => {
     const bytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(cgroup);
     const share = bytes / availableBytes;
     const hasGrown = share > toleratedShare;
-    const nextShare = Math.max(residentShares.max, share + residentShares.step);
+    const nextShare = Math.max(residentShares.high, share + residentShares.step);
     toleratedShare = hasGrown ? nextShare : Math.min(toleratedShare, nextShare);
-    if (hasGrown) relieve();
+    if (!hasGrown) return;
+    relieve(share > residentShares.urgent);
+    collection ??= collectIncrementally().finally(() => (collection = null));
   };
   const timer = setInterval(sample, residentSampleMs).unref();
   return { [Symbol.dispose]: () => clearInterval(timer) };
