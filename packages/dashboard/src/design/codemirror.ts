@@ -64,7 +64,9 @@ export function createEditor(host: HTMLElement, initialText: string, onInput: (t
       settings.of([]),
     ],
   });
-  view.focus();
+  // The editor can load after the user has begun to type in another field of its form.
+  const active = document.activeElement;
+  if (!(active instanceof HTMLInputElement && host.closest('form')?.contains(active) === true)) view.focus();
   const show = ({ isJson, label, problem, text }: EditorContent): void => {
     const { doc } = view.state;
     if (text !== doc.toString()) view.dispatch({ changes: { from: 0, to: doc.length, insert: text } });
