@@ -48,7 +48,7 @@ interface DialTarget {
   readonly isAdmitted: () => boolean;
 }
 
-/** Connects to the address of a peer. Anyone may answer there, so input is screened and limited until it is admitted. */
+/** Connects to the address of a peer. Anyone may answer, so input is screened and limited until it is admitted. */
 export function dial(options: DialerOptions, { host, isAdmitted, lookup, port }: DialTarget): TLSSocket {
   // Every error also reaches the TLS socket.
   const socket = connect({ host, port, lookup, noDelay: true }).on('error', () => {});
