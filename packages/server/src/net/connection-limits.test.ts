@@ -128,6 +128,12 @@ test('a shortage of memory closes pending connections, and then the newest of th
   assert.deepEqual([table.restrict(null), table.limit], [0, 32]);
 });
 
+test('a shortage closes even the last connections, but leaves room for new ones', () => {
+  const table = new ConnectionTable(640);
+  for (const socket of [new FakeSocket('10.0.0.1'), new FakeSocket('10.0.0.1')]) add(table, socket);
+  assert.deepEqual([table.restrict(9 / 8), table.restrict(1 / 2), table.restrict(1 / 2), table.limit], [0, 1, 1, 10]);
+});
+
 test('a closed connection is removed exactly once', () => {
   const { sockets, table } = filled(2, '10.0.0.1');
   const [first, second] = sockets as [FakeSocket, FakeSocket];

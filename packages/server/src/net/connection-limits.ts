@@ -56,7 +56,7 @@ interface ClientConnections {
 
 /** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
 const pendingShare = 1 / 16;
-/** So few connections cannot be what fills the memory, so a shortage never lowers the limit below this share. */
+/** A shortage leaves this share of the limit, so that holders and operators can connect again. */
 const minLimitShare = 1 / 64;
 
 /**
@@ -133,7 +133,8 @@ export class ConnectionTable {
       ...Array.from(established, (socket, rank) => ({ client, socket, rank })),
       ...Array.from(pending, (socket, rank) => ({ client, socket, rank: configured + rank })),
     ]);
-    const excess = ranked.toSorted((a, b) => a.rank - b.rank).slice(this.#limit);
+    // Even one connection can hold thousands of calls, so the floor of the limit protects none.
+    const excess = ranked.toSorted((a, b) => a.rank - b.rank).slice(Math.floor(wanted));
     for (const { client, socket } of excess) {
       this.#remove(client, socket);
       socket.destroy();
