@@ -41,7 +41,7 @@ export const checkpointSliceBytes: number = mib;
  */
 export const minBlobBytes: number = 2 * kib;
 export const minBlobFileBytes: number = 256 * kib;
-export const maxBlobFileBytes: number = 2 * mib;
+export const maxBlobFileBytes: number = 8 * mib;
 
 /** A scan batch ends at either limit. */
 export const scanBatchRecords = 512;

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { open, readdir, readFile, unlink, writeFile } from 'node:fs/promises';
+import { open, readdir, readFile, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { crc32 } from '@node-rs/crc32';
 import { maxBlobFileBytes, minBlobBytes, minBlobFileBytes, stateGarbageBytes } from '../bounds.ts';
@@ -20,6 +20,8 @@ import {
 } from './blob-format.ts';
 import { dataKey, summaryKey, summaryRange } from './keys.ts';
 
+/** Leaves threads of the pool for the syncs of the log. */
+const concurrentDeletions = 4;
 const blobFileName = /^\d+\.blob$/;
 
 /**
@@ -128,7 +130,7 @@ export class BlobFiles {
     if (large.reduce((sum, record) => sum + entryBytes(record), 0) < minBlobFileBytes) return pointers;
     for (const records of splitIntoFiles(large)) {
       const file = encodeFile(++this.#lastNumber, records, this.#seed);
-      await writeFile(this.#pathOf(file.summary.number), file.contents, { flag: 'wx', mode: fileMode, flush: true });
+      await createFile(this.#pathOf(file.summary.number), file.contents);
       this.#files.set(file.summary.number, file.summary);
       this.#changed.add(file.summary);
       for (const [i, record] of records.entries()) pointers.set(record, file.pointers[i]!);
@@ -202,11 +204,11 @@ export class BlobFiles {
   }
 
   async #deleteObsolete(): Promise<void> {
-    for (const number of this.#obsolete) {
-      if ([...this.#views].some((view) => view.has(number))) continue;
-      this.#obsolete.delete(number);
+    const unused = [...this.#obsolete].filter((number) => ![...this.#views].some((view) => view.has(number)));
+    while (unused.length > 0) {
+      const numbers = unused.splice(0, concurrentDeletions).filter((number) => this.#obsolete.delete(number));
       // The next start deletes a file that is left.
-      await unlink(this.#pathOf(number)).catch(() => {});
+      await Promise.allSettled(numbers.map(async (number) => unlink(this.#pathOf(number))));
     }
   }
 
@@ -237,6 +239,16 @@ export class BlobFiles {
   #pathOf(number: number): string {
     return join(this.#level.location, `${String(number).padStart(6, '0')}.blob`);
   }
+}
+
+/**
+ * Writes and syncs a new file. `writeFile` would take a turn of the event loop for each 512 KiB. Under a flood, turns
+ * are so long that checkpoints would fall behind, and their blocks would fill the memory.
+ */
+async function createFile(path: string, contents: Uint8Array): Promise<void> {
+  await using handle = await open(path, 'wx', fileMode);
+  for (let offset = 0; offset < contents.length; ) offset += (await handle.write(contents, offset)).bytesWritten;
+  await handle.datasync();
 }
 
 function isLarge(change: StateChange): change is StateChange & StateRecord {
