@@ -90,7 +90,7 @@ test('sparse files are rewritten as soon as no export needs them, and do not flo
   await write(storage, []);
   assert.deepEqual(blobs(), filesBefore);
   await exported.release();
-  while (blobs().includes('000004.blob')) await sleep(10);
+  while (blobs().includes('000002.blob')) await sleep(10);
   await storage.close();
   const others = readdirSync(folder).filter((name) => !name.endsWith('.blob'));
   const levelBytes = others.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
