@@ -1,4 +1,4 @@
-// Nobody finds one changed ID by reading two lists of 300. So a review shortens the lists, and names their changes.
+// One changed ID is hard to find in two long lists, so a review shortens them and names their changes.
 import { type Condition, itemsOf } from './conditions.ts';
 import type { Rule } from './rules.ts';
 

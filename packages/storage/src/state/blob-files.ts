@@ -170,7 +170,7 @@ export class BlobFiles {
 
   // Freeing space
 
-  /** Whether partly used files waste enough space to empty one, and no open view would keep it on disk. */
+  /** True if the files hold enough garbage to relocate one, and no view is open. */
   get isRelocationDue(): boolean {
     if (this.#views.size > 0) return false;
     const { totalBytes, usedBytes } = this.usage;

@@ -18,7 +18,7 @@ export interface Saving {
   readonly isManaged: boolean;
   /** Whether an open release must end first. */
   readonly isBlocked: boolean;
-  /** Says that a release is open. It belongs above a form, so that nobody fills that in for nothing. */
+  /** Says that a release is open. Place it above a form, so that the user sees it before typing. */
   readonly warning: ComponentChildren;
   /** The label of the button that saves. */
   readonly action: string;
