@@ -7,7 +7,7 @@ import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
 const count = 500;
-/** On a busy machine, connecting and failing over this many clients can take more than 10 seconds. */
+/** For the locks. Writes use the client's own session, which has the default TTL and must survive the failover too. */
 const ttlMs = 30_000;
 
 interface Holder {

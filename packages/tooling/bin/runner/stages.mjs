@@ -10,6 +10,8 @@ const loads = {
   computation: /^packages\/(sim|state-machine|tooling\/src\/model)\//,
   /** Installs packages or runs compilers. */
   build: /^packages\/(e2e\/src\/(packaging|release)|site)\//,
+  /** Does the work of hundreds of machines within the default TTL, so it needs the cores for itself. */
+  fleet: /^packages\/e2e\/src\/failures\/reconnecting\./,
   /** Takes all the CPU time that it can get, on purpose. */
   flood: /^packages\/e2e\/src\/(overload\/|security\/(amplification|exhaustion|fuzz)\.)/,
 };

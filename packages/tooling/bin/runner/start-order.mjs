@@ -4,10 +4,7 @@ import { root } from '../repository.mjs';
 import { loadOf } from './stages.mjs';
 
 /** The loads that run together. A flood would cause elections in the clusters of other tests. */
-const phases = [
-  ['ordinary', 'build'],
-  ['flood', 'computation'],
-];
+const phases = [['ordinary', 'build'], ['fleet'], ['flood', 'computation']];
 
 /** Parts of the paths of files that take much longer than the others, in start order. Each run prints candidates. */
 const longFiles = [
