@@ -43,6 +43,8 @@ export const defaultTuning = {
   /** A checkpoint starts when this many bytes were applied, or after this interval. */
   checkpointBytes: 1_048_576,
   checkpointIntervalMs: 500,
+  /** Applying waits for the checkpoint in progress once this many bytes were applied since it began. */
+  maxDirtyBytes: 16_777_216,
   /** Versions of compacted history to remove per turn. */
   sweptPerTurn: 512,
   /** Unacknowledged chunks of a snapshot per receiver. */

@@ -92,7 +92,10 @@ export class MemberCluster {
   /** Whether a member may quarantine its disk and stop. Otherwise that throws, like any other fatal error. */
   mayQuarantine = false;
   /** The held writes of each stalled disk. */
-  readonly #stalled = new Map<number, PendingWrite[]>();
+  readonly #stalled = new Map<
+    number,
+    { readonly only: PendingWrite['store'] | null; readonly writes: PendingWrite[] }
+  >();
   #stores = 0;
   #connections = 0;
 
@@ -118,21 +121,21 @@ export class MemberCluster {
   }
 
   #write(id: number, write: PendingWrite): void {
-    const waiting = this.#stalled.get(id);
+    const stall = this.#stalled.get(id);
     const { syncMs, timers } = this.world;
-    if (waiting !== undefined) waiting.push(write);
+    if (stall !== undefined && (stall.only ?? write.store) === write.store) stall.writes.push(write);
     else if (syncMs === undefined) write.complete();
     else timers.after(syncMs, () => write.complete());
   }
 
-  /** Holds the member's disk writes until the returned function is called. */
-  stallDisk(id: number): () => void {
-    this.#stalled.set(id, []);
+  /** Holds the member's disk writes, or `only` those to one store, until the returned function is called. */
+  stallDisk(id: number, only: PendingWrite['store'] | null = null): () => void {
+    this.#stalled.set(id, { only, writes: [] });
     return () => this.#resumeDisk(id);
   }
 
   #resumeDisk(id: number): void {
-    const waiting = this.#stalled.get(id) ?? [];
+    const waiting = this.#stalled.get(id)?.writes ?? [];
     this.#stalled.delete(id);
     for (const write of waiting) write.complete();
   }

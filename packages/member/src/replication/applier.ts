@@ -1,20 +1,27 @@
 import { type Entry, EntryKind, type Index } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
+import type { Checkpointer } from './checkpointer.ts';
 import type { DigestSamples } from './divergence/digest-samples.ts';
 
-/** Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. */
+/**
+ * Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. It also
+ * waits while checkpoints are behind. Raft then accepts no more than `maxUnappliedBytes`.
+ */
 export class Applier {
   readonly #context: MemberContext;
   readonly #digests: DigestSamples;
+  readonly #checkpointer: Checkpointer;
   #queue: Entry[] = [];
   #next = 0;
   #isScheduled = false;
   #isSuspended = false;
   #isStopped = false;
 
-  constructor(context: MemberContext, digests: DigestSamples) {
+  constructor(context: MemberContext, digests: DigestSamples, checkpointer: Checkpointer) {
     this.#context = context;
     this.#digests = digests;
+    this.#checkpointer = checkpointer;
+    checkpointer.onDurable = () => this.#schedule();
   }
 
   submit(entries: readonly Entry[]): void {
@@ -43,13 +50,13 @@ export class Applier {
 
   #applySlice(): void {
     this.#isScheduled = false;
-    if (this.#isSuspended) return;
-    const { clock, events, machine, timers } = this.#context;
+    if (this.#isSuspended || this.#checkpointer.isBehind) return;
+    const { clock, events, machine } = this.#context;
     const untilMs = clock.nowMs() + this.#context.tuning.maxApplySliceMs;
     try {
       while (this.#next < this.#queue.length && !this.#isStopped) {
         this.#apply(this.#queue[this.#next++] as Entry);
-        if (clock.nowMs() >= untilMs) break;
+        if (clock.nowMs() >= untilMs || this.#checkpointer.isBehind) break;
       }
     } catch (error) {
       // Skipping a corrupt record or an unknown command would make this member's state diverge.
@@ -58,16 +65,19 @@ export class Applier {
       return;
     }
     if (this.#isStopped) return;
-    if (this.#next < this.#queue.length) {
-      this.#isScheduled = true;
-      timers.soon(() => {
-        if (!this.#isStopped) this.#applySlice();
-      });
-    } else {
-      this.#queue = [];
-      this.#next = 0;
-    }
+    // Under a sustained load the queue is never empty, so applied entries must not wait for that.
+    this.#queue = this.#queue.slice(this.#next);
+    this.#next = 0;
+    this.#schedule();
     events.appliedUpTo(machine.applied.index as Index);
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#queue.length === 0) return;
+    this.#isScheduled = true;
+    this.#context.timers.soon(() => {
+      if (!this.#isStopped) this.#applySlice();
+    });
   }
 
   #apply(entry: Entry): void {

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import type { Configuration, Index } from '@conclave/core';
 import { MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { compact, put } from '@conclave/state-machine/testing/operations.ts';
+import { startMembers } from '../../testing/cluster.ts';
+import { put as putText, RawClient } from '../../testing/raw-client.ts';
 import { idleDriver, stub, stubContext } from '../../testing/stubs.ts';
+import { until } from '../../testing/until.ts';
 import { Checkpointer } from './checkpointer.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 
@@ -31,3 +34,27 @@ test('no sweep reads the state store while a snapshot replaces it', async ({ moc
   turns.shift()!();
   assert.equal(sweep.mock.callCount(), 1);
 });
+
+for (const role of ['leader', 'follower'] as const) {
+  test(`a ${role} stops applying while its checkpoint is behind, and catches up afterward`, async (context) => {
+    const cluster = await startMembers(3, undefined, { tuning: { checkpointBytes: 1_000, maxDirtyBytes: 5_000 } });
+    context.after(() => cluster.stop());
+    await until(() => cluster.leader !== null);
+    const client = new RawClient(cluster.member(cluster.leader!)!);
+    await client.wait('welcome');
+    const id = cluster.ids.find((each) => (each === cluster.leader) === (role === 'leader'))!;
+    const member = cluster.member(id)!;
+    const before = member.applied;
+
+    const resume = cluster.stallDisk(id, 'state');
+    const flood = (async () => {
+      for (let i = 0; i < 50; i++) await client.call(putText(`key${i}`, 'x'.repeat(1_000)));
+    })();
+    await cluster.sleep(2_000);
+    assert.ok(member.applied - before < 10, `it has applied ${member.applied - before} entries`);
+
+    resume();
+    await flood;
+    await until(() => member.applied - before >= 50);
+  });
+}

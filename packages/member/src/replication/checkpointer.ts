@@ -34,9 +34,12 @@ interface Waiter {
 }
 
 /**
- * Writes applied changes to the state store in the background. Writes never wait for it: the log makes them durable.
+ * Writes applied changes to the state store in the background. The log has already made them durable, so writes wait
+ * for a checkpoint only while `isBehind`.
  */
 export class Checkpointer {
+  /** Called when a checkpoint has become durable. */
+  onDurable: (() => void) | null = null;
   readonly #context: MemberContext;
   readonly #driver: RaftInbox;
   readonly #disk: DiskMonitor;
@@ -57,6 +60,11 @@ export class Checkpointer {
       this.markDirty(versions * removalBytes);
       this.schedule();
     });
+  }
+
+  /** Whether applying must wait for the checkpoint in progress, because changes stay in memory until they are saved. */
+  get isBehind(): boolean {
+    return this.#running !== null && this.#dirtyBytes >= this.#context.tuning.maxDirtyBytes;
   }
 
   markDirty(bytes: number): void {
@@ -148,6 +156,7 @@ export class Checkpointer {
     this.#sweeper.checkpointed();
     this.#serveWaiters();
     this.schedule();
+    this.onDurable?.();
   }
 
   /** After a failed write the contents of the disk are unknown, so it is never retried. */

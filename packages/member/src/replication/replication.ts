@@ -84,10 +84,10 @@ export class Replication implements Component, TurnHandler {
     this.#messenger = messenger;
     this.driver = driver;
     this.#persister = new Persister(context, driver);
-    this.#applier = new Applier(context, digests);
     this.barrier = new ReadBarrier(context, driver);
     this.disk = new DiskMonitor(context);
     this.checkpointer = new Checkpointer(context, driver, this.disk);
+    this.#applier = new Applier(context, digests, this.checkpointer);
     this.memory = new MemoryMonitor(context, () => this.isWaitingForState);
     this.reports = new MemberReports(context, peers, this.disk, this.memory, digests);
     this.divergence = new DivergenceDetector(context, peers, digests, this.reports);

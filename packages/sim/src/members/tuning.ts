@@ -27,6 +27,7 @@ export function randomTuning(random: Random): Tuning {
     maxApplySliceMs: [0],
     checkpointBytes: [1, 2_000],
     checkpointIntervalMs: [10, 5_000],
+    maxDirtyBytes: [1, 2_000],
     sweptPerTurn: [1],
     snapshotWindowChunks: [1],
     windowRequests: [2, 8],
