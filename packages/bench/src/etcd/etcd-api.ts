@@ -1,17 +1,16 @@
-// Runs etcd's Go client against three systems in turn: etcd, Conclave's etcd API, and the floor. The floor is a bare
-// gRPC server on node:http2, so it shows what this client and this transport cost on this machine.
+// Runs etcd's Go client against three systems in turn: etcd, Conclave's etcd API, and the floor. The floor shows what
+// this client, node:http2 and the I/O of replication cost on this machine.
 
 import { cpus } from 'node:os';
-import { join } from 'node:path';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { jitSeconds, type RunResult, type RunSize } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
-import { addressOf, killAll, startProgram } from '../harness/programs.ts';
 import { sum } from '../harness/statistics.ts';
 import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
-import { EtcdLoad, type Flags, type GrpcTarget } from './etcd-load.ts';
+import { EtcdLoad, type Flags } from './etcd-load.ts';
+import { startFloor } from './floor/floor.ts';
 import { medianResult } from './loads.ts';
 import { type MemberStart, measureMemberStarts } from './member-start.ts';
 import { checkPackages, type SideBySideOptions } from './side-by-side.ts';
@@ -94,7 +93,7 @@ async function measureWorkloads(
   const generator = await EtcdLoad.build();
   await using etcd = await EtcdCluster.start(command, directory, { peerTls: true });
   await using cluster = await DevCluster.start(directory, { flags: ['--etcd'] });
-  await using floor = await startFloor(cluster.pids.length);
+  await using floor = await startFloor(directory, valueBytes);
   const ours = { endpoints: cluster.endpoints.map((url) => new URL(url).host), pids: cluster.pids };
   for (const target of [etcd, ours]) await generator.fill(target, size.keys, valueBytes);
 
@@ -102,9 +101,7 @@ async function measureWorkloads(
   for (const { flags, name, target, work } of selected) {
     progress(name);
     if (work === 'get') await etcd.settle();
-    // The floor's processes share nothing, so a put reaches only the watches of its own process.
-    const firstOfFloor = { endpoints: floor.endpoints.slice(0, 1), pids: floor.pids };
-    const targets = { etcd, Conclave: ours, floor: work === 'watch' ? firstOfFloor : floor };
+    const targets = { etcd, Conclave: ours, floor };
     const runs: Record<System, RunResult[]> = { etcd: [], Conclave: [], floor: [] };
     const run = async (system: System): Promise<RunResult> => generator.measure(targets[system], work, size, flags);
     for (const system of ['Conclave', 'floor'] as const)
@@ -122,16 +119,6 @@ async function measureWorkloads(
     measurements.push({ name, target, results, errors, met });
   }
   return measurements;
-}
-
-async function startFloor(count: number): Promise<GrpcTarget & AsyncDisposable> {
-  const args = [...process.execArgv, join(import.meta.dirname, 'grpc-floor.process.ts'), `${valueBytes}`];
-  const servers = Array.from({ length: count }, () => startProgram(args));
-  return {
-    endpoints: await Promise.all(servers.map(addressOf)),
-    pids: servers.map(({ pid }) => pid),
-    [Symbol.asyncDispose]: async () => killAll(servers),
-  };
 }
 
 /** Formats the report as Markdown for docs/internals/benchmarks.md. */

@@ -4,21 +4,14 @@ import { join } from 'node:path';
 import { measureFanOut } from '../benchmarks/fan-out.ts';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber } from '../harness/format.ts';
-import {
-  fillKeys,
-  jitSeconds,
-  loadConclave,
-  prefilledKeys,
-  type RunResult,
-  type RunSize,
-  type Task,
-} from '../harness/load.ts';
+import { fillKeys, jitSeconds, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
 import { trackUsage } from '../harness/process-usage.ts';
 import { sum } from '../harness/statistics.ts';
 import { rate } from './comparisons.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { GrpcTarget } from './etcd-load.ts';
+import { startFloor } from './floor/floor.ts';
 import { type LoadsOptions, type LoadsReport, medianResult } from './loads.ts';
 import { atLeast, evaluate } from './rows.ts';
 
@@ -26,9 +19,13 @@ const kib = 1_024;
 const apis = ['SDK', 'etcd API'] as const;
 type Api = (typeof apis)[number];
 
+const floorKinds = { put: 'write', cas: 'write', get: 'read', list: 'read', watch: 'watch' } as const;
+/** The floor has little code for V8 to optimize. */
+const floorJitSeconds = 2;
+
 interface Workload {
   readonly name: string;
-  readonly work: Task['work'] | 'watch';
+  readonly work: keyof typeof floorKinds;
   readonly valueBytes: number;
   readonly keys: number;
   /** Requests in flight, or watchers with a connection each. */
@@ -86,6 +83,7 @@ async function compare(selected: Workload, options: SizesOptions): Promise<Loads
   const size = { ...options.size, keys, valueBytes };
   await using etcd = await EtcdCluster.start(options.etcd, directory);
   await using ours = await DevCluster.start(directory, { flags: ['--etcd'] });
+  await using floor = await startFloor(directory, valueBytes, work === 'list' ? keys : 1);
   const adapter = { endpoints: ours.endpoints.map((url) => new URL(url).host), pids: ours.pids };
   if (work === 'get' || work === 'list') {
     for (const target of [etcd, adapter]) await generator.fill(target, keys, valueBytes);
@@ -103,16 +101,29 @@ async function compare(selected: Workload, options: SizesOptions): Promise<Loads
       work === 'watch'
         ? measureFanOut(ours, { ...run, connections, watchers: outstanding, undelivered: 1 })
         : loadConclave(ours, { ...run, ...prefilledKeys, work, outstanding, connections }),
+    'etcd API floor': overGrpc(floor),
+    'SDK floor': async (run: RunSize) => floor.load({ ...run, kind: floorKinds[work], outstanding, connections }),
   };
+  const floors = apis.map((api) => `${api} floor` as const);
   const readUsage = trackUsage(ours.pids);
   const firstRevision = await ours.revision();
-  for (const api of apis) await systems[api]({ ...size, seconds: jitSeconds / apis.length, warmupSeconds: 0 });
-  const runs: Record<keyof typeof systems, RunResult[]> = { etcd: [], SDK: [], 'etcd API': [] };
+  for (const api of apis) await systems[api]({ ...size, seconds: jitSeconds, warmupSeconds: 0 });
+  for (const name of floors) await systems[name]({ ...size, seconds: floorJitSeconds, warmupSeconds: 0 });
+  const runs: Record<keyof typeof systems, RunResult[]> = {
+    etcd: [],
+    SDK: [],
+    'etcd API': [],
+    'SDK floor': [],
+    'etcd API floor': [],
+  };
   for (let round = 0; round < rounds; round++) {
-    for (const system of ['etcd', ...apis] as const) runs[system].push(await systems[system](size));
+    for (const system of ['etcd', ...apis, ...floors] as const) runs[system].push(await systems[system](size));
   }
   const putBytes = ((await ours.revision()) - firstRevision) * valueBytes;
   const diskWrites = readUsage().map(({ writtenBytes }) => formatNumber(writtenBytes && writtenBytes / putBytes));
+  const floorRatios = floors.map((floor) =>
+    formatNumber(medianResult(runs[floor]).perSecond / medianResult(runs.etcd).perSecond),
+  );
   return {
     rows: apis.flatMap((api) => evaluate([atLeast(`${name}, ${api}`, targets[api], rate)], runs[api], runs.etcd)),
     measurements: apis.map((api) => ({
@@ -120,7 +131,10 @@ async function compare(selected: Workload, options: SizesOptions): Promise<Loads
       ours: medianResult(runs[api]),
       etcd: medianResult(runs.etcd),
     })),
-    notes: work === 'put' ? [`${name}: the members write each byte ${diskWrites.join(', ')} times`] : [],
+    notes: [
+      `${name}: the floors of the SDK and the etcd API reach ${floorRatios.join(' and ')} times etcd's rate`,
+      ...(work === 'put' ? [`${name}: the members write each byte ${diskWrites.join(', ')} times`] : []),
+    ],
     errors: sum(Object.values(runs).flatMap((results) => results.map(({ errors }) => errors))),
   };
 }

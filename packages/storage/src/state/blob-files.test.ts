@@ -79,7 +79,9 @@ test('overlapping exports do not keep a file that neither needs anymore', async 
   assert.deepEqual(blobs(), ['000002.blob']);
 });
 
-test('sparse files are rewritten as soon as no export needs them, and do not flood LevelDB', async (context) => {
+test('sparse files are rewritten as soon as no export needs them, and do not flood LevelDB', {
+  timeout: 120_000,
+}, async (context) => {
   const all = range(0, (1.5 * stateGarbageBytes) / valueBytes);
   const { blobs, directory, folder, storage } = await setUp(context, all.length);
   const filesBefore = blobs();
@@ -90,7 +92,7 @@ test('sparse files are rewritten as soon as no export needs them, and do not flo
   await write(storage, []);
   assert.deepEqual(blobs(), filesBefore);
   await exported.release();
-  while (blobs().includes('000002.blob')) await sleep(10);
+  while (blobs().includes('000002.blob')) await sleep(10, undefined, { signal: context.signal });
   await storage.close();
   const others = readdirSync(folder).filter((name) => !name.endsWith('.blob'));
   const levelBytes = others.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
