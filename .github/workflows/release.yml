@@ -29,6 +29,10 @@ jobs:
     permissions:
       contents: read
       pages: read
+    env:
+      BASE_IMAGE: node:24-bookworm-slim
+      BUILDKIT_IMAGE: moby/buildkit:buildx-stable-1
+      QEMU_IMAGE: tonistiigi/binfmt:latest
     outputs:
       version: ${{ steps.version.outputs.version }}
       # A later job could replace an artifact under its name, but not under its ID.
@@ -38,6 +42,13 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - name: Refuse actions and images that are not pinned
+        run: |
+          if grep -rE '^[ -]*(uses|image|container|\w+_IMAGE): [^.]' .github |
+            grep -vE '^[^#]*@([0-9a-f]{40}|sha256:[0-9a-f]{64})( |$)'; then
+            echo '::error::The references above can move. See "Pin the actions and images" in RELEASING.md.'
+            exit 1
+          fi
       - uses: actions/setup-node@v6
         with:
           node-version-file: .nvmrc
@@ -51,15 +62,17 @@ jobs:
           version=$(node packages/tooling/bin/release.mjs version "$RUNNER_TEMP/release")
           echo "version=$version" >>"$GITHUB_OUTPUT"
       - run: node packages/tooling/bin/release.mjs build "$RUNNER_TEMP/release"
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
+      - name: Set up emulation and BuildKit
+        run: |
+          docker run --rm --privileged "$QEMU_IMAGE" --install arm64
+          docker buildx create --use --driver docker-container --driver-opt "image=$BUILDKIT_IMAGE"
       # The release replaces the Dockerfile's first stage, so the image holds the same tarball as npm.
       - name: Build the image
         env:
           VERSION: ${{ steps.version.outputs.version }}
         run: |
           docker buildx build --file deploy/docker/Dockerfile --platform linux/amd64,linux/arm64 \
-            --build-context "build=$RUNNER_TEMP/release" \
+            --build-arg "BASE_IMAGE=$BASE_IMAGE" --build-context "build=$RUNNER_TEMP/release" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             --label "org.opencontainers.image.version=$VERSION" \
             --output "type=oci,dest=$RUNNER_TEMP/release/image.tar" .
@@ -118,9 +131,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
-      - uses: ./.github/actions/download-release
+      - uses: actions/download-artifact@v6
         with:
-          artifact: ${{ needs.build.outputs.artifact }}
+          artifact-ids: ${{ needs.build.outputs.artifact }}
+          path: ${{ runner.temp }}/release
       - run: node packages/tooling/bin/release.mjs tag "$RUNNER_TEMP/release"
 
   packages:
@@ -135,9 +149,15 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: ./.github/actions/download-release
+      - uses: actions/download-artifact@v6
         with:
-          artifact: ${{ needs.build.outputs.artifact }}
+          artifact-ids: ${{ needs.build.outputs.artifact }}
+          path: ${{ runner.temp }}/release
+      # Trusted publishing needs a newer npm than the runner has.
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          package-manager-cache: false
       - name: Publish to npm
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
@@ -159,16 +179,14 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: ./.github/actions/download-release
+      - uses: actions/download-artifact@v6
         with:
-          artifact: ${{ needs.build.outputs.artifact }}
-      - uses: azure/setup-helm@v4
-        with:
-          version: v4.2.0
+          artifact-ids: ${{ needs.build.outputs.artifact }}
+          path: ${{ runner.temp }}/release
       - uses: sigstore/cosign-installer@v4.0.0
         with:
           cosign-release: v3.0.4
-      # Helm, cosign and skopeo all read Docker's credentials.
+      # Node.js, Helm and skopeo come with the runner. Helm, cosign and skopeo all read Docker's credentials.
       - name: Publish the image and the chart
         env:
           GH_TOKEN: ${{ github.token }}
@@ -186,6 +204,7 @@ jobs:
       - uses: actions/download-artifact@v6
         with:
           artifact-ids: ${{ needs.build.outputs.artifact }}
+          path: ${{ runner.temp }}/release
       - name: Create the GitHub release
         env:
           GH_REPO: ${{ github.repository }}
@@ -194,7 +213,7 @@ jobs:
           IS_PRERELEASE: ${{ contains(needs.build.outputs.version, '-') }}
         run: |
           gh release view "$TAG" || gh release create "$TAG" --draft --verify-tag --generate-notes
-          gh release upload "$TAG" --clobber assets/*
+          gh release upload "$TAG" --clobber "$RUNNER_TEMP"/release/assets/*
           gh release edit "$TAG" --draft=false --prerelease="$IS_PRERELEASE"
 
   site:

@@ -66,9 +66,10 @@ jobs:
           init-shell: none
           generate-run-shell: false
       - if: inputs.release
-        uses: ./.github/actions/download-release
+        uses: actions/download-artifact@v6
         with:
-          artifact: ${{ inputs.release }}
+          artifact-ids: ${{ inputs.release }}
+          path: ${{ runner.temp }}/release
       - if: inputs.release
         name: Switch to the release
         run: |

@@ -1,23 +1,32 @@
 # From the root of the repository: docker build -f deploy/docker/Dockerfile -t conclave .
+# The Release workflow passes a digest.
+ARG BASE_IMAGE=node:24-bookworm-slim
+
 # The tarball is the same for every platform, so it is built once, without emulation.
-FROM --platform=$BUILDPLATFORM node:24-bookworm-slim AS build
+FROM --platform=$BUILDPLATFORM $BASE_IMAGE AS build
 WORKDIR /source
 COPY . .
 RUN npm run pack -- /packed
 
-# npm selects the native libraries for the target platform.
-FROM node:24-bookworm-slim AS install
+# pnpm takes versions and hashes from the lockfile, and selects the native libraries for the target platform.
+FROM $BASE_IMAGE AS install
+WORKDIR /opt/conclave
+COPY package.json pnpm-lock.yaml pnpm-workspace.yaml ./
+COPY packages/cli/package.json packages/cli/
+RUN npx --yes "$(node --print 'require("./package.json").packageManager')" install \
+    --filter @conclave/cli --prod --frozen-lockfile --ignore-scripts \
+  && rm package.json pnpm-lock.yaml pnpm-workspace.yaml
 COPY --from=build /packed /packed
-RUN npm install --global --prefix /opt/conclave --ignore-scripts --no-audit --no-fund /packed/conclave-cli-*.tgz
+RUN tar -xzf /packed/conclave-cli-*.tgz --directory packages/cli --strip-components 1 --no-same-owner
 
-FROM node:24-bookworm-slim
+FROM $BASE_IMAGE
 # A larger young generation reduces garbage collection under load (docs/operations/running.md).
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=32
 # Without these, glibc keeps the buffers of a past flood, and they count against the memory limit.
 ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=262144
 COPY --from=install /opt/conclave /opt/conclave
 # Any other user ID can use the volumes through group 0, which is the default group of an unknown user.
-RUN ln -s /opt/conclave/bin/conclave /usr/local/bin/conclave \
+RUN ln -s /opt/conclave/packages/cli/bin/conclave.js /usr/local/bin/conclave \
   && install -d -o node -g root -m 0770 /data /secrets
 # The user `node`. Kubernetes can verify runAsNonRoot only for a number.
 USER 1000

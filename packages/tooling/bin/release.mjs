@@ -17,7 +17,7 @@ Run it in the root of the repository. FOLDER holds the release.
 
   version      Applies the changesets, and saves the changes in FOLDER
   build        Writes the packages, the chart and the SBOM to FOLDER
-  tag          Commits the saved changes, and pushes them with a tag
+  tag          Checks and commits the saved changes, and pushes them with a tag
   packages     Publishes the packages to npm's configured registry
   containers   Pushes and signs FOLDER/image.tar and the chart
 

@@ -1,5 +1,6 @@
 // Checks the GitHub workflows, and runs the steps of a release that work on the repository.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -13,6 +14,27 @@ import { runStep } from './step.ts';
 test('actionlint finds nothing in the workflows', { skip: requires('actionlint') }, () => {
   const workflows = join(root, '.github/workflows');
   run('actionlint', readdirSync(workflows), workflows);
+});
+
+test('a release starts only if every action and image is pinned', { skip: requires('linux') }, () => {
+  using directory = temporaryDirectory();
+  cpSync(join(root, '.github'), join(directory.path, '.github'), { recursive: true });
+  const path = join(directory.path, '.github/workflows/release.yml');
+  const { steps } = parse(readFileSync(path, 'utf8')).jobs.build as { steps: { name?: string; run: string }[] };
+  const script = steps.find(({ name }) => name?.endsWith('not pinned'))?.run ?? '';
+  const check = (): number | null =>
+    spawnSync('bash', ['-eo', 'pipefail', '-c', script], { cwd: directory.path }).status;
+
+  const [commit, digest] = ['0'.repeat(40), `sha256:${'0'.repeat(64)}`];
+  for (const file of readdirSync(dirname(path)).map((name) => join(dirname(path), name))) {
+    const text = readFileSync(file, 'utf8').replaceAll(/(uses: \S+)@\S+/g, `$1@${commit} # v1`);
+    writeFileSync(file, text.replaceAll(/^( +(?:image|\w+_IMAGE): [^@\s]+).*/gm, `$1@${digest}`));
+  }
+  assert.equal(check(), 0);
+  for (const line of ['- uses: a/b@v1', `uses: a/b@v1 # @${commit}`, 'uses: a/b@0000000', 'image: a', 'A_IMAGE: a:1']) {
+    writeFileSync(join(dirname(path), 'other.yml'), `  ${line}\n`);
+    assert.equal(check(), 1, line);
+  }
 });
 
 /** A repository with the workspace's manifests at 1.0.0-rc.1, and the fresh clones in which jobs run. */
@@ -34,6 +56,7 @@ class Repository implements Disposable {
     this.push({
       ...Object.fromEntries(manifests),
       '.changeset/pre.json': '{"mode":"pre","tag":"rc"}',
+      'deploy/kubernetes/conclave.yaml': 'image: "conclave:1.0.0-rc.1"',
       'docs/install.txt': 'ghcr.io/OWNER/REPOSITORY:1.0.0-rc.1 --version 1.0.0-rc.1 OWNER/REPOSITORY, since 1.0.0-rc.1',
     });
   }
@@ -69,10 +92,22 @@ class Repository implements Disposable {
     // Changesets 3 does not run on Node.js 20.
     const env = { PATH: `${dirname(realpathSync(programPath('node26') ?? ''))}:${process.env['PATH']}` };
     const version = await runStep(['version', this.#release], { cwd: this.#clone, env });
+    this.#pack();
+    return version;
+  }
+
+  /** Replaces the release with what a hostile build job uploads after it has run `script` in the current clone. */
+  tamper(script: string): void {
+    run('bash', ['-ec', script], this.#clone);
+    this.git('add', '--all');
+    this.git('diff', '--cached', '--binary', `--output=${this.#release}/version.patch`);
+    this.#pack();
+  }
+
+  #pack(): void {
     mkdirSync(join(this.#release, 'packed'), { recursive: true });
     const tarball = join(this.#release, 'packed/client.tgz');
     run('tar', ['-czf', tarball, '--transform=s,^packages/client,package,', 'packages/client'], this.#clone);
-    return version;
   }
 
   /** Runs the tag step in a fresh clone of the commit that was built. */
@@ -86,7 +121,7 @@ class Repository implements Disposable {
   }
 }
 
-const skip = requires('git', 'helm', 'linux', 'node26');
+const skip = requires('git', 'linux', 'node26');
 
 test('the workflow releases 1.0.0-rc.1, then rc.2 for a changeset, then 1.0.0', { skip }, async () => {
   using repository = new Repository();
@@ -106,6 +141,7 @@ test('the workflow releases 1.0.0-rc.1, then rc.2 for a changeset, then 1.0.0', 
     assert.deepEqual(new Set([...versions, chart['version'], chart['appVersion']]), new Set([version]));
     const page = `ghcr.io/example/conclave:${version} --version ${version} Example/Conclave, since 1.0.0-rc.1`;
     assert.equal(repository.read('docs/install.txt'), page);
+    assert.equal(/image: "conclave:(.+)"/.exec(repository.read('deploy/kubernetes/conclave.yaml'))?.[1], version);
     assert.match(repository.read('packages/cli/package.json'), /git\+https:\/\/github\.com\/Example\/Conclave\.git/);
   }
 
@@ -125,4 +161,43 @@ test('no tag is pushed if the branch has moved since the tests', { skip }, async
   repository.push({ 'untested.txt': 'Untested.' });
   await assert.rejects(repository.tag(commit), /rejected/);
   assert.equal(repository.git('ls-remote', '--tags'), '');
+});
+
+test('the build job can put nothing on main but a version and its changelogs', { skip }, async () => {
+  using repository = new Repository();
+  const commit = repository.push({ '.changeset/a.md': "---\n'@conclave/core': patch\n---\n\nA fix.\n" });
+  await repository.build();
+
+  // The key is the path that the error must name.
+  const attacks = {
+    '.github/workflows/new.yml': 'mkdir -p .github/workflows; echo "on: push" >.github/workflows/new.yml',
+    'packages/cli/package.json': `sed -i 's/"build":/"postinstall": "evil", &/' packages/cli/package.json`,
+    'deploy/docker/compose.yaml': 'sed -i s/example/evil/ deploy/docker/compose.yaml',
+    'deploy/docker/Dockerfile': 'chmod +x deploy/docker/Dockerfile',
+    'pnpm-workspace.yaml': 'mv pnpm-workspace.yaml packages/sim/CHANGELOG.md',
+    'packages/cli/CHANGELOG.md': 'ln -sf ../../.git/config packages/cli/CHANGELOG.md',
+    'packages/core/CHANGELOG.md': 'chmod +x packages/core/CHANGELOG.md',
+    'packages/etcd/CHANGELOG.md/a.js': 'cd packages/etcd; rm CHANGELOG.md; mkdir CHANGELOG.md; echo >CHANGELOG.md/a.js',
+    'packages/new/CHANGELOG.md': 'mkdir packages/new; echo >packages/new/CHANGELOG.md',
+    'packages/cli/CHANGELOG.md\n.js': "echo >$'packages/cli/CHANGELOG.md\\n.js'",
+    '.changeset/config.json': 'rm .changeset/config.json',
+    '.changeset/pre.json': 'rm .changeset/pre.json',
+    '.changeset/b.md': 'echo major >.changeset/b.md',
+    '.changeset/pre/a.md': 'sed -i s/patch/major/ .changeset/pre/a.md',
+    module: `git init -q module; git -C module -c user.name=A -c user.email=a@b commit -q --allow-empty -m A`,
+  };
+  repository.tamper(
+    Object.values(attacks)
+      .map((script) => `(${script})`)
+      .join('\n'),
+  );
+  await assert.rejects(repository.tag(commit), ({ message }: Error) => {
+    const named: string[] = JSON.parse(`[${/It differs in (.*)/.exec(message)?.[1] ?? ''}]`);
+    assert.deepEqual(named.toSorted(), Object.keys(attacks).toSorted(), message);
+    return true;
+  });
+
+  repository.tamper(`sed -i 's/"version": "[^"]*/&; evil/' packages/client/package.json`);
+  await assert.rejects(repository.tag(commit), /the version must look like 1\.2\.3/);
+  assert.equal(repository.git('ls-remote', '--refs'), `${commit}\trefs/heads/main`);
 });

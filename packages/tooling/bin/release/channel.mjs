@@ -1,4 +1,4 @@
-const versionPattern = /^\d+\.\d+\.\d+(-[a-z]+\.\d+)?$/;
+export const versionPattern = /^\d+\.\d+\.\d+(-[a-z]+\.\d+)?$/;
 
 /**
  * Returns the moving tag of a version, on npm and for the image. A prerelease is `latest` only until the first stable
@@ -16,6 +16,6 @@ export function channelOf(version, published) {
   return isStable(version) || !versions.some(isStable) ? 'latest' : 'next';
 }
 
-function isStable(version) {
+export function isStable(version) {
   return !version.includes('-');
 }

@@ -1,6 +1,7 @@
 // The files in the folder of a release. One job builds them, and all others only read them.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { versionPattern } from './channel.mjs';
 import { run } from './command.mjs';
 
 export const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'));
@@ -32,6 +33,9 @@ export function readPackedJson(tarball, path) {
   return JSON.parse(run('tar', '-xzOf', tarball, `package/${path}`));
 }
 
+/** Validates the version, because it comes from the build job and ends up in source files. */
 export function readVersion(folder) {
-  return readPackages(folder)[0].manifest.version;
+  const { version } = readPackages(folder)[0].manifest;
+  if (typeof version === 'string' && versionPattern.test(version)) return version;
+  throw new Error(`the version must look like 1.2.3 or 1.2.3-rc.4, got ${JSON.stringify(version)}`);
 }

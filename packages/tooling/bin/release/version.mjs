@@ -1,5 +1,6 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isStable } from './channel.mjs';
 import { run } from './command.mjs';
 import { filesOf, readJson } from './files.mjs';
 
@@ -20,18 +21,28 @@ export function setVersion(folder, destination) {
     throw new Error(`v${version} is already tagged. Add a changeset, or rerun only the failed jobs of that release`);
   }
 
-  for (const path of lines(run('git', 'ls-files', ':(glob)packages/*/package.json'))) {
-    linkToRepository(path, destination.repository);
+  stageVersion(previous, version, destination);
+  run('git', 'diff', '--cached', '--binary', `--output=${filesOf(folder).patch}`);
+  console.log(version);
+}
+
+/** Stages all changes of a release except the changelogs and changesets. Runs no program but Git. */
+export function stageVersion(previous, version, destination) {
+  for (const path of manifestPaths()) {
+    const manifest = { ...readJson(path), version };
+    const links = manifest.private ? {} : linksOf(dirname(path), destination.repository);
+    writeFileSync(path, `${JSON.stringify({ ...manifest, ...links }, null, 2)}\n`);
   }
   for (const path of lines(run('git', 'grep', '-lIF', '-e', 'OWNER', '-e', previous, '--', ...instructions))) {
     edit(path, (text) => replaceVersion(replacePlaceholders(text, destination), previous, version));
   }
   edit('deploy/helm/conclave/Chart.yaml', (text) => text.replaceAll(/^(version|appVersion): .*/gm, `$1: ${version}`));
-  writeFileSync('deploy/kubernetes/conclave.yaml', run('deploy/kubernetes/generate.sh'));
-
+  if (isStable(version)) rmSync('.changeset/pre.json', { force: true });
   run('git', 'add', '--all');
-  run('git', 'diff', '--cached', '--binary', `--output=${filesOf(folder).patch}`);
-  console.log(version);
+}
+
+export function manifestPaths() {
+  return lines(run('git', 'ls-files', ':(glob)packages/*/package.json'));
 }
 
 /** Until the first release, the docs cannot know the name of the repository. */
@@ -44,21 +55,19 @@ export function replacePlaceholders(text, { charts, image, repository }) {
 
 /** Replaces the version where it selects something to install. Elsewhere, it is history or an example. */
 function replaceVersion(text, previous, version) {
-  const selector = /(--version |ghcr\.io\/[\w./-]+:|@conclave\/\w+@|\/download\/v)(\d+\.\d+\.\d+(?:-\w+\.\d+)?)/g;
+  const selector =
+    /(--version |"conclave:|ghcr\.io\/[\w./-]+:|@conclave\/\w+@|\/download\/v)(\d+\.\d+\.\d+(?:-\w+\.\d+)?)/g;
   return text.replaceAll(selector, (match, prefix, found) => (found === previous ? prefix + version : match));
 }
 
 /** npm accepts provenance only if a package names the repository that built it. */
-function linkToRepository(path, repository) {
-  const manifest = readJson(path);
-  if (manifest.private) return;
+function linksOf(directory, repository) {
   const url = `https://github.com/${repository}`;
-  const links = {
-    repository: { type: 'git', url: `git+${url}.git`, directory: dirname(path) },
+  return {
+    repository: { type: 'git', url: `git+${url}.git`, directory },
     homepage: `${url}#readme`,
     bugs: `${url}/issues`,
   };
-  writeFileSync(path, `${JSON.stringify({ ...manifest, ...links }, null, 2)}\n`);
 }
 
 /** The end of a series of prereleases is a change even without a new changeset. */
@@ -67,7 +76,7 @@ function hasChanges() {
   return isLeavingPreMode || readdirSync('.changeset').some((file) => file.endsWith('.md'));
 }
 
-function currentVersion() {
+export function currentVersion() {
   return readJson('packages/client/package.json').version;
 }
 
