@@ -181,6 +181,10 @@ test('Vite bundles the whole client into less than 55,000 gzipped bytes', async 
   assert.ok(bytes > 10_000 && bytes < maxBundleBytes, `${bytes} bytes`);
 });
 
+test('every package contains the license', () => {
+  for (const name of publicPackages) assert.ok(readdirSync(installed(name)).includes('LICENSE'), `${name} lacks it`);
+});
+
 test('no package contains a test or a test helper', () => {
   const found = publicPackages.flatMap((name) =>
     readdirSync(installed(name), { recursive: true, encoding: 'utf8' })

@@ -113,7 +113,7 @@ describe('a rehearsed release', { skip: requires(...ociFacilities) }, () => {
     const purls = new Set(dependencies.find(({ ref }) => ref === `pkg:npm/%40conclave/cli@${version}`)?.dependsOn);
     const names = new Set(components.filter(({ purl }) => purls.has(purl)).map(({ name }) => name));
     const tarball = join(release, `packed/conclave-cli-${version}.tgz`);
-    const texts = await execute(['tar', '-xzOf', tarball, 'package/bundle/third-party-licenses.txt']);
+    const texts = await execute(['tar', '-xzOf', tarball, 'package/bundle/third-party-notices.txt']);
     assert.ok(names.has('@node-rs/crc32'), 'the SBOM lacks an installed dependency');
     for (const name of ['pino', 'etcd3', '@cfworker/json-schema', 'imurmurhash', 'leveldb', 'preact', 'uplot']) {
       assert.ok(names.has(name), `the SBOM lacks ${name}`);

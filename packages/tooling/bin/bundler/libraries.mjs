@@ -49,7 +49,10 @@ export function readViteLibraries(path) {
   }));
 }
 
-/** Writes third-party-licenses.txt. Throws if a library has no license, or no text for it. */
+/**
+ * Writes third-party-notices.txt. With "license" in that name, pnpm would not add our own LICENSE to the package.
+ * Throws if a library has no license, or no text for it.
+ */
 export function writeLicenses(dir, libraries) {
   const sections = distinct(libraries).map(({ license, name, texts, version }) => {
     const all = [...texts, missingNotices[name] ?? ''].filter((text) => text !== '');
@@ -59,7 +62,7 @@ export function writeLicenses(dir, libraries) {
     }
     return [`## ${name} ${version} (${license})`, ...all].join('\n\n');
   });
-  if (sections.length > 0) writeFileSync(join(dir, 'third-party-licenses.txt'), `${sections.join('\n\n')}\n`);
+  if (sections.length > 0) writeFileSync(join(dir, 'third-party-notices.txt'), `${sections.join('\n\n')}\n`);
 }
 
 /** Writes sbom.cdx.json. Scanners find it by its extension, also inside the image. */
