@@ -82,6 +82,8 @@ export default defineConfig({
   },
   vite: {
     resolve: { conditions: ['conclave-source'] },
+    // By default, Vite looks for dependencies in every HTML file. The only ones here are examples to download.
+    optimizeDeps: { entries: [] },
     // The largest chunks are the search index and the playground. Both load on demand.
     build: { target: 'es2022', chunkSizeWarningLimit: 1500 },
   },
