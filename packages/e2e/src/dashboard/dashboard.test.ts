@@ -489,6 +489,8 @@ test('the page fails over when its member is killed, and the chart shows a gap',
     await expectText(problem, text);
   await problem.getByText('Runbook').click();
   await expectText(problem, 'It catches up automatically.');
+  for (const text of ['0 can fail', /^for \d/, /^[\d.]+ [KMGT]iB\s*member-\d$/])
+    await expectText(page.locator('dl.summary'), text);
   await checkAppearance(page, 'member-down');
   cluster.run(leader);
   await open('#/load?view=table');

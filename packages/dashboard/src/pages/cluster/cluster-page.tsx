@@ -2,13 +2,14 @@ import { assessUpgrade, type TermCause, type TermRecord } from '@conclave/client
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { termHistory } from '../../cluster/stats.ts';
+import { latestSamples, termHistory } from '../../cluster/stats.ts';
 import { type ClusterStatus, problems, status } from '../../cluster/status.ts';
 import { Empty } from '../../design/feedback.tsx';
-import { formatCount } from '../../design/format.ts';
+import { formatBytes, formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock, nowMs, Since } from '../../design/time.tsx';
 import { MemberLabel, memberColor } from '../../member-label.tsx';
+import { summarizeSamples } from './health.ts';
 import { AddMember } from './member-dialogs.tsx';
 import { Members } from './members.tsx';
 import { Problems } from './problems.tsx';
@@ -46,7 +47,9 @@ export function ClusterPage(): JSX.Element {
 }
 
 function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
-  const { leader, leaseReads, level, members, revision, term } = cluster;
+  const { leader, members, term } = cluster;
+  const electedMs = termHistory.value.find((record) => record.term === term)?.sinceMs;
+  const { connections, fullestDisk } = summarizeSamples(cluster, latestSamples.value);
   const voters = members.filter(({ membership }) => membership === 'voter');
   const reachable = voters.filter(({ role }) => role !== 'unreachable').length;
   const needed = Math.floor(voters.length / 2) + 1;
@@ -54,7 +57,14 @@ function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
     <dl class="summary panel">
       <div>
         <dt>Leader</dt>
-        <dd>{leader === null ? <span class="bad">none</span> : <MemberLabel id={leader} />}</dd>
+        <dd>
+          {leader === null ? <span class="bad">none</span> : <MemberLabel id={leader} />}
+          {leader === null || electedMs === undefined ? null : (
+            <small>
+              for <Since timeMs={electedMs} />
+            </small>
+          )}
+        </dd>
       </div>
       <div>
         <dt>Voters online</dt>
@@ -63,21 +73,16 @@ function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
           <small>{reachable < needed ? `${needed} needed` : `${reachable - needed} can fail`}</small>
         </dd>
       </div>
-      <div title="Increases with every leader election.">
-        <dt>Term</dt>
-        <dd>{formatCount(term)}</dd>
+      <div>
+        <dt>Least free disk</dt>
+        <dd class={fullestDisk?.member.diskLow ? 'warn' : ''}>
+          {fullestDisk === null ? '–' : formatBytes(fullestDisk.freeBytes)}
+          <small>{fullestDisk?.member.name}</small>
+        </dd>
       </div>
-      <div title="Increases with every change to keys and locks.">
-        <dt>Revision</dt>
-        <dd>{formatCount(revision)}</dd>
-      </div>
-      <div title="Whether the leader serves reads without first contacting the other members.">
-        <dt>Lease reads</dt>
-        <dd>{leaseReads ? 'On' : 'Off'}</dd>
-      </div>
-      <div title="Rises when an upgrade is finalized.">
-        <dt>Level</dt>
-        <dd>{level}</dd>
+      <div>
+        <dt>Client connections</dt>
+        <dd>{connections === null ? '–' : formatCount(connections)}</dd>
       </div>
     </dl>
   );

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AlarmKind, alarmSeverities, type Problem } from '@conclave/client/internal';
 import type { MemberStatus } from '../../cluster/status.ts';
-import { assessCluster, assessHealth, computeLag } from './health.ts';
+import { assessCluster, assessHealth, computeLag, summarizeSamples } from './health.ts';
 
 const leader: MemberStatus = {
   id: 1,
@@ -73,4 +73,15 @@ test('lag is measured from the highest reported commit index and is never negati
   assert.equal(computeLag({ applied: 4_990 }, { members }), 10);
   assert.equal(computeLag({ applied: 5_001 }, { members }), 0);
   assert.equal(computeLag({ applied: null }, { members }), null);
+});
+
+test('the summary leaves out the old samples of unreachable and removed members', () => {
+  const follower: MemberStatus = { ...leader, id: 2, role: 'follower' };
+  const members: MemberStatus[] = [leader, follower, { ...leader, id: 3, role: 'unreachable' }];
+  const samples = new Map([1, 2, 3, 4].map((id) => [id, { connections: id, freeBytes: 100 - id }]));
+  assert.deepEqual(summarizeSamples({ members }, samples), {
+    connections: 3,
+    fullestDisk: { member: follower, freeBytes: 98 },
+  });
+  assert.deepEqual(summarizeSamples({ members }, new Map()), { connections: null, fullestDisk: null });
 });

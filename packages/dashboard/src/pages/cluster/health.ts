@@ -1,4 +1,4 @@
-import { describeAlarm, type Problem } from '@conclave/client/internal';
+import { describeAlarm, type MemberSample, type Problem } from '@conclave/client/internal';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
 
 export interface Health {
@@ -18,6 +18,31 @@ export function assessCluster({ leader }: Pick<ClusterStatus, 'leader'>, problem
   if (leader === null) return { tone: 'bad', text: 'The cluster is unavailable' };
   if (problems.some(({ kind }) => kind === 'writesRefused')) return { tone: 'bad', text: 'The cluster rejects writes' };
   return { tone: toneOf(worst), text: 'The cluster is available, but needs attention' };
+}
+
+export interface SampleSummary {
+  /** `null` until a member has reported. */
+  readonly connections: number | null;
+  /** The member with the least free space, or `null` if none has reported it. */
+  readonly fullestDisk: { readonly member: MemberStatus; readonly freeBytes: number } | null;
+}
+
+/** Leaves out unreachable and removed members, whose last samples are old. */
+export function summarizeSamples(
+  { members }: Pick<ClusterStatus, 'members'>,
+  samples: ReadonlyMap<number, Pick<MemberSample, 'connections' | 'freeBytes'>>,
+): SampleSummary {
+  let connections: SampleSummary['connections'] = null;
+  let fullestDisk: SampleSummary['fullestDisk'] = null;
+  for (const member of members) {
+    const sample = samples.get(member.id);
+    if (sample === undefined || member.role === 'unreachable') continue;
+    connections = (connections ?? 0) + sample.connections;
+    const { freeBytes } = sample;
+    if (freeBytes !== null && (fullestDisk === null || freeBytes < fullestDisk.freeBytes))
+      fullestDisk = { member, freeBytes };
+  }
+  return { connections, fullestDisk };
 }
 
 /** A lag of up to this many entries is normal under load. */
