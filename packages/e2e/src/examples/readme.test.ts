@@ -7,7 +7,6 @@ import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { Child } from '@conclave/harness/processes/child';
 import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
-import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
 
@@ -25,7 +24,6 @@ const outputs: Readonly<Record<string, RegExp>> = {
   '"many"': /at \/perSecond: expected type "integer"/,
   '--wait': /rolled-back at step 1 of 2.*1 failed/s,
   'config get': /"perSecond": ?100\b/,
-  curl: /hello/,
 };
 
 const textOf = (child: Child): string => child.lines.map(({ text }) => text).join('\n');
@@ -35,7 +33,6 @@ class Reader implements AsyncDisposable {
   readonly commands: (readonly [line: string, child: Child])[] = [];
   endpoints: string[] = [];
   readonly #folder = temporaryDirectory();
-  #cluster: Child | null = null;
   #running: Child[] = [];
 
   constructor() {
@@ -44,7 +41,7 @@ class Reader implements AsyncDisposable {
 
   /** Runs a line as its comment says, and checks its exit code and the output that the README shows. */
   async type(line: string, shown: string): Promise<void> {
-    if (line.startsWith('npm start')) return this.#startCluster(line, shown);
+    if (line === 'npm start') return this.#startCluster(shown);
     assert.equal(shown, '', `the test does not compare the output of ${line}`);
     if (line.includes('until Ctrl-C')) {
       const child = this.#spawn(`exec ${line}`);
@@ -69,10 +66,8 @@ class Reader implements AsyncDisposable {
   }
 
   /** cli/dev.test.ts checks that `npm start` is `conclave dev`. */
-  async #startCluster(line: string, shown: string): Promise<void> {
-    if (this.#cluster !== null) await interrupt(this.#cluster);
-    const cluster = this.#spawn(line.replace(/^npm start( -- )?/, 'exec npx conclave dev --port 0 '));
-    this.#cluster = cluster;
+  async #startCluster(shown: string): Promise<void> {
+    const cluster = this.#spawn('exec npx conclave dev --port 0');
     await cluster.line(/^Dashboard: /, timeoutMs);
     this.endpoints = [...textOf(cluster).matchAll(/member \d +(ws:\S+)/g)].map(([, url = '']) => url);
     const normalize = (text: string): string => text.replaceAll(/:\d+|Member \d/g, 'N');
@@ -80,10 +75,7 @@ class Reader implements AsyncDisposable {
   }
 
   #spawn(line: string): Child {
-    const script = line
-      .replace('npx conclave', conclave)
-      .replace('npx tsx', tsx)
-      .replace('127.0.0.1:7401', this.endpoints[0]?.replace('ws://', '') ?? '');
+    const script = line.replace('npx conclave', conclave).replace('npx tsx', tsx);
     const env = { CONCLAVE_ENDPOINTS: this.endpoints.join() };
     const child = new Child(['-ec', script], { program: 'sh', cwd: this.#folder.path, env });
     this.commands.push([line, child]);
@@ -106,7 +98,7 @@ function commandsOf(language: string, code: string): (readonly [line: string, sh
   return line === 'npm test' ? [] : [[line, shown.join('\n')]];
 }
 
-test('every example in the README works, in order', { skip: requires('curl', 'etcdctl') }, async () => {
+test('every example in the README works, in order', async () => {
   await using reader = new Reader();
   for (const section of readme.split(/^## /m)) {
     for (const [, language = '', code = ''] of section.matchAll(/^```(\w*)\n(.*?)\n```$/gms))

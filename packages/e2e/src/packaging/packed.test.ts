@@ -422,16 +422,29 @@ test('on SIGTERM, the Fastify server in servers.md hands over at once, finishes 
   await second.line(/shipped orders\/2/, readyTimeoutMs);
 });
 
-test('the application in getting-started.md does what the page says', {
-  skip: requires('chromium'),
-}, async (context) => {
-  const files = readNamedSamples('docs/guides/getting-started.md');
-  const status = files['web/status.ts']?.replace('connect()', `connect(${JSON.stringify({ endpoints })})`) ?? '';
-  const shop = createApp('shop', 'module', { ...files, 'web/status.ts': status, 'admin.token': 'secret' });
+/** Runs the shell blocks of a guide that contain `part`, in order. */
+function runCommands(guide: string, part: string, cwd: string): string {
+  const blocks = readFileSync(join(root, guide), 'utf8').match(/(?<=```sh\n)[^`]*/g) ?? [];
+  const script = blocks
+    .filter((block) => block.includes(part))
+    .join('')
+    .replaceAll('npx conclave', `'${join(project, 'node_modules/.bin/conclave')}'`)
+    .replaceAll('# Exits with 1.', '&& exit 2 || test $? = 1');
+  assert.notEqual(script, '', `${guide} has no command with ${part}`);
+  return run('sh', ['-ec', script], cwd);
+}
+
+test('the programs in getting-started.md do what the page says', async () => {
+  const guide = 'docs/guides/getting-started.md';
+  const shop = createApp('shop', 'module', readNamedSamples(guide));
   const tsx = ['--import', import.meta.resolve('tsx')];
   const start = (file: string): Child => new Child([...tsx, file], { cwd: shop });
-  const conclave = (...args: string[]): string => run(join(project, 'node_modules/.bin/conclave'), args, shop);
   assert.equal(run(process.execPath, [...tsx, 'hello.ts'], shop), 'hello\n');
+
+  await using paused = start('deploy.ts');
+  await paused.line(/^deploying with fence \d+$/, readyTimeoutMs);
+  paused.signal('SIGSTOP');
+  await using deploy = start('deploy.ts');
 
   await using leader = start('billing.ts');
   await leader.line(/^created invoice 1$/, readyTimeoutMs);
@@ -439,31 +452,41 @@ test('the application in getting-started.md does what the page says', {
   await successor.line(/^waiting/, readyTimeoutMs);
   await leader.kill();
 
-  await using api = start('api.ts');
-  await api.line(/^listening/, readyTimeoutMs);
-  conclave('config', 'set', 'flags', '{"sale":"yes"}');
-  await api.line(/^ignored invalid flags: /, readyTimeoutMs);
-  conclave('config', 'set', 'flags', '{"sale":true}');
-  await api.line(/^sale is now true$/, readyTimeoutMs);
-  const [url, ...response] = run(process.execPath, [...tsx, 'call.ts'], shop).split(' ');
-  assert.equal(response.join(' '), 'price: 80\n');
-  assert.match(conclave('list', 'services/'), new RegExp(`^services/api/\\d+\\s+${url}\n$`));
+  runCommands(guide, 'config policy', shop);
+  await using first = start('api.ts');
+  await using second = start('api.ts');
+  const apis = [first, second];
+  for (const api of apis) await api.line(/^started with the limit 100$/, readyTimeoutMs);
+  assert.match(runCommands(guide, '--wait', shop), /completed.*rolled-back at step 1 of 2/s);
+  for (const api of apis) api.signal('SIGINT');
+  for (const api of apis) assert.equal((await api.waitForExit(readyTimeoutMs)).code, 0, api.output());
+  const limits = apis.map(({ lines }) => lines.flatMap(({ text }) => /(?<=is now )\d+/.exec(text) ?? []).join());
+  assert.match(limits.toSorted().join(' and '), /^200 and 200,5000(,200)?$/);
 
-  await using deploy = npx('lock', 'deploy', '--', 'sh', 'shop/deploy.sh');
-  await deploy.line(/^deploying with fence \d+$/, readyTimeoutMs);
-
-  const vite = await createServer({ root: join(shop, 'web'), logLevel: 'error', server: { port: 0 } });
-  context.after(async () => vite.close());
-  await vite.listen();
-  assert.equal((await fetch(`${vite.resolvedUrls?.local[0]}@fs${shop}/admin.token`)).status, 403);
-  await using browser = await openBrowser(join(directory.path, 'profile'));
-  const page = await browser.newPage();
-  await page.goto(vite.resolvedUrls?.local[0] ?? '');
-  await page.getByText('sale: true, instances: 1').waitFor();
-  api.signal('SIGINT');
-  conclave('config', 'set', 'flags', '{"sale":false}');
-  await page.getByText('sale: false, instances: 0').waitFor();
+  await deploy.line(/^written: true$/, readyTimeoutMs);
+  paused.signal('SIGCONT');
+  assert.equal((await paused.waitForExit(readyTimeoutMs)).code, 1, paused.output());
+  assert.match(paused.output(), /LOCK_LOST/);
 
   const invoice = await successor.line(/^created invoice/, readyTimeoutMs);
   assert.ok(!leader.lines.some(({ text }) => text === invoice), `both instances ${invoice}`);
+});
+
+test('the page in browser.md follows changes, and Vite serves no token', {
+  skip: requires('chromium'),
+}, async (context) => {
+  const guide = 'docs/guides/browser.md';
+  const files = readNamedSamples(guide);
+  const status = files['web/status.ts']?.replace('connect()', `connect(${JSON.stringify({ endpoints })})`) ?? '';
+  const app = createApp('status', 'module', { ...files, 'web/status.ts': status, 'admin.token': 'secret' });
+  const vite = await createServer({ root: join(app, 'web'), logLevel: 'error', server: { port: 0 } });
+  context.after(async () => vite.close());
+  await vite.listen();
+  assert.equal((await fetch(`${vite.resolvedUrls?.local[0]}@fs${app}/admin.token`)).status, 403);
+  await using browser = await openBrowser(join(directory.path, 'profile'));
+  const page = await browser.newPage();
+  await page.goto(vite.resolvedUrls?.local[0] ?? '');
+  await page.getByText('sale: false, instances: 0').waitFor();
+  runCommands(guide, 'config set', app);
+  await page.getByText('sale: true, instances: 1').waitFor();
 });
