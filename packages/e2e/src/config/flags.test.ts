@@ -115,8 +115,8 @@ test('the canary becomes an instance', async () => {
   );
 });
 
-test('a mistake gets the error that the guide quotes', async () => {
-  const quoted = /as in `(.+)`/.exec(guide)?.[1];
+test('a mistake gets the error that the reference quotes', async () => {
+  const quoted = /as in `(.+)`/.exec(readFileSync(join(root, 'docs/reference/documents.md'), 'utf8'))?.[1];
   await assert.rejects(client.put('config/flags', block('json').replace('Variant": "off"', 'Variant": "of"')), {
     code: 'POLICY_VIOLATION',
     message: new RegExp(`${quoted}$`),

@@ -64,7 +64,7 @@ export const suites = [
       'packages/cli/src/commands/config/',
       ...sources('config', 'openfeature'),
       ...docs('guides/configuration', 'guides/environment-variables', 'guides/environments'),
-      ...docs('guides/flags', 'guides/releases', 'guides/render', 'guides/secrets'),
+      ...docs('guides/flags', 'guides/releases', 'guides/render', 'guides/secrets', 'reference/documents'),
     ],
   },
   {
