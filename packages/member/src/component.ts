@@ -68,7 +68,7 @@ export interface LocalLeader {
   };
   readonly reconciler: { enroll(request: Omit<MemberEnroll, 'type'>): void };
   readonly levelGuard: { refusal(level: number): string | null };
-  readonly space: { refusal(command: Command): string | null };
+  readonly space: { readonly headroomBytes: number; refusal(command: Command): string | null };
 }
 
 export type Timestamps = Pick<EntryPayload, 'clusterTimeMs' | 'wallTimeMs'>;

@@ -30,6 +30,7 @@ export {
   findPayer,
   type MemoryCounts,
   type MemoryUse,
+  maxInflatedResponseBytes,
 } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';

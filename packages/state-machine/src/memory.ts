@@ -1,6 +1,6 @@
 // Estimates the memory that the state takes. Unlike the size of the heap, the estimate includes no garbage, and falls
 // as soon as data is removed. It leaves out the tables that are small even when full, such as the access rules.
-import { type Command, type Operation, unnumbered } from '@conclave/protocol';
+import { type Command, type Identity, type Operation, unnumbered } from '@conclave/protocol';
 import { maxCachedResponseBytes, maxIdempotentResponseBytes, unknownFlow } from './bounds.ts';
 import { itemBytes } from './item-bytes.ts';
 import { prepaidResponses } from './sessions/lease.ts';
@@ -29,17 +29,21 @@ export function findPayer(counts: MemoryCounts, { flow, identity }: Command): { 
 /** The results of this many steps without keys or values fit into `smallResponseBytes`. */
 const maxSmallSteps = 8;
 
+/** Returns the size to which the state can inflate the cached response of a command. */
+export function maxInflatedResponseBytes(identity: Identity, operation: Operation): number {
+  const steps = stepsOf(operation);
+  if (identity.by === 'none' || (steps.length <= maxSmallSteps && !steps.some(returnsEntries))) return 0;
+  return identity.by === 'key' ? maxIdempotentResponseBytes : maxCachedResponseBytes;
+}
+
 /** Returns the most memory that the cached responses of a command can add to what its session has prepaid. */
 export function estimateResponseMemory(counts: MemoryCounts, { identity }: Command, operation: Operation): number {
   if (identity.by === 'none') return 0;
-  const steps = stepsOf(operation);
-  const isLarge = steps.length > maxSmallSteps || steps.some(returnsEntries);
-  if (identity.by === 'key')
-    return itemBytes.response + identity.key.length + (isLarge ? maxIdempotentResponseBytes : 0);
+  let bytes = maxInflatedResponseBytes(identity, operation);
+  if (identity.by === 'key') return itemBytes.response + identity.key.length + bytes;
 
   const session = counts.leases.get(identity.session)?.session ?? null;
   if (session === null) return 0;
-  let bytes = isLarge ? maxCachedResponseBytes : 0;
   const start = Math.max(identity.acknowledgedBelow, session.acknowledgedBelow);
   // A cancel that overtakes its acquire also caches a response for that.
   for (const sequence of [identity.sequence, operation.type === 'lockCancel' ? operation.sequence : unnumbered]) {

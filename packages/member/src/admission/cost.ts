@@ -1,6 +1,7 @@
 // Admission control counts work in milliseconds of event loop time. Synchronous work is measured directly. This file
 // estimates work that is deferred, batched or done on other members.
 import type { ClientOperation } from '@conclave/protocol';
+import { admissionLimits } from './limits.ts';
 
 /** Estimated costs in milliseconds. */
 export const costMs = {
@@ -45,4 +46,9 @@ export function stepsOf(operation: ClientOperation): number {
 
 function stepsOfBranch(branch: readonly ClientOperation[]): number {
   return branch.reduce((sum, step) => sum + 1 + (step.type === 'txn' ? stepsOf(step) : 0), 0);
+}
+
+/** Returns what a write takes from the pool `writes`. Every member produces its response, so that counts as well. */
+export function writeWindowUs(workMs: number, responseBytes: number): number {
+  return Math.min(Math.ceil(1_000 * (workMs + responseBytes * costMs.writtenByte)), admissionLimits.maxWriteUs);
 }

@@ -31,7 +31,7 @@ export class FairQueue<Item> {
   }
 
   /** Takes up to `max` items and `maxWeight`. The last item may exceed the weight, so oversized items never starve. */
-  take(max: number, maxWeight: number): Item[] {
+  take(max: number, maxWeight: number, weightOf: (item: Item) => number = this.#weightOf): Item[] {
     const taken: Item[] = [];
     // Limit what each source contributes per visit, so that the first source cannot fill the batch.
     const share = Math.max(1, Math.floor(max / this.#sources.size));
@@ -43,13 +43,12 @@ export class FairQueue<Item> {
       const limit = Math.min(share, max - taken.length, queue.length);
       const weightLimit = weight + Math.min(shareWeight, maxWeight - weight);
       let count = 0;
-      while (count < limit && weight < weightLimit) weight += this.#weightOf(queue[count++] as Item);
+      while (count < limit && weight < weightLimit) weight += weightOf(queue[count++] as Item);
       for (const item of queue.splice(0, count)) taken.push(item);
       this.#sources.delete(source);
       if (queue.length > 0) this.#sources.set(source, queue);
     }
-    this.#length -= taken.length;
-    this.#weight -= weight;
+    this.#subtract(taken);
     return taken;
   }
 

@@ -386,3 +386,43 @@ test('a leader stops its own client before that fills the memory, and starts it 
   await until(() => starts === 3 || peakShare > 1);
   assert.ok(peakShare < 0.85, `the leader has used ${peakShare} of its memory`);
 });
+
+/** Reads the key `go` if it exists. Otherwise it runs `otherwise`. */
+function readIfGo(...otherwise: Operation[]): Operation {
+  const compares = [{ target: 'version', key: bytes('go'), relation: '>', operand: 0 }];
+  return { type: 'txn', compares, then: [put('x', ''), get('go')], else: otherwise } as Operation;
+}
+
+test('writes whose responses grow while they are in flight cannot overrun the limit', async (context) => {
+  const { connect, leader } = await setUp(context, 3, { stateCapacityBytes: 8 * capacityBytes });
+  const client = connect('10.0.0.1');
+  const sessions: number[] = [];
+  for (let i = 0; i < 100; i++) sessions.push(await client.openSession(limits.maxTtlMs));
+  await Promise.all([
+    write(client, put('go', 'x'.repeat(65_000))),
+    ...sessions.map(async (session) => succeeds(write(client, readIfGo(), null, session, 1))),
+  ]);
+  const other = connect('10.0.0.2', leader());
+  await other.openSession(limits.maxTtlMs);
+  await other.call(put('k', 'v'));
+});
+
+test('writes that have waited for a review need room in the log again', async (context) => {
+  let release: (() => void) | null = null;
+  const review = async (): Promise<null> => new Promise((resolve) => (release = () => resolve(null)));
+  const { cluster, connect, leader } = await setUp(context, 3, { review, tuning: { writePoolUs: 2_000 } });
+  const client = connect('10.0.0.1');
+  await client.wait('welcome');
+  const parked = readIfGo(put('conclave/policy/config/a', '{}'));
+  const writes = Array.from({ length: 100 }, async () => write(client, parked));
+  await write(client, put('go', ''));
+
+  const { batches } = leader().stats.meters;
+  const before = batches.writes;
+  const resumes = cluster.ids.map((id) => cluster.stallDisk(id));
+  release!();
+  await cluster.sleep(200);
+  assert.ok(batches.writes - before < 20, `${batches.writes - before} writes were proposed at once`);
+  for (const resume of resumes) resume();
+  await Promise.all(writes);
+});

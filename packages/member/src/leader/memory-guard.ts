@@ -18,6 +18,8 @@ const historyShare = 0.9;
 /** The reserve for emergency writes, and for the responses to deletes that nobody has paid for. */
 const reserveShare = 0.1;
 const minReserveBytes = 131_072;
+/** The writes in flight may take this share of the free memory, and at least this share of the capacity. */
+const headroomShares = { ofFree: 1 / 4, min: 1 / 64 };
 /** Shorter history is compacted only if nothing else helps, because a compaction's audit record adds a revision. */
 const minHalvedRevisions = 100;
 
@@ -63,6 +65,13 @@ export class MemoryGuard {
   /** Why all clients' puts are rejected, or `null` if they are not. */
   get shortage(): string | null {
     return this.#describeShortage(estimateMemory(this.#context.machine.memoryCounts));
+  }
+
+  /** Memory that the writes in flight may add at worst. `refusal` knows nothing of them until they are applied. */
+  get headroomBytes(): number {
+    const { historyBytes, liveBytes } = estimateMemory(this.#context.machine.memoryCounts);
+    const freeBytes = this.#capacityBytes - liveBytes - historyBytes;
+    return Math.max(freeBytes * headroomShares.ofFree, this.#capacityBytes * headroomShares.min);
   }
 
   /** Returns why the command must not be proposed, or `null`. */

@@ -51,6 +51,10 @@ export class SpaceGuard {
     return this.#reserve === null ? this.memory.shortage : diskShortage;
   }
 
+  get headroomBytes(): number {
+    return this.memory.headroomBytes;
+  }
+
   /** Returns why the command must not be proposed, or `null`. Its operation is decoded only when space is short. */
   refusal(command: Command): string | null {
     return this.#fitsOnDisk(command) ? this.memory.refusal(command) : diskShortage;

@@ -1,6 +1,6 @@
 import { type Flow, ProtocolError } from '@conclave/protocol';
 import type { Admission } from '../admission/admission.ts';
-import { costMs } from '../admission/cost.ts';
+import { writeWindowUs } from '../admission/cost.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import type { Task, TaskKind } from '../admission/scheduler.ts';
@@ -19,8 +19,6 @@ interface Waiting {
   responseBytes: number;
   writeCostMs: number | undefined;
 }
-
-const microsecondsPerMs = 1_000;
 
 /**
  * Starts the jobs of one client in order. The oldest waits for three things: its turn in the scheduler, room for its
@@ -70,9 +68,7 @@ export class JobQueue {
     }
     if (writeCostMs === undefined) return this.#execute(oldest);
     this.#throttle.charge(this.#task.flow, 'requests', writeCostMs);
-    // Every member produces the response when it applies the write, so its size counts as well.
-    const workMs = writeCostMs + responseBytes * costMs.writtenByte;
-    const writeUs = Math.min(Math.ceil(workMs * microsecondsPerMs), admissionLimits.maxWriteUs);
+    const writeUs = writeWindowUs(writeCostMs, responseBytes);
     const start = (): boolean => {
       request.writeUs = writeUs;
       return this.#execute(oldest);

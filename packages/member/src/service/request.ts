@@ -1,4 +1,4 @@
-import { type Identity, type Permissions, type ProtocolError } from '@conclave/protocol';
+import { type Identity, type Permissions, ProtocolError } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import { admissionLimits } from '../admission/limits.ts';
 import type { MemberContext } from '../component.ts';
@@ -74,6 +74,14 @@ export class Request implements WaitingRequest {
   leaveWriteWindow(): void {
     this.client.writes.add(-this.writeUs);
     this.writeUs = 0;
+  }
+
+  /** Rejects if the client has closed. Never settles if it closes during the wait. */
+  async reenterWriteWindow(writeUs: number): Promise<void> {
+    if (this.client.isClosed) throw new ProtocolError('UNAVAILABLE', 'the connection has closed');
+    await this.client.writes.acquire(writeUs);
+    this.writeUs = writeUs;
+    if (this.#respond === null) this.leaveWriteWindow();
   }
 
   /** Accepts anything that the request's work has thrown. See `toRequestError`. */

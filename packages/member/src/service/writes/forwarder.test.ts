@@ -12,8 +12,7 @@ import type { Packed } from '../../peers/messages.ts';
 import { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import { defaultTuning } from '../../tuning.ts';
-import type { Request } from '../request.ts';
-import { Mutation, type MutationResult } from './mutation.ts';
+import { Mutation, type MutationResult, type WriteWindow } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
 const [leader, follower] = [1 as MemberId, 2 as MemberId];
@@ -101,7 +100,7 @@ class World {
     };
     const mutation = new Mutation(
       intent,
-      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), client, respond },
+      { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client, respond },
       deadlineMs,
     );
     this.writes.limitDeadline(mutation);

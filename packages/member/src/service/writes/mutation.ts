@@ -1,11 +1,19 @@
 import type { MemberId } from '@conclave/core';
 import { type Command, type ErrorCode, limits, type Operation, ProtocolError } from '@conclave/protocol';
-import type { Response } from '@conclave/state-machine';
+import { maxInflatedResponseBytes, type Response } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import { copyViews } from '../../copy-views.ts';
 import type { Clock } from '../../environment.ts';
+import { decodeKnown } from '../../leader/growth.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { RequestTrace } from '../request-trace.ts';
+
+/** A write's room in the pool `writes`. It has that room when it is submitted. */
+export interface WriteWindow {
+  leave(): void;
+  /** Waits for as much room as the write needs by now. Never settles if its client closes first. */
+  reenter(): Promise<void>;
+}
 
 /** The source of a mutation: a local client, a follower that forwarded it, or the leader itself. */
 export type Origin =
@@ -14,7 +22,7 @@ export type Origin =
       /** Identifies the client, whose writes keep their order. */
       readonly client: object;
       readonly caller: Caller;
-      readonly request: { leaveWriteWindow(): void };
+      readonly window: WriteWindow;
       readonly respond: (result: MutationResult) => void;
     }
   | { readonly from: 'peer'; readonly peer: MemberId; readonly request: PeerRequestId }
@@ -45,6 +53,7 @@ export class Mutation {
   #isSettled = false;
   trace: RequestTrace | null = null;
   #sweeps = 0;
+  #inflatedBytes: number | null = null;
 
   constructor(intent: Intent, origin: Origin, deadlineMs: number) {
     this.intent = intent;
@@ -59,6 +68,15 @@ export class Mutation {
    */
   onSweep(): void {
     if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
+  }
+
+  /** The memory that its cached response can take, whatever the writes ahead of it in the log do. */
+  get inflatedBytes(): number {
+    if (this.#inflatedBytes !== null) return this.#inflatedBytes;
+    const { identity, operation } = this.intent;
+    const decoded = identity.by === 'none' ? null : decodeKnown(operation);
+    this.#inflatedBytes = decoded === null ? 0 : maxInflatedResponseBytes(identity, decoded);
+    return this.#inflatedBytes;
   }
 
   /** True if another attempt cannot apply the write twice. */
@@ -83,6 +101,12 @@ export class Mutation {
       error: new ProtocolError(code, message, this.unresolvedAttempts > 0 ? 'unknown' : 'not-applied', details),
     };
   }
+}
+
+/** Only a client's write waits for its result. */
+export function clientOf({ origin }: Mutation): Extract<Origin, { readonly from: 'client' }> {
+  if (origin.from === 'client') return origin;
+  throw new Error(`a write from the ${origin.from} waited for its result`);
 }
 
 /** Clients stop retrying within this time of their first attempt. Idempotency keys are retained twice as long. */

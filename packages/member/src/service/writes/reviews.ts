@@ -12,7 +12,7 @@ import type { Admission } from '../../admission/admission.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
 import { toRequestError } from '../../request-error.ts';
-import type { Mutation } from './mutation.ts';
+import { clientOf, type Mutation } from './mutation.ts';
 
 /** Receives a write with its verdict, with `null` if it no longer needs one, or with the error that ends it. */
 type Reviewed = (mutation: Mutation, outcome: Review | ProtocolError | null) => void;
@@ -34,21 +34,29 @@ export class Reviews {
     this.#reviewed = reviewed;
   }
 
-  add(mutation: Mutation, client: object, caller: Caller): void {
+  add(mutation: Mutation, client: object): void {
     const queue = this.#byClient.get(client);
     if (queue !== undefined) queue.add(mutation);
-    else this.#drain(client, caller, new Set([mutation])).catch((error: unknown) => this.#context.events.failed(error));
+    else this.#drain(client, new Set([mutation])).catch((error: unknown) => this.#context.events.failed(error));
   }
 
-  async #drain(client: object, caller: Caller, queue: Set<Mutation>): Promise<void> {
+  async #drain(client: object, queue: Set<Mutation>): Promise<void> {
     this.#byClient.set(client, queue);
     for (const mutation of queue) {
-      const outcome = await this.#review(mutation, caller, () => queue.has(mutation)).catch((error: unknown) =>
+      const outcome = await this.#prepare(mutation, () => queue.has(mutation)).catch((error: unknown) =>
         toRequestError(this.#context, error, 'not-applied'),
       );
       if (queue.delete(mutation)) this.#reviewed(mutation, outcome);
     }
-    this.#byClient.delete(client);
+    if (this.#byClient.get(client) === queue) this.#byClient.delete(client);
+  }
+
+  async #prepare(mutation: Mutation, isWanted: () => boolean): Promise<Review | null> {
+    const { caller, window } = clientOf(mutation);
+    const verdict = await this.#review(mutation, caller, isWanted);
+    // Otherwise a client could collect thousands of writes here, and send them into the log at once.
+    await window.reenter();
+    return verdict;
   }
 
   async #review({ bytes, intent }: Mutation, caller: Caller, isWanted: () => boolean): Promise<Review | null> {
@@ -103,6 +111,7 @@ export class Reviews {
     const queue = this.#byClient.get(client);
     const removed = [...(queue ?? [])];
     queue?.clear();
+    this.#byClient.delete(client);
     return removed;
   }
 }

@@ -8,8 +8,7 @@ import type { Admission } from '../../admission/admission.ts';
 import type { Clock } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { defaultTuning } from '../../tuning.ts';
-import type { Request } from '../request.ts';
-import { Mutation, type MutationResult } from './mutation.ts';
+import { Mutation, type MutationResult, type WriteWindow } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
 const bytesOfEach = 100_000;
@@ -24,7 +23,9 @@ function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerM
     messenger: stubMessenger(onSend),
     admission: stub<Admission>({}),
   });
-  writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { refusal: () => null } }));
+  writes.leadershipChanged(
+    leadership(1, { clock: { stamp: () => stamp }, space: { headroomBytes: 1, refusal: () => null } }),
+  );
   return writes;
 }
 
@@ -56,7 +57,7 @@ function submit(
   writes.submit(
     new Mutation(
       intent,
-      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), client: {}, respond },
+      { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client: {}, respond },
       deadlineMs,
     ),
   );

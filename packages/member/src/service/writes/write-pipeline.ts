@@ -28,7 +28,7 @@ import { BatchPacer } from './batch-pacer.ts';
 import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
 import { packIntoEntries } from './entry-packing.ts';
 import { Forwarder } from './forwarder.ts';
-import { IdempotencyDeadline, type Intent, Mutation, type MutationResult, type Origin } from './mutation.ts';
+import { clientOf, IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
 import { Reviews } from './reviews.ts';
 
 interface WriteDependencies {
@@ -89,6 +89,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #reconnectTimer: Cancel | null = null;
   #nextProposalId = 1;
   #pendingCount = 0;
+  /** The `inflatedBytes` of the proposed writes. They count until the entry `index` is applied. */
+  #inflated = { bytes: 0, index: 0 };
 
   constructor(context: MemberContext, { admission, driver, messenger, transfers }: WriteDependencies) {
     this.#context = context;
@@ -158,9 +160,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
     return [];
   }
 
-  #dequeue(max: number, maxBytes: number): Mutation[] {
+  #dequeue(max: number, maxWeight: number, weightOf?: (mutation: Mutation) => number): Mutation[] {
     const nowMs = this.#context.clock.nowMs();
-    const batch = this.#queue.take(max, maxBytes).filter((mutation) => {
+    const batch = this.#queue.take(max, maxWeight, weightOf).filter((mutation) => {
       // After a process pause this can run before the sweep, so check the deadline here too.
       const isOverdue = mutation.deadlineMs <= nowMs;
       if (isOverdue) this.#timeOut(mutation);
@@ -171,8 +173,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
-    if (this.#transfers.isInProgress || !this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
-    const batch = this.#dequeue(max, this.#context.tuning.maxProposedBytesPerTurn).filter((mutation) => {
+    const roomBytes = leader.space.headroomBytes - this.#inflated.bytes;
+    if (roomBytes <= 0 || this.#transfers.isInProgress) return [];
+    if (!this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
+    const shareOfBatch = ({ bytes, inflatedBytes }: Mutation): number =>
+      Math.max(bytes / this.#context.tuning.maxProposedBytesPerTurn, inflatedBytes / roomBytes);
+    const batch = this.#dequeue(max, 1, shareOfBatch).filter((mutation) => {
       try {
         return this.#prepare(leader, mutation);
       } catch (error) {
@@ -248,7 +254,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #appended(mutation: Mutation, index: Index, term: Term, position: number): void {
-    const { origin } = mutation;
+    const { inflatedBytes, origin } = mutation;
+    if (inflatedBytes > 0) this.#inflated = { bytes: this.#inflated.bytes + inflatedBytes, index };
     if (origin.from === 'client') {
       mutation.unresolvedAttempts++;
       return this.waiters.add(mutation, index, term, position);
@@ -278,6 +285,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   appliedUpTo(index: Index): void {
     this.#pacer.appliedUpTo(index, this.#queue.length);
+    if (this.#inflated.bytes === 0 || index < this.#inflated.index) return;
+    this.#inflated.bytes = 0;
+    this.#wakeIfQueued();
   }
 
   #takeProposal(id: ProposalId): readonly Mutation[] {
@@ -329,6 +339,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#pacer.reset();
+    this.#inflated.bytes = 0;
     this.#isDisconnected = false;
     this.#retryForwarded();
     this.#wakeIfQueued();
@@ -365,10 +376,10 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   /** A review can take seconds, during which the write must not keep others out of the log. */
   unreviewed(mutation: Mutation): void {
-    const { caller, client, request } = clientOf(mutation);
+    const { client, window } = clientOf(mutation);
     mutation.unresolvedAttempts--;
-    request.leaveWriteWindow();
-    this.#reviews.add(mutation, client, caller);
+    window.leave();
+    this.#reviews.add(mutation, client);
   }
 
   #reviewed(mutation: Mutation, outcome: Review | ProtocolError | null): void {
@@ -454,12 +465,6 @@ export class WritePipeline implements ProposalSource, CommitListener {
     if (origin.from === 'peer')
       this.#messenger.send(origin.peer, { type: 'declined', request: origin.request, code, message });
   }
-}
-
-/** Only a client's write waits for its result. */
-function clientOf({ origin }: Mutation): Extract<Origin, { readonly from: 'client' }> {
-  if (origin.from === 'client') return origin;
-  throw new Error(`a write from the ${origin.from} waited for its result`);
 }
 
 /** Each client is a source of the fair queue. So is each peer, which has already interleaved its own clients. */

@@ -8,7 +8,7 @@ import {
 } from '@conclave/protocol';
 import { maxCachedResponseBytes } from '@conclave/state-machine';
 import type { Policy } from '../../access/policy.ts';
-import { stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
+import { stepsOf, stepsPerDeletion, writeCostMs, writeWindowUs } from '../../admission/cost.ts';
 import type { MemberContext } from '../../component.ts';
 import type { Job, WriteEstimate } from '../job.ts';
 import type { Request } from '../request.ts';
@@ -52,6 +52,13 @@ export class WriteRequests {
     );
   }
 
+  /** A decoded transaction can take fifty times its size, so it waits encoded. */
+  #estimate(write: Write): WriteEstimate {
+    const decoded = decodeClientOperation(write.operation);
+    const responseBytes = this.#context.machine.estimateResponseBytes(decoded);
+    return { writeCostMs: costOf(write, this.#stepsOf(decoded), responseBytes), responseBytes };
+  }
+
   #stepsOf(operation: ClientOperation): number {
     return stepsOf(operation) + stepsPerDeletion * this.#context.machine.estimateDeletions(operation);
   }
@@ -82,7 +89,18 @@ export class WriteRequests {
       isIdempotent,
     };
     const respond = onResult ?? ((result) => completeWrite(request, result));
-    const mutation = new Mutation(intent, { from: 'client', client, caller, request, respond }, request.deadlineMs);
+    const window = {
+      leave: () => request.leaveWriteWindow(),
+      reenter: async () => {
+        const estimate = this.#estimate(mutation.intent);
+        await request.reenterWriteWindow(writeWindowUs(estimate.writeCostMs, estimate.responseBytes));
+      },
+    };
+    const mutation: Mutation = new Mutation(
+      intent,
+      { from: 'client', client, caller, window, respond },
+      request.deadlineMs,
+    );
     mutation.trace = request.trace;
     this.#pipeline.limitDeadline(mutation);
     const { machine } = this.#context;
@@ -90,10 +108,7 @@ export class WriteRequests {
     const reestimate = (): WriteEstimate | null => {
       if (estimatedAt === machine.revision) return null;
       estimatedAt = machine.revision;
-      // A decoded transaction can take fifty times its size, so it waits encoded.
-      const decoded = decodeClientOperation(mutation.intent.operation);
-      const bytes = machine.estimateResponseBytes(decoded);
-      return { writeCostMs: costOf(mutation.intent, this.#stepsOf(decoded), bytes), responseBytes: bytes };
+      return this.#estimate(mutation.intent);
     };
     return {
       request,
@@ -113,7 +128,7 @@ function readsState(operation: ClientOperation): boolean {
 }
 
 function costOf({ identity, operation }: Write, steps: number, responseBytes: number): number {
-  // The leader checks memory before the writes in flight are applied, so their window must bound what they store.
+  // Every member also stores the response.
   const cachedBytes = identity.by === 'none' ? 0 : Math.min(responseBytes, maxCachedResponseBytes);
   return writeCostMs(operation.length + cachedBytes, steps);
 }
