@@ -32,6 +32,8 @@ export const defaultTuning = {
   maxInputsPerTurn: 4_096,
   maxProposalsPerTurn,
   maxProposedBytesPerTurn: forwardWindowBytes,
+  /** The leader proposes no further write while those in flight could take this long to apply. */
+  maxUnappliedMs: 500,
   /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
   fullBatchBytes: batchBytes,
   /** Time for which a batch in flight holds back the next one. On slower networks and disks, batches overlap. */

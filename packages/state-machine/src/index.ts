@@ -31,6 +31,7 @@ export {
   type MemoryCounts,
   type MemoryUse,
   maxInflatedResponseBytes,
+  returnsEntries,
 } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';

@@ -31,8 +31,7 @@ const maxSmallSteps = 8;
 
 /** Returns the size to which the state can inflate the cached response of a command. */
 export function maxInflatedResponseBytes(identity: Identity, operation: Operation): number {
-  const steps = stepsOf(operation);
-  if (identity.by === 'none' || (steps.length <= maxSmallSteps && !steps.some(returnsEntries))) return 0;
+  if (identity.by === 'none' || (stepsOf(operation).length <= maxSmallSteps && !returnsEntries(operation))) return 0;
   return identity.by === 'key' ? maxIdempotentResponseBytes : maxCachedResponseBytes;
 }
 
@@ -64,6 +63,6 @@ function stepsOf(operation: Operation): readonly Operation[] {
   return operation.type === 'txn' ? [...operation.then, ...operation.else] : [operation];
 }
 
-function returnsEntries(step: Operation): boolean {
-  return step.type === 'range' || ('returnPrevious' in step && step.returnPrevious);
+export function returnsEntries(operation: Operation): boolean {
+  return stepsOf(operation).some((step) => step.type === 'range' || ('returnPrevious' in step && step.returnPrevious));
 }

@@ -10,6 +10,8 @@ export const costMs = {
   writtenByte: 0.000_02,
   /** One compare or operation in a transaction. */
   step: 0.02,
+  /** Producing the largest result of a write. */
+  largeResult: 2,
   /** Confirming and serving a small read. */
   read: 0.02,
   /** Renewing or querying one lease on the leader. */

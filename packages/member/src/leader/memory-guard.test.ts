@@ -426,3 +426,17 @@ test('writes that have waited for a review need room in the log again', async (c
   for (const resume of resumes) resume();
   await Promise.all(writes);
 });
+
+test('the writes of clients that have left count until they are applied', async (context) => {
+  const { cluster, connect, leader } = await setUp(context, 3, { tuning: { maxUnappliedMs: 20 } });
+  const { batches } = leader().stats.meters;
+  const before = batches.writes;
+  for (const id of cluster.ids) context.after(cluster.stallDisk(id));
+  for (let i = 0; i < 5; i++) {
+    const client = connect('10.0.0.1');
+    for (let j = 0; j < 10; j++) void succeeds(write(client, readIfGo()));
+    await cluster.sleep(25);
+    client.close();
+  }
+  assert.ok(batches.writes - before <= 20, `${batches.writes - before} writes were proposed`);
+});

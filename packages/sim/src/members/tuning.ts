@@ -21,6 +21,7 @@ export function randomTuning(random: Random): Tuning {
     maxInputsPerTurn: [2, 8],
     maxProposalsPerTurn: [1, 3],
     maxProposedBytesPerTurn: [1, 1_000],
+    maxUnappliedMs: [1, 5],
     fullBatchBytes: [1, 1_000],
     batchHold: waits,
     batchLinger: waits,

@@ -1,12 +1,12 @@
 import type { MemberId } from '@conclave/core';
 import { type Command, type ErrorCode, limits, type Operation, ProtocolError } from '@conclave/protocol';
-import { maxInflatedResponseBytes, type Response } from '@conclave/state-machine';
+import type { Response } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import { copyViews } from '../../copy-views.ts';
 import type { Clock } from '../../environment.ts';
-import { decodeKnown } from '../../leader/growth.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { RequestTrace } from '../request-trace.ts';
+import { type Cost, worstCostOf } from './unapplied-writes.ts';
 
 /** A write's room in the pool `writes`. It has that room when it is submitted. */
 export interface WriteWindow {
@@ -53,7 +53,7 @@ export class Mutation {
   #isSettled = false;
   trace: RequestTrace | null = null;
   #sweeps = 0;
-  #inflatedBytes: number | null = null;
+  #worstCost: Cost | null = null;
 
   constructor(intent: Intent, origin: Origin, deadlineMs: number) {
     this.intent = intent;
@@ -70,13 +70,9 @@ export class Mutation {
     if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
   }
 
-  /** The memory that its cached response can take, whatever the writes ahead of it in the log do. */
-  get inflatedBytes(): number {
-    if (this.#inflatedBytes !== null) return this.#inflatedBytes;
-    const { identity, operation } = this.intent;
-    const decoded = identity.by === 'none' ? null : decodeKnown(operation);
-    this.#inflatedBytes = decoded === null ? 0 : maxInflatedResponseBytes(identity, decoded);
-    return this.#inflatedBytes;
+  get worstCost(): Cost {
+    this.#worstCost ??= worstCostOf(this.intent);
+    return this.#worstCost;
   }
 
   /** True if another attempt cannot apply the write twice. */

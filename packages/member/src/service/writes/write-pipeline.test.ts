@@ -24,7 +24,7 @@ function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerM
     admission: stub<Admission>({}),
   });
   writes.leadershipChanged(
-    leadership(1, { clock: { stamp: () => stamp }, space: { headroomBytes: 1, refusal: () => null } }),
+    leadership(1, { clock: { stamp: () => stamp }, space: { headroomBytes: Infinity, refusal: () => null } }),
   );
   return writes;
 }

@@ -30,6 +30,7 @@ import { packIntoEntries } from './entry-packing.ts';
 import { Forwarder } from './forwarder.ts';
 import { clientOf, IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
 import { Reviews } from './reviews.ts';
+import { UnappliedWrites } from './unapplied-writes.ts';
 
 interface WriteDependencies {
   readonly driver: Pick<RaftDriver, 'wake'>;
@@ -89,8 +90,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #reconnectTimer: Cancel | null = null;
   #nextProposalId = 1;
   #pendingCount = 0;
-  /** The `inflatedBytes` of the proposed writes. They count until the entry `index` is applied. */
-  #inflated = { bytes: 0, index: 0 };
+  #unapplied = new UnappliedWrites();
 
   constructor(context: MemberContext, { admission, driver, messenger, transfers }: WriteDependencies) {
     this.#context = context;
@@ -173,11 +173,13 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
-    const roomBytes = leader.space.headroomBytes - this.#inflated.bytes;
-    if (roomBytes <= 0 || this.#transfers.isInProgress) return [];
+    const { maxProposedBytesPerTurn, maxUnappliedMs } = this.#context.tuning;
+    const roomMs = maxUnappliedMs - this.#unapplied.workMs;
+    const roomBytes = leader.space.headroomBytes - this.#unapplied.memoryBytes;
+    if (roomMs <= 0 || roomBytes <= 0 || this.#transfers.isInProgress) return [];
     if (!this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
-    const shareOfBatch = ({ bytes, inflatedBytes }: Mutation): number =>
-      Math.max(bytes / this.#context.tuning.maxProposedBytesPerTurn, inflatedBytes / roomBytes);
+    const shareOfBatch = ({ bytes, worstCost }: Mutation): number =>
+      Math.max(bytes / maxProposedBytesPerTurn, worstCost.workMs / roomMs, worstCost.memoryBytes / roomBytes);
     const batch = this.#dequeue(max, 1, shareOfBatch).filter((mutation) => {
       try {
         return this.#prepare(leader, mutation);
@@ -249,13 +251,16 @@ export class WritePipeline implements ProposalSource, CommitListener {
   accepted(id: ProposalId, index: Index, term: Term): void {
     const mutations = this.#takeProposal(id);
     this.#pacer.proposed(index, mutations.length);
+    this.#unapplied.add(
+      index,
+      mutations.map(({ worstCost }) => worstCost),
+    );
     for (let position = 0; position < mutations.length; position++)
       this.#appended(mutations[position]!, index, term, position);
   }
 
   #appended(mutation: Mutation, index: Index, term: Term, position: number): void {
-    const { inflatedBytes, origin } = mutation;
-    if (inflatedBytes > 0) this.#inflated = { bytes: this.#inflated.bytes + inflatedBytes, index };
+    const { origin } = mutation;
     if (origin.from === 'client') {
       mutation.unresolvedAttempts++;
       return this.waiters.add(mutation, index, term, position);
@@ -285,8 +290,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   appliedUpTo(index: Index): void {
     this.#pacer.appliedUpTo(index, this.#queue.length);
-    if (this.#inflated.bytes === 0 || index < this.#inflated.index) return;
-    this.#inflated.bytes = 0;
+    this.#unapplied.appliedUpTo(index);
     this.#wakeIfQueued();
   }
 
@@ -339,7 +343,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#pacer.reset();
-    this.#inflated.bytes = 0;
+    this.#unapplied = new UnappliedWrites();
     this.#isDisconnected = false;
     this.#retryForwarded();
     this.#wakeIfQueued();
