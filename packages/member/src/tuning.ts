@@ -68,6 +68,8 @@ export const defaultTuning = {
   peerFrameBytes: batchBytes,
   /** Forwarded writes that the leader has not acknowledged. The last write may exceed the byte limit. */
   forwardWindowBytes,
+  /** The same limit for the time that they can take to apply. */
+  forwardWindowMs: 250,
   /** Enough for the leader's next turn, while the responses from its last one are on their way. */
   forwardWindowRequests: 2 * maxProposalsPerTurn,
   /** A forwarded write is retried if the leader is silent for this long after it should have arrived. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { encodeOperation, limits, type Operation, unnumbered } from '@conclave/protocol';
+import { encodeOperation, limits, type Operation, ProtocolError, unnumbered } from '@conclave/protocol';
 import { type ClusterSettings, startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { SecureMembers } from '../../testing/secure-members.ts';
@@ -439,4 +439,23 @@ test('the writes of clients that have left count until they are applied', async 
     client.close();
   }
   assert.ok(batches.writes - before <= 20, `${batches.writes - before} writes were proposed`);
+});
+
+test('a queue of reviews that end at once lets other work run in between', async (context) => {
+  let release: (() => void) | null = null;
+  let reviews = 0;
+  const review = async (): Promise<null> => {
+    if (++reviews === 1) await new Promise<void>((resolve) => (release = resolve));
+    throw new ProtocolError('OVERLOADED', 'no room');
+  };
+  const { cluster, connect } = await setUp(context, 1, { review });
+  const client = connect('10.0.0.1');
+  const writes = Array.from({ length: 50 }, async () => succeeds(write(client, put('conclave/policy/config/a', '{}'))));
+  await write(client, put('k', ''));
+  await until(() => release !== null);
+
+  release!();
+  await new Promise<void>((resolve) => cluster.world.timers.soon(resolve));
+  assert.ok(reviews < 10, `${reviews} reviews ran in one turn`);
+  await Promise.all(writes);
 });

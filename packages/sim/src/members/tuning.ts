@@ -35,6 +35,7 @@ export function randomTuning(random: Random): Tuning {
     writePoolUs: [100, 1_000],
     peerFrameBytes: [1],
     forwardWindowBytes: [1_000, 100_000],
+    forwardWindowMs: [1, 5],
     forwardWindowRequests: [1, 3],
     // Clients resend after each timeout. With a tiny timeout, that alone can fill a tiny replication window for good.
     forwardTimeoutMs: (raft.maxAppendBytes ?? raft.maxLogWindowBytes) === undefined ? [1, 300] : [300],

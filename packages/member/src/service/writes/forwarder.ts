@@ -27,6 +27,7 @@ export class Forwarder {
   readonly #tuning: Tuning;
   readonly #inFlight = new IdMap<Forwarded>();
   #bytes = 0;
+  #share = 0;
   /** Time of the leader's last response, including responses to abandoned requests. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
@@ -37,13 +38,17 @@ export class Forwarder {
     this.#tuning = tuning;
   }
 
-  /** Returns the free space in the window. It can be negative, because the last write may exceed the window. */
-  availableBytes(leader: MemberId): number {
+  /** Returns the free share of the window. It can be negative, because the last write may exceed the window. */
+  freeShare(leader: MemberId): number {
     const { forwardWindowBytes, forwardWindowRequests } = this.#tuning;
     // Abandoned requests may still fill the socket buffer, and the transport would drop new frames behind them.
     if (this.#messenger.bulkBacklogBytes(leader) > forwardWindowBytes) return 0;
-    return this.#inFlight.size >= forwardWindowRequests ? 0 : forwardWindowBytes - this.#bytes;
+    return this.#inFlight.size >= forwardWindowRequests ? 0 : 1 - this.#share;
   }
+
+  /** The leader serves a follower's writes in order, so their work is also what a newcomer must wait for. */
+  readonly shareOf = ({ bytes, worstCost }: Mutation): number =>
+    Math.max(bytes / this.#tuning.forwardWindowBytes, worstCost.workMs / this.#tuning.forwardWindowMs);
 
   /** Throws, without any effect, if the write cannot be encoded. */
   send(leader: MemberId, mutation: Mutation): void {
@@ -52,6 +57,7 @@ export class Forwarder {
     mutation.trace?.enter('forward');
     mutation.unresolvedAttempts++;
     this.#bytes += mutation.bytes;
+    this.#share += this.shareOf(mutation);
     this.#inFlight.set(request, { mutation, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
     this.#messenger.send(leader, { type: 'forward', request, command });
   }
@@ -106,5 +112,6 @@ export class Forwarder {
   #forget(request: PeerRequestId, { mutation }: Forwarded): void {
     this.#inFlight.delete(request);
     this.#bytes -= mutation.bytes;
+    this.#share -= this.shareOf(mutation);
   }
 }

@@ -61,14 +61,19 @@ export class Reviews {
 
   async #review({ bytes, intent }: Mutation, caller: Caller, isWanted: () => boolean): Promise<Review | null> {
     const { machine, review } = this.#context;
-    const operation = decodeOperation(intent.operation);
-    const subject = machine.reviewSubject(operation);
-    if (subject === null) return null;
-    if (review === undefined) throw new ProtocolError('INVALID_ARGUMENT', 'this cluster does not support policies');
     const client = caller.shareName;
     const { pools, scheduler } = this.#admission;
     const flow = { client, connection: noConnection };
-    const isEmergency = isEmergencyWrite(intent.emergency, operation);
+    // This can read megabytes. Without a task, a queue of writes that are refused below would never yield.
+    const { isEmergency, subject } = await scheduler.inTurn(flow, bytes, () => {
+      const operation = decodeOperation(intent.operation);
+      return {
+        isEmergency: isEmergencyWrite(intent.emergency, operation),
+        subject: isWanted() ? machine.reviewSubject(operation) : null,
+      };
+    });
+    if (subject === null) return null;
+    if (review === undefined) throw new ProtocolError('INVALID_ARGUMENT', 'this cluster does not support policies');
     const account = pools[isEmergency ? 'emergencyReviews' : 'reviews'].open(flow);
     const heldBytes = bytes + storedBytes(subject);
     if (!account.take(Math.max(admissionLimits.minReviewBytes, heldBytes)))

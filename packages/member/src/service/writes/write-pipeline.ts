@@ -160,7 +160,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     return [];
   }
 
-  #dequeue(max: number, maxWeight: number, weightOf?: (mutation: Mutation) => number): Mutation[] {
+  #dequeue(max: number, maxWeight: number, weightOf: (mutation: Mutation) => number): Mutation[] {
     const nowMs = this.#context.clock.nowMs();
     const batch = this.#queue.take(max, maxWeight, weightOf).filter((mutation) => {
       // After a process pause this can run before the sweep, so check the deadline here too.
@@ -301,10 +301,10 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #forward(leaderId: MemberId, max: number): void {
-    const availableBytes = this.#isDisconnected ? 0 : this.#forwarder.availableBytes(leaderId);
+    const freeShare = this.#isDisconnected ? 0 : this.#forwarder.freeShare(leaderId);
     // The leader's next response wakes the driver again, and so does the next sweep.
-    if (availableBytes <= 0) return;
-    for (const mutation of this.#dequeue(max, availableBytes)) {
+    if (freeShare <= 0) return;
+    for (const mutation of this.#dequeue(max, freeShare, this.#forwarder.shareOf)) {
       try {
         // A write travels one hop at most. The peer that sent it here retries with the real leader.
         if (mutation.origin.from === 'client') this.#forwarder.send(leaderId, mutation);
