@@ -10,8 +10,10 @@ export const costMs = {
   writtenByte: 0.000_02,
   /** One compare or operation in a transaction. */
   step: 0.02,
-  /** Producing the largest result of a write. */
-  largeResult: 2,
+  /** Returning the largest value from memory. */
+  recentValue: 1,
+  /** Reading and verifying one byte of a value that is only on disk. */
+  storedByte: 0.000_008,
   /** Confirming and serving a small read. */
   read: 0.02,
   /** Renewing or querying one lease on the leader. */

@@ -6,7 +6,7 @@ import { copyViews } from '../../copy-views.ts';
 import type { Clock } from '../../environment.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { RequestTrace } from '../request-trace.ts';
-import { type Cost, worstCostOf } from './unapplied-writes.ts';
+import type { Cost } from './unapplied-writes.ts';
 
 /** A write's room in the pool `writes`. It has that room when it is submitted. */
 export interface WriteWindow {
@@ -48,12 +48,13 @@ export class Mutation {
   /** Monotonic deadline. The mutation must not be proposed after it. */
   deadlineMs: number;
   readonly bytes: number;
+  /** Set when the write is submitted. */
+  worstCost: Cost = { workMs: 0, memoryBytes: 0 };
   /** Attempts that may have reached the log. A failure has the outcome `not-applied` only while this is 0. */
   unresolvedAttempts = 0;
   #isSettled = false;
   trace: RequestTrace | null = null;
   #sweeps = 0;
-  #worstCost: Cost | null = null;
 
   constructor(intent: Intent, origin: Origin, deadlineMs: number) {
     this.intent = intent;
@@ -68,11 +69,6 @@ export class Mutation {
    */
   onSweep(): void {
     if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
-  }
-
-  get worstCost(): Cost {
-    this.#worstCost ??= worstCostOf(this.intent);
-    return this.#worstCost;
   }
 
   /** True if another attempt cannot apply the write twice. */

@@ -30,7 +30,7 @@ import { packIntoEntries } from './entry-packing.ts';
 import { Forwarder } from './forwarder.ts';
 import { clientOf, IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
 import { Reviews } from './reviews.ts';
-import { UnappliedWrites } from './unapplied-writes.ts';
+import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
 
 interface WriteDependencies {
   readonly driver: Pick<RaftDriver, 'wake'>;
@@ -110,7 +110,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
     return this.#pendingCount;
   }
 
+  /** If it throws, it has had no effect. */
   submit(mutation: Mutation): void {
+    mutation.worstCost = worstCostOf(mutation.intent, this.#context.machine);
     this.#pendingCount++;
     this.#enqueue(mutation);
   }
@@ -132,17 +134,15 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   handleForward(peer: MemberId, { command, request }: Packed<'forward'>): void {
-    let intent: Intent;
+    const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     try {
-      intent = decodeCommand(command);
+      const mutation = new Mutation(decodeCommand(command), { from: 'peer', peer, request }, deadlineMs);
+      this.limitDeadline(mutation);
+      this.submit(mutation);
     } catch (error) {
       reportUnexpected(this.#context, error, 'not-applied');
-      return this.#messenger.send(peer, { type: 'declined', request, code: 'INTERNAL', message: '' });
+      this.#messenger.send(peer, { type: 'declined', request, code: 'INTERNAL', message: '' });
     }
-    const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
-    const mutation = new Mutation(intent, { from: 'peer', peer, request }, deadlineMs);
-    this.limitDeadline(mutation);
-    this.submit(mutation);
   }
 
   #enqueue(mutation: Mutation): void {
@@ -251,10 +251,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   accepted(id: ProposalId, index: Index, term: Term): void {
     const mutations = this.#takeProposal(id);
     this.#pacer.proposed(index, mutations.length);
-    this.#unapplied.add(
-      index,
-      mutations.map(({ worstCost }) => worstCost),
-    );
+    this.#unapplied.add(index, mutations);
     for (let position = 0; position < mutations.length; position++)
       this.#appended(mutations[position]!, index, term, position);
   }
