@@ -108,21 +108,16 @@ async function compare(selected: Workload, options: SizesOptions): Promise<Loads
   const readUsage = trackUsage(ours.pids);
   const firstRevision = await ours.revision();
   for (const api of apis) await systems[api]({ ...size, seconds: jitSeconds, warmupSeconds: 0 });
-  for (const name of floors) await systems[name]({ ...size, seconds: floorJitSeconds, warmupSeconds: 0 });
-  const runs: Record<keyof typeof systems, RunResult[]> = {
-    etcd: [],
-    SDK: [],
-    'etcd API': [],
-    'SDK floor': [],
-    'etcd API floor': [],
-  };
+  for (const system of floors) await systems[system]({ ...size, seconds: floorJitSeconds, warmupSeconds: 0 });
+  const order = ['etcd', ...apis, ...floors] as const;
+  const runs = {} as Record<keyof typeof systems, RunResult[]>;
   for (let round = 0; round < rounds; round++) {
-    for (const system of ['etcd', ...apis, ...floors] as const) runs[system].push(await systems[system](size));
+    for (const system of order) (runs[system] ??= []).push(await systems[system](size));
   }
   const putBytes = ((await ours.revision()) - firstRevision) * valueBytes;
   const diskWrites = readUsage().map(({ writtenBytes }) => formatNumber(writtenBytes && writtenBytes / putBytes));
-  const floorRatios = floors.map((floor) =>
-    formatNumber(medianResult(runs[floor]).perSecond / medianResult(runs.etcd).perSecond),
+  const floorRatios = floors.map((system) =>
+    formatNumber(medianResult(runs[system]).perSecond / medianResult(runs.etcd).perSecond),
   );
   return {
     rows: apis.flatMap((api) => evaluate([atLeast(`${name}, ${api}`, targets[api], rate)], runs[api], runs.etcd)),

@@ -1,4 +1,4 @@
-import { decodeOperation, type Operation, ProtocolError } from '@conclave/protocol';
+import type { Operation } from '@conclave/protocol';
 
 /**
  * Whether an operation counts as growing the state. Deletions and releases free more than their log entry takes.
@@ -54,14 +54,4 @@ export function growsState(operation: Operation): boolean {
   if (operation.type === 'lockConvert') return operation.heldLocks.length > 0;
   if (operation.type !== 'txn') return grows[operation.type];
   return [...operation.then, ...operation.else].some(({ type }) => type === 'put');
-}
-
-/** Returns `null` for an operation that a member with a different release has forwarded. */
-export function decodeKnown(operation: Uint8Array): Operation | null {
-  try {
-    return decodeOperation(operation);
-  } catch (error) {
-    if (error instanceof ProtocolError) return null;
-    throw error;
-  }
 }

@@ -8,9 +8,10 @@ import {
   type MemoryUse,
 } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
+import { decodeKnown } from '../decode-known.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import { putShare } from '../replication/memory-monitor.ts';
-import { decodeKnown, growsState } from './growth.ts';
+import { growsState } from './growth.ts';
 import { MemoryReserve } from './memory-reserve.ts';
 
 /** Puts also stop at this share of the capacity with history included, which leaves the rest for sessions and locks. */

@@ -1,10 +1,11 @@
 import { type MemberId, votersOf } from '@conclave/core';
 import { type Command, FlowShare, isEmergencyWrite, noConnection } from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
+import { decodeKnown } from '../decode-known.ts';
 import { chooseSuccessor } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
-import { decodeKnown, growsState } from './growth.ts';
+import { growsState } from './growth.ts';
 import { MemoryGuard } from './memory-guard.ts';
 
 /** Emergency writes may take a quarter of the leader's free space during one shortage, within these bounds. */

@@ -8,7 +8,7 @@ import {
   type StateMachine,
 } from '@conclave/state-machine';
 import { costMs, stepsOf, writeCostMs } from '../../admission/cost.ts';
-import { decodeKnown } from '../../leader/growth.ts';
+import { decodeKnown } from '../../decode-known.ts';
 
 /** The work of applying writes, and the memory that they add to the state. */
 export interface Cost {
