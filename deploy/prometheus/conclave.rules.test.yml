@@ -30,11 +30,10 @@ tests:
     alert_rule_test:
       - { eval_time: 5m, alertname: ConclaveNoLeader, exp_alerts: [] }
 
-  - name: one member down puts quorum at risk with three members, but not with five
+  - name: MemberDown fires for one target, and ClusterDown for all
     interval: 1m
     input_series:
-      - { series: 'up{job="conclave",instance="a"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="b"}', values: '1x20' }
+      - { series: 'up{job="conclave",instance="a"}', values: '1x10 0x10' }
       - { series: 'up{job="conclave",instance="c"}', values: '0x20' }
     alert_rule_test:
       - { eval_time: 4m, alertname: ConclaveMemberDown, exp_alerts: [] }
@@ -43,30 +42,77 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: c }
             exp_annotations: { summary: Member c is unreachable, runbook: docs/operations/runbooks/member-down.md }
+      - { eval_time: 12m, alertname: ConclaveClusterDown, exp_alerts: [] }
+      - eval_time: 13m
+        alertname: ConclaveClusterDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: conclave }
+            exp_annotations: { summary: No member can be scraped, runbook: docs/operations/runbooks/member-down.md }
+
+  - name: ClusterDown fires if there are no targets
+    interval: 1m
+    input_series:
+      - { series: 'up{job="shop",instance="a"}', values: '1x20' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConclaveClusterDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: conclave }
+            exp_annotations: { summary: No member can be scraped, runbook: docs/operations/runbooks/member-down.md }
+
+  - name: QuorumAtRisk goes by the best view of each cluster, and ignores one with a single voter
+    interval: 1m
+    input_series:
+      - { series: 'conclave_info{job="conclave",instance="a",cluster="orders"}', values: '1x20' }
+      - { series: 'conclave_members{job="conclave",instance="a",membership="voter"}', values: '5x20' }
+      - { series: 'conclave_tolerated_failures{job="conclave",instance="a"}', values: '0x20' }
+      - { series: 'conclave_info{job="conclave",instance="b",cluster="stock"}', values: '1x20' }
+      - { series: 'conclave_members{job="conclave",instance="b",membership="voter"}', values: '5x20' }
+      - { series: 'conclave_tolerated_failures{job="conclave",instance="b"}', values: '1x20' }
+      - { series: 'conclave_info{job="conclave",instance="c",cluster="stock"}', values: '1x20' }
+      - { series: 'conclave_members{job="conclave",instance="c",membership="voter"}', values: '5x20' }
+      - { series: 'conclave_tolerated_failures{job="conclave",instance="c"}', values: '-3x20' }
+      - { series: 'conclave_info{job="conclave",instance="d",cluster="dev"}', values: '1x20' }
+      - { series: 'conclave_members{job="conclave",instance="d",membership="voter"}', values: '1x20' }
+      - { series: 'conclave_tolerated_failures{job="conclave",instance="d"}', values: '0x20' }
+    alert_rule_test:
       - { eval_time: 2m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
       - eval_time: 10m
         alertname: ConclaveQuorumAtRisk
         exp_alerts:
-          - exp_labels: { severity: critical, job: conclave }
+          - exp_labels: { severity: critical, job: conclave, cluster: orders }
             exp_annotations:
-              summary: The cluster cannot tolerate another member failure
+              summary: Cluster orders cannot tolerate another member failure
               runbook: docs/operations/runbooks/member-down.md
-  - interval: 1m
+
+  - name: Alarm fires for a member that is cut off from its peers, even if the leader changes
+    interval: 1m
     input_series:
-      - { series: 'up{job="conclave",instance="a"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="b"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="c"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="d"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="e"}', values: '0x20' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="memberDown",about="3"}', values: '1x2 stale' }
+      - { series: 'conclave_alarm{job="conclave",instance="b",kind="memberDown",about="3"}', values: '_x3 1x10' }
     alert_rule_test:
-      - { eval_time: 10m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
-  - interval: 1m
+      - { eval_time: 4m, alertname: ConclaveAlarm, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: ConclaveAlarm
+        exp_alerts:
+          - exp_labels: { severity: warning, job: conclave, kind: memberDown, about: '3' }
+            exp_annotations:
+              summary: Member 3 has the alarm memberDown
+              runbook: docs/operations/runbooks/README.md
+
+  - name: DiskStalled fires after a minute
+    interval: 1m
     input_series:
-      - { series: 'up{job="conclave",instance="a"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="b"}', values: '1x20' }
-      - { series: 'up{job="conclave",instance="c"}', values: '1x20' }
+      - { series: 'conclave_alarm{kind="diskStalled",about="2"}', values: '1x5' }
     alert_rule_test:
-      - { eval_time: 10m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
+      - { eval_time: 0m, alertname: ConclaveDiskStalled, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: ConclaveDiskStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, kind: diskStalled, about: '2' }
+            exp_annotations:
+              summary: The disk of member 2 does not finish its writes
+              runbook: docs/operations/runbooks/disk-slow.md
 
   - name: frequent leader changes fire an alert
     interval: 1m

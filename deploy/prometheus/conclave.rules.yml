@@ -20,15 +20,24 @@ groups:
           summary: Member {{ $labels.instance }} is unreachable
           runbook: docs/operations/runbooks/member-down.md
 
+      - alert: ConclaveClusterDown
+        expr: max by (job) (up{job="conclave"}) == 0 or absent(up{job="conclave"})
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: No member can be scraped
+          runbook: docs/operations/runbooks/member-down.md
+
       - alert: ConclaveQuorumAtRisk
+        # A member that is cut off misses all the others, so the highest value counts.
         expr: >-
-          count by (job) (up{job="conclave"} == 1) <= floor(count by (job) (up{job="conclave"}) / 2) + 1
-          and count by (job) (up{job="conclave"}) > 2
-          and count by (job) (up{job="conclave"} == 1) < count by (job) (up{job="conclave"})
+          max by (job, cluster) (conclave_tolerated_failures * on (instance) group_left (cluster) conclave_info) <= 0
+          and max by (job, cluster)
+          (conclave_members{membership="voter"} * on (instance) group_left (cluster) conclave_info) > 2
         for: 3m
         labels: { severity: critical }
         annotations:
-          summary: The cluster cannot tolerate another member failure
+          summary: Cluster {{ $labels.cluster }} cannot tolerate another member failure
           runbook: docs/operations/runbooks/member-down.md
 
       - alert: ConclaveLeaderChanges
@@ -68,6 +77,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: p99 log sync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
+          runbook: docs/operations/runbooks/disk-slow.md
+
+      - alert: ConclaveDiskStalled
+        expr: conclave_alarm{kind="diskStalled"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The disk of member {{ $labels.about }} does not finish its writes
           runbook: docs/operations/runbooks/disk-slow.md
 
       - alert: ConclaveWritesSlow
@@ -193,6 +210,18 @@ groups:
         annotations:
           summary: Member {{ $labels.about }} disagrees with another voter and serves only admin requests
           runbook: docs/operations/runbooks/diverged.md
+
+      # Any alarm that no rule above has picked up, such as memberDown for a member that is cut off from its peers.
+      # ConclaveDiskSlow, ConclaveLeaderChanges and ConclaveRequestsRefused cover the three exceptions.
+      - alert: ConclaveAlarm
+        expr: >-
+          max by (job, kind, about) (conclave_alarm{kind!~"diskSlow|leaderChanges|clientsRejected"}
+          unless on (instance, kind) ALERTS{alertname!="ConclaveAlarm"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.about }} has the alarm {{ $labels.kind }}
+          runbook: docs/operations/runbooks/README.md
 
       - alert: ConclaveQuotaNearLimit
         expr: max without (instance) (conclave_quota_used / conclave_quota_limit) > 0.9

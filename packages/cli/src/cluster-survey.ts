@@ -1,7 +1,12 @@
 import { connect as openSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClusterStatus, ConclaveError, connect } from '@conclave/client';
-import { connectedMember, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/internal';
+import {
+  connectedMember,
+  originalClusterId,
+  type SnapshotDelivery,
+  snapshotDeliveries,
+} from '@conclave/client/internal';
 import { isAccessError, type Target } from './client.ts';
 
 /** How long to wait for the other members after the first response. A frozen member never responds. */
@@ -137,12 +142,18 @@ export function agree(a: ClusterStatus, b: ClusterStatus): boolean {
   return a.clusterId === b.clusterId && a.leader === b.leader;
 }
 
+/** Whether restores have made two clusters out of one. Clients accept either. */
+export function areSplit(a: ClusterStatus, b: ClusterStatus): boolean {
+  return a.clusterId !== b.clusterId && originalClusterId(a.clusterId) === originalClusterId(b.clusterId);
+}
+
 /**
- * Returns the most common view. A tie goes to the view with a leader, since that leader was elected by a majority.
- * Among matching views, the leader's own is the most current.
+ * Returns the most common view that no restore has superseded. A tie goes to the view with a leader, since that leader
+ * was elected by a majority. Among matching views, the leader's own is the most current.
  */
 export function pickMajorityView(views: readonly MemberView[]): MemberView | null {
   const rank = ({ member, status }: MemberView): readonly number[] => [
+    views.some((other) => areSplit(other.status, status) && other.status.incarnation > status.incarnation) ? 0 : 1,
     views.filter((other) => agree(other.status, status)).length,
     status.leader === null ? 0 : 1,
     status.term,
@@ -160,6 +171,8 @@ export function pickMajorityView(views: readonly MemberView[]): MemberView | nul
 
 export function describeDisagreement({ member, status, url }: MemberView, majority: ClusterStatus): string {
   const label = `member ${member} (${url})`;
+  if (areSplit(status, majority))
+    return `${label} belongs to incarnation ${status.incarnation} of this cluster, ${status.clusterId}`;
   if (status.clusterId !== majority.clusterId) return `${label} belongs to another cluster, ${status.clusterId}`;
   if (status.leader === null) return `${label} has no leader: it is partitioned or still starting`;
   return `${label} follows member ${status.leader} in term ${status.term}`;

@@ -14,6 +14,7 @@ export {
   type MemberDetails,
   type MemberSample,
   type MemberStats,
+  originalClusterId,
   type SnapshotDelivery,
   type StatsSpan,
   type StatsUpdate,

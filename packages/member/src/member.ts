@@ -364,7 +364,7 @@ export class Member {
 
   /** The reason why this member does not serve applications, or `null` if it does. */
   get unready(): string | null {
-    return this.#refusal ?? this.#replication.divergence.dispute;
+    return this.#refusal ?? this.#replication.divergence.dispute ?? this.stats.alarmMonitor.logStall;
   }
 
   /** The reason why this member rejects all clients, including operators, or `null`. */

@@ -106,6 +106,7 @@ export const alarmSeverities = {
   dataLost: 'critical',
   diverged: 'critical',
   diskDamaged: 'critical',
+  diskStalled: 'critical',
   memoryHigh: 'critical',
   diskLow: 'warning',
   massExpiry: 'warning',
@@ -324,6 +325,12 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     title: 'Slow disk',
     effect: 'If the member is the leader, all writes are slow.',
     remedy: 'Check what else uses the disk. Meanwhile, move leadership with conclave leader transfer.',
+    runbook: 'disk-slow',
+  },
+  diskStalled: {
+    title: 'Stalled disk',
+    effect: 'The member cannot store writes, so the cluster has less redundancy. Do not stop another member.',
+    remedy: 'Check its volume and the kernel log. If the disk does not recover, run conclave member replace.',
     runbook: 'disk-slow',
   },
   dataLost: {

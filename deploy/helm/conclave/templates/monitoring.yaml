@@ -26,7 +26,9 @@ spec:
 {{- if .Values.monitoring.alerts }}
 {{- $namespace := .Release.Namespace }}
 {{- /* All releases share the job name, so the rules must count members by Service. */}}
-{{- $rules := .Files.Get "files/conclave.rules.yml" | replace "by (job)" "by (namespace, service)" | fromYaml }}
+{{- $up := printf "up{job=\"conclave\", namespace=%q, service=\"%s-headless\"}" $namespace $name }}
+{{- $text := .Files.Get "files/conclave.rules.yml" | replace "by (job" "by (namespace, service" }}
+{{- $rules := $text | replace "absent(up{job=\"conclave\"})" (printf "absent(%s)" $up) | fromYaml }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -39,8 +41,7 @@ spec:
         # A pod that cannot be scheduled is not a target, so ConclaveMemberDown misses it.
         - alert: ConclaveMemberMissing
           expr: >-
-            (count(up{job="conclave", namespace="{{ $namespace }}", service="{{ $name }}-headless"}) or vector(0))
-            < {{ .Values.replicas }}
+            (count({{ $up }}) or vector(0)) < {{ .Values.replicas }}
           for: 5m
           labels: { severity: warning, namespace: {{ quote $namespace }} }
           annotations:

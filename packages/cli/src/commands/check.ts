@@ -14,6 +14,7 @@ import { formatDuration } from '@conclave/server/units';
 import { clientFlags, defaultTimeoutMs, parseTarget } from '../client.ts';
 import {
   agree,
+  areSplit,
   describeCatchUp,
   describeDisagreement,
   isRefusal,
@@ -133,6 +134,9 @@ async function examine(
   explicitEndpoints: readonly string[],
   isWaiting: boolean,
 ): Promise<Finding[]> {
+  const split = checkSplit(survey);
+  // Each side takes the other's members for lost, and the remedy for that would discard their data.
+  if (split !== null) return [split];
   const { client, status } = survey;
   const { members } = status;
   const { alarms } = await clusterHealth(client, { timeoutMs });
@@ -168,6 +172,21 @@ function describeProblem({ detail, kind, member, severity, sinceMs }: Problem): 
   const since = sinceMs === null ? '' : ` since ${new Date(sinceMs).toISOString()}`;
   const message = `${title}${where}${since}: ${detail}. ${effect}`;
   return { severity: severity === 'note' ? 'note' : 'problem', message, remedy, runbook };
+}
+
+function checkSplit({ status, views }: Survey): Finding | null {
+  const others = views.filter((view) => areSplit(view.status, status));
+  if (others.length === 0) return null;
+  const own = views.filter((view) => view.status.clusterId === status.clusterId);
+  const sides = [own, others].map((side) =>
+    side.map((view) => `incarnation ${view.status.incarnation} at ${view.url}`).join(', '),
+  );
+  return {
+    severity: 'problem',
+    message: `A restore has split the cluster: ${sides.join('; ')}. Each side can accept writes and grant the same lock.`,
+    remedy: 'Do not replace or remove members. Stop one side, normally the lower incarnation, and keep its data.',
+    runbook: 'split-cluster',
+  };
 }
 
 function checkAgreement({ views, status }: Survey): Finding[] {

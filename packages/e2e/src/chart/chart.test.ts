@@ -171,25 +171,36 @@ test('the alerts count each release by itself, and notice missing pods and backu
 }, () => {
   using directory = temporaryDirectory();
   const rules = find(render('conclave', '--set', 'replicas=3'), 'PrometheusRule').spec;
+  const member = (namespace: string, i: number, metric: string, value: number, label = ''): object => ({
+    series: `${metric}{job="conclave", namespace="${namespace}", service="conclave-headless", instance="${namespace}/${i}"${label}}`,
+    values: `${value}x2000`,
+  });
   const up = (namespace: string, values: readonly number[]): object[] =>
-    values.map((value, i) => ({
-      series: `up{job="conclave", namespace="${namespace}", service="conclave-headless", instance="${i}"}`,
-      values: `${value}x2000`,
-    }));
-  const created = { series: 'kube_cronjob_created{namespace="shop", cronjob="conclave-backup"}', values: '0x2000' };
-  const firing = [
-    'alertname="ConclaveBackupOld", namespace="shop"',
-    'alertname="ConclaveMemberDown", namespace="bank"',
-    'alertname="ConclaveMemberMissing", namespace="shop"',
-    'alertname="ConclaveQuorumAtRisk", namespace="bank"',
-  ];
-  const expectation = {
-    eval_time: '25h',
-    expr: 'count by (alertname, namespace) (ALERTS{alertstate="firing"})',
-    exp_samples: firing.map((labels) => ({ labels: `{${labels}}`, value: 1 })),
+    values.map((value, i) => member(namespace, i, 'up', value));
+  const scenario = (series: readonly object[], alerts: readonly string[]): object => {
+    const samples = alerts
+      .map((alert) => alert.split(' '))
+      .map(([name, namespace]) => ({ labels: `{alertname="Conclave${name}", namespace="${namespace}"}`, value: 1 }));
+    const expr = 'group by (alertname, namespace) (ALERTS{alertstate="firing"})';
+    return {
+      interval: '1m',
+      input_series: series,
+      promql_expr_test: [{ eval_time: '25h', expr, exp_samples: samples }],
+    };
   };
-  const series = [...up('shop', [1, 1]), ...up('bank', [1, 1, 0]), created];
-  const tests = [{ interval: '1m', input_series: series, promql_expr_test: [expectation] }];
+  const created = { series: 'kube_cronjob_created{namespace="shop", cronjob="conclave-backup"}', values: '0x2000' };
+  const atRisk = [
+    member('shop', 0, 'conclave_info', 1, ', cluster="c"'),
+    member('shop', 0, 'conclave_members', 3, ', membership="voter"'),
+    member('shop', 0, 'conclave_tolerated_failures', 0),
+  ];
+  const tests = [
+    scenario(
+      [...up('shop', [1, 1]), ...atRisk, ...up('bank', [0, 0, 0]), created],
+      ['BackupOld shop', 'MemberMissing shop', 'QuorumAtRisk shop', 'MemberDown bank', 'ClusterDown bank'],
+    ),
+    scenario(up('bank', [1, 1, 1]), ['MemberMissing shop', 'ClusterDown shop']),
+  ];
   const file = join(directory.path, 'tests.json');
   writeFileSync(join(directory.path, 'rules.json'), JSON.stringify(rules));
   writeFileSync(file, JSON.stringify({ rule_files: ['rules.json'], evaluation_interval: '30m', tests }));

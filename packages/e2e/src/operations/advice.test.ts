@@ -255,6 +255,13 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
     assert.notEqual(await admin.transferLeadership(client), leader);
   }),
 
+  diskStalled: inVirtualTime(async (world) => {
+    const resume = world.cluster.stallDisk(world.followers[0]);
+    await world.client.put('load', '');
+    await world.operator.reads('diskStalled', 'Check its volume');
+    resume();
+  }),
+
   leaderChanges: inVirtualTime(async ({ cluster, harness, operator }) => {
     for (let failure = 0; failure < 4; failure++) {
       const leader = cluster.leader as number;

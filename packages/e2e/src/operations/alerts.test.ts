@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { alarmDescriptions } from '@conclave/client/internal';
+import { alarmDescriptions, alarmSeverities } from '@conclave/client/internal';
 import { programPath, requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
@@ -27,6 +27,35 @@ test('promtool accepts the Prometheus configuration, and the alert rules pass th
     encoding: 'utf8',
   });
   assert.equal(checked.status, 0, `${checked.stdout}${checked.stderr}`);
+});
+
+test('every alarm that lasts fires one alert, which is critical if the alarm is', {
+  skip: requires('promtool'),
+}, () => {
+  // ConclaveDiskSlow, ConclaveLeaderChanges and ConclaveRequestsRefused measure these over a longer time.
+  const measured = ['diskSlow', 'leaderChanges', 'clientsRejected'];
+  // These can concern a single member. ConclaveQuorumAtRisk and ConclaveNoLeader decide when they are critical.
+  const tolerable = ['memberDown', 'noLeader'];
+  const alarms = Object.entries({ ...alarmSeverities, ofNextRelease: 'warning' }).filter(
+    ([kind]) => !measured.includes(kind),
+  );
+  const series = alarms.map(([kind]) => ({
+    series: `conclave_alarm{job="conclave", instance="a", kind="${kind}", about="1"}`,
+    values: '1x10',
+  }));
+  const samples = alarms.map(([kind, severity]) => {
+    const isCritical = ['outage', 'critical'].includes(severity) && !tolerable.includes(kind);
+    return { labels: `{kind="${kind}", severity="${isCritical ? 'critical' : 'warning'}"}`, value: 1 };
+  });
+  const expr = 'count by (kind, severity) (ALERTS{alertstate="firing", kind!=""})';
+  const tests = [
+    { interval: '1m', input_series: series, promql_expr_test: [{ eval_time: '6m', expr, exp_samples: samples }] },
+  ];
+  using directory = temporaryDirectory();
+  const file = join(directory.path, 'tests.json');
+  writeFileSync(file, JSON.stringify({ rule_files: [join(folder, 'conclave.rules.yml')], tests }));
+  const tested = spawnSync(programPath('promtool') ?? '', ['test', 'rules', file], { encoding: 'utf8' });
+  assert.equal(tested.status, 0, `${tested.stdout}${tested.stderr}`);
 });
 
 test('every alert has a test', () => {

@@ -198,6 +198,24 @@ test('after two of three members are lost, data and clients move from the surviv
   await started.line(/has a different key than before|belongs to another cluster/, waitTimeoutMs);
 });
 
+test('check reports only the split while a cluster runs beside its restored successor', { timeout }, async () => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  await using target = await RestoredCluster.create(cluster.directory.path, [4]);
+  await succeed('snapshot', 'save', target.file, '--endpoints', cluster.endpoints.join(','));
+  await target.restoreAndStart();
+  await succeed('put', 'k', 'v', '--timeout', '60s', '--endpoints', target.endpoints.join(','));
+  const { code, stdout } = await runConclave([
+    'check',
+    '--endpoints',
+    [...cluster.endpoints, ...target.endpoints].join(','),
+  ]);
+  assert.equal(code, 1, stdout);
+  assert.match(
+    stdout,
+    /^problem .*incarnation 2 at ws:.*incarnation 1 at ws:.*\n +Do not replace .*split-cluster.md\)\n$/,
+  );
+});
+
 test('snapshot and data commands explain a bad file or directory and use the right exit code', {
   timeout,
 }, async () => {

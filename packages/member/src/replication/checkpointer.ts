@@ -48,6 +48,7 @@ export class Checkpointer {
   #dirtyEntries = 0;
   #timer: Cancel | null = null;
   #running: Promise<void> | null = null;
+  #startedMs = 0;
   #isSuspended = false;
   #isStopped = false;
   #waiting: Waiter[] = [];
@@ -65,6 +66,11 @@ export class Checkpointer {
   /** Whether applying must wait for the checkpoint in progress, because changes stay in memory until they are saved. */
   get isBehind(): boolean {
     return this.#running !== null && this.#dirtyBytes >= this.#context.tuning.maxDirtyBytes;
+  }
+
+  /** Age of the checkpoint in progress, or 0. */
+  get pendingMs(): number {
+    return this.#running === null ? 0 : this.#context.clock.nowMs() - this.#startedMs;
   }
 
   markDirty(bytes: number): void {
@@ -143,6 +149,7 @@ export class Checkpointer {
     const configuration = this.#context.raft.configurationAt(this.#context.machine.applied.index as Index);
     if (configuration === null) return;
     const checkpoint = this.#context.machine.takeCheckpoint();
+    this.#startedMs = this.#context.clock.nowMs();
     this.#running = this.#write(checkpoint, configuration).then(
       () => this.#onWritten(checkpoint.token, checkpoint.applied.index as Index),
       (error: unknown) => this.#fail(error),

@@ -13,6 +13,7 @@ export class DiskMonitor {
   #hasFailed = false;
   #timer: Cancel | null = null;
   #checking: Promise<void> | null = null;
+  #startedMs = 0;
   #isStopped = false;
 
   constructor(context: MemberContext) {
@@ -33,7 +34,13 @@ export class DiskMonitor {
     return this.#isLow ? 0 : this.#freeBytes;
   }
 
+  /** Age of the measurement or refill in progress, or 0. */
+  get pendingMs(): number {
+    return this.#checking === null ? 0 : this.#context.clock.nowMs() - this.#startedMs;
+  }
+
   start(): void {
+    this.#startedMs = this.#context.clock.nowMs();
     this.#checking = this.#check().then(
       () => this.#scheduleNext(),
       (error: unknown) => this.#context.events.failed(error),

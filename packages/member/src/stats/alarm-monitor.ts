@@ -19,6 +19,11 @@ import type { TermHistory } from './term-history.ts';
 const leaderlessElections = 5;
 /** Alarm threshold for the 99th percentile of log syncs. */
 const slowSyncUs = 100_000;
+/** The log has stalled if a write takes this long, and longer than a leader ever waits for its own disk. */
+const minLogStallMs = 5_000;
+const logStallElections = 5;
+/** Background work on a healthy disk can take several seconds. */
+const backgroundStallMs = 60_000;
 /** Wall-clock skew affects timestamps and schedules, but never safety. */
 const maxSkewMs = 1_000;
 /** Consecutive skewed reports needed for the alarm, because a single delayed report looks like a slow clock. */
@@ -69,6 +74,13 @@ export class AlarmMonitor {
     return [...this.#alarms.values()].slice(0, statsLimits.maxAlarms);
   }
 
+  /** Describes a log write that does not finish, or returns `null`. Latency samples miss it, because it adds none. */
+  get logStall(): string | null {
+    const { raft, settings } = this.#context;
+    const limitMs = Math.max(minLogStallMs, logStallElections * settings.electionMs);
+    return describeStall('a log write', raft.status().diskBehindMs, limitMs);
+  }
+
   /** Compares the wall-clock time in a peer's sample with the local time of its arrival. */
   observeClock(member: number, peerWallMs: number, localWallMs: number): void {
     const skewMs = peerWallMs - localWallMs;
@@ -107,7 +119,7 @@ export class AlarmMonitor {
 
   #checkSelf(peers: readonly MemberId[], nowMs: number): void {
     const { electionMs, id } = this.#context.settings;
-    const { disk, divergence, memory, scrubber } = this.#sources.replication;
+    const { checkpointer, disk, divergence, memory, scrubber } = this.#sources.replication;
     const { current: leader, expiryAlarm } = this.#sources.leaderRole;
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
@@ -116,6 +128,11 @@ export class AlarmMonitor {
     this.#set('memoryHigh', id, memory.problem);
     this.#set('writesRefused', id, leader?.space.shortage ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
+    const stall =
+      this.logStall ??
+      describeStall('a checkpoint', checkpointer.pendingMs, backgroundStallMs) ??
+      describeStall('a check of the free space', disk.pendingMs, backgroundStallMs);
+    this.#set('diskStalled', id, stall);
     this.#set('diskDamaged', id, scrubber.damage);
     this.#set('stateDisputed', id, divergence.dispute);
     this.#set('leaderChanges', id, leader === null ? null : this.#describeElections());
@@ -219,6 +236,10 @@ export class AlarmMonitor {
     const direction = skew.skewMs > 0 ? 'ahead of' : 'behind';
     return `its clock is ${seconds} s ${direction} that of member ${this.#context.settings.id}`;
   }
+}
+
+function describeStall(work: string, pendingMs: number, limitMs: number): string | null {
+  return pendingMs < limitMs ? null : `${work} has not finished in ${Math.floor(pendingMs / 1_000)} s`;
 }
 
 /** The host's text can contain paths of any length. Replacing all but ASCII makes each character one byte. */

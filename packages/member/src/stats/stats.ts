@@ -51,6 +51,8 @@ type Samples = Record<StatsSpan, MemberSample[]>;
 type ReadonlySamples = Readonly<Record<StatsSpan, readonly MemberSample[]>>;
 
 const spans: readonly StatsSpan[] = ['minutes', 'hours', 'day'];
+/** A voter with one of these alarms does not help to commit writes. */
+const failureAlarms: readonly string[] = ['memberDown', 'dataLost', 'diskStalled'];
 const noSamples: ReadonlySamples = { minutes: [], hours: [], day: [] };
 
 /**
@@ -125,6 +127,14 @@ export class Stats implements Component, StatsService {
 
   get status(): ClusterStatus {
     return describeCluster(this.#context, this.#sources.peers.membership, this.#sources.replication.reports);
+  }
+
+  /** How many more voters can fail, as far as this member knows. Negative without a quorum. */
+  get toleratedFailures(): number {
+    const failed = this.alarms.filter(({ kind }) => failureAlarms.includes(kind)).map(({ member }) => member);
+    const voters = this.status.members.filter(({ membership }) => membership === 'voter');
+    const working = voters.filter(({ id, role }) => role !== 'unreachable' && !failed.includes(id));
+    return working.length - Math.floor(voters.length / 2) - 1;
   }
 
   get meters(): Meters {

@@ -87,3 +87,15 @@ test('repeated sign-ins cannot fill the disk, and do not hide a sign-in from ano
   for (let i = 0; i < 250; i++) log.record({ ...action, event: 'authenticated', address: `10.0.1.${i}` });
   assert.equal((await read()).filter(({ event }) => event === 'authenticated').length, 20 + 250);
 });
+
+test('a write that does not finish raises the alarm before any line is lost', async (context) => {
+  const { clock, log } = await openLog(context);
+  log.record(action);
+  const flushed = log.flush();
+  // This starts the write, which cannot finish before the next turn of the event loop.
+  await Promise.resolve();
+  clock.ms += 60_000;
+  assert.equal(log.problem, 'a write has not finished in 60 s');
+  await flushed;
+  assert.equal(log.problem, null);
+});

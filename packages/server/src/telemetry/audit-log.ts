@@ -11,6 +11,8 @@ const maxRefusalsPerSecond = 200;
 const maxRefusalsPerSourcePerSecond = 20;
 /** Keeps the alarm up long enough for monitoring to see a short failure. */
 const alarmMs = 300_000;
+/** A write that hangs loses no line until the buffer is full, which can take days. */
+const stallMs = 60_000;
 
 /**
  * Writes audit events as JSON lines, without ever delaying a request. Each batch opens the file by name, so log
@@ -24,6 +26,7 @@ export class AuditLog {
   #bytes = 0;
   #timer: NodeJS.Timeout | null = null;
   #writing: Promise<void> = Promise.resolve();
+  #writingSinceMs: number | null = null;
   #gap = { lost: 0, suppressed: 0 };
   #lostLines = 0;
   #lastLoss = { atMs: Number.NEGATIVE_INFINITY, reason: '' };
@@ -49,8 +52,10 @@ export class AuditLog {
   /** The detail of the `auditLog` alarm, or `null` if the file works and no line was lost recently. */
   get problem(): string | null {
     const { atMs, reason } = this.#lastLoss;
-    if (!this.#hasWriteFailed && this.#clock.nowMs() - atMs >= alarmMs) return null;
-    return `${reason}, lines lost so far: ${this.#lostLines}`;
+    const nowMs = this.#clock.nowMs();
+    if (this.#hasWriteFailed || nowMs - atMs < alarmMs) return `${reason}, lines lost so far: ${this.#lostLines}`;
+    const pendingMs = nowMs - (this.#writingSinceMs ?? nowMs);
+    return pendingMs < stallMs ? null : `a write has not finished in ${Math.floor(pendingMs / 1_000)} s`;
   }
 
   record(event: AuditEvent): void {
@@ -83,6 +88,7 @@ export class AuditLog {
     this.#gap = { lost: 0, suppressed: 0 };
     const text = lines.join('') + (gap.lost + gap.suppressed > 0 ? this.#format({ event: 'gap', ...gap }) : '');
     if (text === '') return;
+    this.#writingSinceMs = this.#clock.nowMs();
     try {
       // A failed write may have left half a line.
       await appendToFile(this.#path, this.#hasWriteFailed ? `\n${text}` : text);
@@ -93,6 +99,7 @@ export class AuditLog {
       this.#gap.suppressed += gap.suppressed;
       this.#lose(lines.length, `a write failed with ${(error as NodeJS.ErrnoException).code}`);
     }
+    this.#writingSinceMs = null;
   }
 
   #lose(lines: number, reason: string): void {

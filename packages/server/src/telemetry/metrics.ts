@@ -220,6 +220,11 @@ const metrics: Readonly<Record<string, Definition>> = {
         value: members.filter((member) => member.membership === membership).length,
       })),
   },
+  conclave_tolerated_failures: {
+    type: 'gauge',
+    help: 'How many more voters can fail, as far as this member knows. Negative without a quorum.',
+    read: ({ stats }) => stats.toleratedFailures,
+  },
   conclave_disk_free_bytes: {
     type: 'gauge',
     help: 'Free space on the data disk.',

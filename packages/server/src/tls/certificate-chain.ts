@@ -107,10 +107,22 @@ export class CertificateChain {
   }
 
   /**
+   * Returns a warning if the path, or a CA above it in `caFile`, expires soon or has expired. That file need not exist,
+   * and its certificates count only if they have signed the path.
+   */
+  async findExpiryWarning(caFile: string): Promise<string | null> {
+    const parse = (text: string): X509Certificate[] => parsePemCertificates(text, (pem) => new X509Certificate(pem));
+    const authorities = await readPem(caFile, 'a certificate', parse).catch(() => []);
+    const whole = new CertificateChain(this.leaf, parseKey(this.key), [...this.path, ...authorities]);
+    const dateProblem = whole.#findDateProblem();
+    return dateProblem === null || (await this.#isPubliclyTrusted()) ? whole.#findNextExpiry() : dateProblem;
+  }
+
+  /**
    * Automatic renewal usually starts with a third of the lifetime left, so the warning waits for the last quarter. A
    * CA with a shorter lifetime than the leaf gets the leaf's notice, because it expires before the next renewal.
    */
-  findExpiryWarning(): string | null {
+  #findNextExpiry(): string | null {
     const [first] = this.path
       .filter((each) => {
         const warningMs = Math.max(lifetimeMs(each), lifetimeMs(this.leaf)) / 4;

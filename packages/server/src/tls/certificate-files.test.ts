@@ -88,3 +88,27 @@ for (const [days, quietDay, alarmDay] of [
     }
   });
 }
+
+test('the CA in a ca.crt next to a lone leaf raises the alarm before and after it expires', async (context) => {
+  const caFile = join(directory, 'ca.crt');
+  context.after(() => rmSync(caFile));
+  const files = await load(context, 365);
+  const [issuer, stranger] = [await createAuthority('test', 40), await createAuthority('test', 1)];
+  // Unlike cert-manager, `issueCertificate` would end the leaf with its CA, so it gets one that lasts longer.
+  const { cert, key } = await issueCertificate({ ...authority, key: issuer.key }, ['*.db.example'], 90);
+  write({ key, cert: new X509Certificate(cert).toString() });
+  const issuedMs = Date.now();
+  const now = context.mock.method(Date, 'now');
+  for (const [ca, day, alarm] of [
+    ['not a certificate', 0, /^null$/],
+    [stranger.cert, 0, /^null$/],
+    [stranger.cert + issuer.cert, 0, /^null$/],
+    [stranger.cert + issuer.cert, 20, /depends on the CA "test", which expires on/],
+    [issuer.cert, 41, /depends on the CA "test", which expired on/],
+  ] as const) {
+    writeFileSync(caFile, ca);
+    now.mock.mockImplementation(() => issuedMs + day * 86_400_000);
+    await files.reload();
+    assert.match(String(files.alarm), alarm);
+  }
+});

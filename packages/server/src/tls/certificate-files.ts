@@ -1,3 +1,4 @@
+import { dirname, join } from 'node:path';
 import type { Logger } from 'pino';
 import { bounds } from '../bounds.ts';
 import { OptionError, parseEndpoint } from '../config/options.ts';
@@ -89,7 +90,9 @@ export class CertificateFiles {
     if (objection !== null) return `the certificate ${objection}`;
     this.#anchor = chain.anchor;
     if (!this.#options.plaintext && url.startsWith('ws:')) return `the port requires TLS, but its client URL is ${url}`;
-    const warning = (await chain.findMissingIssuer(null)) ?? chain.findExpiryWarning();
+    // cert-manager leaves the root out of tls.crt, and puts it into this file.
+    const caFile = join(dirname(this.#options.tlsCert), 'ca.crt');
+    const warning = (await chain.findMissingIssuer(null)) ?? (await chain.findExpiryWarning(caFile));
     return warning === null ? null : `the certificate ${warning}`;
   }
 
