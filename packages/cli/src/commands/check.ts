@@ -183,7 +183,7 @@ function checkSplit({ status, views }: Survey): Finding | null {
   );
   return {
     severity: 'problem',
-    message: `A restore has split the cluster: ${sides.join('; ')}. Each side can accept writes and grant the same lock.`,
+    message: `A restore has split the cluster: ${sides.join('; ')}. Both sides can grant the same lock.`,
     remedy: 'Do not replace or remove members. Stop one side, normally the lower incarnation, and keep its data.',
     runbook: 'split-cluster',
   };

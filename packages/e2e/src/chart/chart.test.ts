@@ -171,8 +171,9 @@ test('the alerts count each release by itself, and notice missing pods and backu
 }, () => {
   using directory = temporaryDirectory();
   const rules = find(render('conclave', '--set', 'replicas=3'), 'PrometheusRule').spec;
+  const target = 'job="conclave", service="conclave-headless"';
   const member = (namespace: string, i: number, metric: string, value: number, label = ''): object => ({
-    series: `${metric}{job="conclave", namespace="${namespace}", service="conclave-headless", instance="${namespace}/${i}"${label}}`,
+    series: `${metric}{${target}, namespace="${namespace}", instance="${namespace}/${i}"${label}}`,
     values: `${value}x2000`,
   });
   const up = (namespace: string, values: readonly number[]): object[] =>

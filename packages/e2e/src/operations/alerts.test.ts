@@ -33,18 +33,18 @@ test('every alarm that lasts fires one alert, which is critical if the alarm is'
   skip: requires('promtool'),
 }, () => {
   // ConclaveDiskSlow, ConclaveLeaderChanges and ConclaveRequestsRefused measure these over a longer time.
-  const measured = ['diskSlow', 'leaderChanges', 'clientsRejected'];
+  const measured = new Set(['diskSlow', 'leaderChanges', 'clientsRejected']);
   // These can concern a single member. ConclaveQuorumAtRisk and ConclaveNoLeader decide when they are critical.
-  const tolerable = ['memberDown', 'noLeader'];
+  const tolerable = new Set(['memberDown', 'noLeader']);
   const alarms = Object.entries({ ...alarmSeverities, ofNextRelease: 'warning' }).filter(
-    ([kind]) => !measured.includes(kind),
+    ([kind]) => !measured.has(kind),
   );
   const series = alarms.map(([kind]) => ({
     series: `conclave_alarm{job="conclave", instance="a", kind="${kind}", about="1"}`,
     values: '1x10',
   }));
   const samples = alarms.map(([kind, severity]) => {
-    const isCritical = ['outage', 'critical'].includes(severity) && !tolerable.includes(kind);
+    const isCritical = ['outage', 'critical'].includes(severity) && !tolerable.has(kind);
     return { labels: `{kind="${kind}", severity="${isCritical ? 'critical' : 'warning'}"}`, value: 1 };
   });
   const expr = 'count by (kind, severity) (ALERTS{alertstate="firing", kind!=""})';

@@ -212,7 +212,7 @@ test('check reports only the split while a cluster runs beside its restored succ
   assert.equal(code, 1, stdout);
   assert.match(
     stdout,
-    /^problem .*incarnation 2 at ws:.*incarnation 1 at ws:.*\n +Do not replace .*split-cluster.md\)\n$/,
+    /^problem .*incarnation 2 at ws:.*incarnation 1 at ws:.*\n +Do not replace .*split-cluster.md\)$/,
   );
 });
 

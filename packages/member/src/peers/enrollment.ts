@@ -75,7 +75,8 @@ export class Enrollment {
     if (this.#wrongKeys.get(to) === key) throw wipedDiskError(to);
     const found = this.#directory.participants.find(({ id }) => this.keyOf(id) === key);
     const problem = found === undefined ? 'has a different key than before' : `is member ${found.id}`;
-    throw new PeerRefusedError(`the process at the address of member ${to} ${problem}: check DNS and the peer URL`);
+    const advice = `check DNS and the peer URL${found === undefined ? ', and whether the cluster was restored' : ''}`;
+    throw new PeerRefusedError(`the process at the address of member ${to} ${problem}: ${advice}`);
   }
 
   /** Throws `PeerRefusedError` unless the other end of the connection is the member that it claims to be. */

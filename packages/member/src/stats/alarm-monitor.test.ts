@@ -35,11 +35,11 @@ for (const [store, waitMs, isReady] of [
   ['log', settleMs, false],
   ['state', 90_000, true],
 ] as const) {
-  test(`a write to the ${store} that never finishes raises an alarm, and the member counts as failed`, async (context) => {
+  test(`a hung write to the ${store} raises an alarm, and the member counts as failed`, async (context) => {
     const cluster = await startMembers(3, undefined, { heartbeatMs: 200, electionMs: 800 });
     context.after(() => cluster.stop());
     await cluster.sleep(settleMs);
-    const [stalled, other] = cluster.ids.filter((id) => id !== cluster.leader) as [number, number];
+    const [stalled, other] = cluster.ids.filter((id) => id !== cluster.leader) as [MemberId, MemberId];
     const observe = (): object => {
       const { alarms, toleratedFailures } = cluster.member(other)!.stats;
       const kinds = alarms.map(({ kind, member }) => `${kind} ${member}`);
@@ -47,7 +47,7 @@ for (const [store, waitMs, isReady] of [
     };
     const resume = cluster.stallDisk(stalled, store);
     // The next leader writes an entry.
-    await cluster.member(cluster.leader!)!.transferLeadership(other as MemberId);
+    await cluster.member(cluster.leader!)!.transferLeadership(other);
     await cluster.sleep(waitMs);
     assert.deepEqual(observe(), { kinds: [`diskStalled ${stalled}`], toleratedFailures: 0, isReady });
     resume();
