@@ -52,7 +52,7 @@ type ReadonlySamples = Readonly<Record<StatsSpan, readonly MemberSample[]>>;
 
 const spans: readonly StatsSpan[] = ['minutes', 'hours', 'day'];
 /** A voter with one of these alarms does not help to commit writes. */
-const failureAlarms: readonly string[] = ['memberDown', 'dataLost', 'diskStalled'];
+const failureAlarms = new Set(['memberDown', 'dataLost', 'diskStalled']);
 const noSamples: ReadonlySamples = { minutes: [], hours: [], day: [] };
 
 /**
@@ -131,9 +131,9 @@ export class Stats implements Component, StatsService {
 
   /** How many more voters can fail, as far as this member knows. Negative without a quorum. */
   get toleratedFailures(): number {
-    const failed = this.alarms.filter(({ kind }) => failureAlarms.includes(kind)).map(({ member }) => member);
+    const failed = new Set(this.alarms.filter(({ kind }) => failureAlarms.has(kind)).map(({ member }) => member));
     const voters = this.status.members.filter(({ membership }) => membership === 'voter');
-    const working = voters.filter(({ id, role }) => role !== 'unreachable' && !failed.includes(id));
+    const working = voters.filter(({ id, role }) => role !== 'unreachable' && !failed.has(id));
     return working.length - Math.floor(voters.length / 2) - 1;
   }
 
