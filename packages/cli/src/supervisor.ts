@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
@@ -34,7 +35,7 @@ export interface ChildResult {
 const checkIntervalMs = 50;
 
 /**
- * Runs a child process under a lock and stops its process group before another client can acquire the lock.
+ * Runs a child process under a lock and stops it and its descendants before another client can acquire the lock.
  *
  * The child gets SIGTERM when the lock is lost, or `killAfterMs` before it expires. SIGKILL follows after `killAfterMs`
  * or at expiry, whichever comes first.
@@ -222,7 +223,10 @@ function isNextGrantDelayed(reason: unknown): boolean {
 /** The result of kill(2): success, ESRCH or EPERM. */
 export type SignalResult = 'sent' | 'gone' | 'denied';
 
-/** A process or process group that can be signaled. */
+/**
+ * A process, or the process group of a session leader. On Linux, a group includes the other groups of its Unix session,
+ * because `timeout` and shells with job control move their children to new ones.
+ */
 class ProcessTarget {
   /** A process ID, or a negated process group ID. */
   readonly id: number;
@@ -232,29 +236,58 @@ class ProcessTarget {
   }
 
   get exists(): boolean {
-    return this.#kill(0) !== 'gone';
+    return this.signal(0) !== 'gone';
   }
 
-  signal(name: NodeJS.Signals): SignalResult {
-    return this.#kill(name);
-  }
-
-  /** For a group, `sent` means that at least one process got the signal. Other users' processes may survive. */
-  #kill(signal: NodeJS.Signals | 0): SignalResult {
-    try {
-      process.kill(this.id, signal);
-      return 'sent';
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      if (code === 'ESRCH') return 'gone';
-      if (code === 'EPERM') return 'denied';
-      throw error;
-    }
+  signal(name: NodeJS.Signals | 0): SignalResult {
+    // These do not wait for the search, so that the command starts no group during it. The others do, so that they
+    // spare the cleanup that the command starts in response.
+    if (name === 'SIGKILL' || name === 'SIGSTOP') kill(this.id, name);
+    const ids = new Set([this.id, ...(this.id < 0 ? listGroups(-this.id).map((group) => -group) : [])]);
+    const results = new Set([...ids].map((id) => kill(id, name)));
+    if (results.has('denied')) return 'denied';
+    return results.has('sent') ? 'sent' : 'gone';
   }
 }
 
-/** Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. */
-const watchdogScript = 'read -r target && ! read -r over && kill -s KILL -- "$target"';
+/** For a group, `sent` means that at least one process got the signal. Other users' processes may survive. */
+function kill(id: number, signal: NodeJS.Signals | 0): SignalResult {
+  try {
+    process.kill(id, signal);
+    return 'sent';
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ESRCH') return 'gone';
+    if (code === 'EPERM') return 'denied';
+    throw error;
+  }
+}
+
+/** Returns the group of each process in a Unix session, or nothing on a system without Linux's `/proc`. */
+function listGroups(session: number): number[] {
+  const pids = existsSync('/proc/self/stat') ? readdirSync('/proc').filter((name) => /^\d+$/.test(name)) : [];
+  return pids.flatMap((pid) => {
+    try {
+      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+      // The program's name can contain anything. The state, parent, group and session follow it.
+      const [group, owner] = stat.slice(stat.lastIndexOf(') ')).split(' ').slice(3);
+      return Number(owner) === session ? [Number(group)] : [];
+    } catch {
+      // The process has exited, or is hidden from this user.
+      return [];
+    }
+  });
+}
+
+/**
+ * Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. The loop
+ * does the same as `listGroups`.
+ */
+const watchdogScript = `read -r target && ! read -r over || exit
+kill -s KILL -- "$target"
+for file in /proc/[0-9]*/stat; do
+  read -r stat < "$file" && set -- \${stat##*) } && [ "-$4" = "$target" ] && kill -s KILL -- "-$3"
+done`;
 
 /**
  * A helper process that kills the child if the CLI dies. It reads from a pipe, which the kernel closes even after

@@ -53,6 +53,10 @@ async function readPid(child: Child): Promise<number> {
   return Number((await child.line(/^pid \d+$/, waitTimeoutMs)).slice('pid '.length));
 }
 
+function readSession(pid: number): number {
+  return Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[3]);
+}
+
 /** Waits for state `T`. A shell that is stopped during vfork shows `D` instead, as it waits for its stopped child. */
 async function waitUntilStopped(pid: number): Promise<void> {
   const state = (): string => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.[0] ?? '';
@@ -146,6 +150,28 @@ test('killing the lock process also kills the command and its children', { timeo
     () => `${pid} is still running`,
   );
 });
+
+for (const end of ['a revocation', 'the exit of the command', 'SIGKILL'] as const) {
+  test(`a job in its own process group does not outlive ${end}`, { timeout, skip: requires('linux') }, async () => {
+    const name = `group after ${end}`;
+    // `timeout` moves itself and the job to a new group.
+    const job = `timeout 60 sh -c 'trap "echo job got HUP" HUP; echo pid $$; while :; do sleep 0.05; done'`;
+    const script = `trap : HUP; trap exit QUIT; ${job} & while :; do sleep 0.05; done`;
+    await using holder = lock(name, ['--ttl', `${longTtlMs}ms`], script);
+    const pid = await readPid(holder);
+    // The watchdog knows of the command once a signal is forwarded.
+    holder.signal('SIGHUP');
+    await holder.line(/^job got HUP$/, waitTimeoutMs);
+    if (end === 'a revocation') await release(name, '--now');
+    else if (end === 'the exit of the command') process.kill(readSession(pid), 'SIGQUIT');
+    else holder.signal(end);
+    await waitFor(
+      () => !isRunning(pid),
+      waitTimeoutMs,
+      () => `${pid} is still running`,
+    );
+  });
+}
 
 test('SIGQUIT and SIGHUP are forwarded to the command', { timeout }, async () => {
   for (const [index, name] of (['QUIT', 'HUP'] as const).entries()) {
