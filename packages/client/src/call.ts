@@ -186,6 +186,16 @@ export async function sleep(
   for (const cancel of cancels) cancel();
 }
 
+/**
+ * Resolves once the messages of this turn have reached the socket. A call that fails and leaves a cleanup running
+ * awaits this first, because a thread pool or a serverless platform may stop the event loop once the call settles.
+ *
+ * The connection writes at the end of the turn. Node.js holds a TLS write back for another turn if it follows one.
+ */
+export async function waitUntilSent({ timers }: Environment): Promise<void> {
+  await new Promise<void>((resolve) => timers.soon(() => timers.soon(resolve)));
+}
+
 /** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */
 export function createDeferred<T = void>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
   let resolve!: (value: T) => void;

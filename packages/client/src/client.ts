@@ -42,14 +42,18 @@ export interface Client extends AsyncDisposable {
    * get all entries with the revision and staleness of the read, or iterate over it to fetch them page by page.
    */
   list(selector: Selector, options?: ListOptions): Listing;
-  /** Writes a key only if its `modRevision` equals `ifRevision`. Otherwise returns `{ ok: false, current }`. */
+  /**
+   * Writes a key only if its `modRevision` equals `ifRevision`. Otherwise returns `{ ok: false, current }`. Without
+   * `session` or `lease`, the key becomes permanent, even if it had one before.
+   */
   put(
     key: Key,
     value: string | Uint8Array,
     options: PutOptions & { readonly ifRevision: number },
   ): Promise<PutDone | CompareFailed>;
   /**
-   * Creates or replaces a key. Resolves once the write is durable on a majority of members.
+   * Creates or replaces a key. Resolves once the write is durable on a majority of members. Without `session` or
+   * `lease`, the key becomes permanent, even if it had one before.
    * @throws `TOO_LARGE` if the key exceeds 4 KiB or the value exceeds 1.5 MiB.
    */
   put(key: Key, value: string | Uint8Array, options?: PutOptions & { readonly ifRevision?: never }): Promise<PutDone>;

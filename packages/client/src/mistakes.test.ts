@@ -10,6 +10,7 @@ import { bounds } from './bounds.ts';
 import { connect, createClient } from './connect.ts';
 import type { OpenSocket } from './environment.ts';
 import type { ConclaveErrorCode } from './error.ts';
+import { cron, runAsLeader } from './jobs.ts';
 
 const anySchema = { '~standard': { version: 1, vendor: 'test', validate: (value: unknown) => ({ value }) } } as const;
 
@@ -201,3 +202,27 @@ test('list takes a plain string as a prefix, like the CLI, and delete does not',
   assert.equal((await client.txn({ then: [{ list: 'services/' }] })).results[0]?.count, 2);
   assert.equal((await client.mirror({ all: true })).list('services/').length, 2);
 });
+
+for (const kind of ['cron', 'runAsLeader'] as const) {
+  test(`hot reload: a second ${kind}() gets one warning, unless the first has been told to stop`, async (context) => {
+    const { client, network } = await (await Harness.start(context, 1)).client();
+    const load = (target = client): AbortController => {
+      const loaded = new AbortController();
+      const { signal } = loaded;
+      if (kind === 'cron') cron(target, 'a', '0 0 1 1 *', () => {}, { signal });
+      else void runAsLeader(target, 'a', (term) => once(term.signal, 'abort'), { signal });
+      return loaded;
+    };
+    const first = load();
+    await sleep(network, 1_000);
+    first.abort();
+    const loads = [load(), load(client.namespace('other/'))];
+    await sleep(network, 5_000);
+    assert.equal(network.warnings.length, 0, network.warnings.join('\n'));
+    loads.push(load());
+    await sleep(network, 5_000);
+    for (const loaded of loads) loaded.abort();
+    assert.equal(network.warnings.length, 1, network.warnings.join('\n'));
+    assert.match(network.warnings[0] ?? '', /^(cron|election) a: this client already runs it.*hot reload/);
+  });
+}

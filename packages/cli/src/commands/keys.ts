@@ -39,7 +39,7 @@ const consistency = withDefault(
 
 export const put: Command = command({
   summary: 'Set the value of a key.',
-  details: ['If VALUE is -, it is read from stdin.'],
+  details: ['If VALUE is -, it is read from stdin. The key becomes permanent, even if it had a session or lease.'],
   json: '{revision}',
   arguments: ['KEY', 'VALUE'],
   mayBeEmpty: 'VALUE',

@@ -65,7 +65,10 @@ export type ConfigEvents<T> = {
 
 /** A live, validated configuration value, made of one or more JSON documents. `@conclave/config` changes them. */
 export interface Config<T> extends AsyncDisposable {
-  /** The last valid value. With several documents, the last state in which all of them were valid. */
+  /**
+   * The last valid value. With several documents, the last state in which all of them were valid. It changes only while
+   * the event loop runs.
+   */
   readonly value: T;
   /** The revision of the last write that `value` reflects, or 0 for the default. */
   readonly revision: Revision;

@@ -2,9 +2,10 @@ import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules
 import { onAbort, sleep } from '../call.ts';
 import { callSafely, reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
-import { checkClient, getCore } from '../client-handle.ts';
+import { checkClient, getCore, getInternals } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import type { Lock } from '../lock/handle.ts';
+import { toText } from '../text.ts';
 import {
   type CronRun,
   type CronState,
@@ -17,6 +18,7 @@ import {
   storedSchedule,
   trimRuns,
 } from './cron-state.ts';
+import { registerLoop } from './duplicate-loops.ts';
 import {
   escapeName,
   executeRun,
@@ -74,6 +76,7 @@ export interface CronHandle extends AsyncDisposable {
   close(): Promise<void>;
 }
 
+const lockPrefix = 'jobs/cron/';
 /** A recorded firing further in the future than this indicates a wrong clock. */
 const maxAheadMs = 60_000;
 /** The default `graceMs` exceeds the TTL by this much. */
@@ -140,9 +143,15 @@ class CronInstance implements CronHandle {
     this.#run = run;
     this.#options = options;
     this.#path = escapeName(name);
+    const { core, space } = getInternals(client);
+    const lock = `lock ${toText(space.lockName(lockPrefix))}${this.#path}`;
     const stopListening = onAbort(options.signal, () => this.#stopping.abort(options.signal?.reason));
     if (options.signal?.aborted === true) this.#stopping.abort(options.signal.reason);
-    this.#stopped = this.#runLoop().finally(stopListening);
+    const unregister = registerLoop(core, lock, `cron ${name}`, this.#stopping.signal);
+    this.#stopped = this.#runLoop().finally(() => {
+      stopListening();
+      unregister();
+    });
   }
 
   async close(): Promise<void> {
@@ -179,7 +188,7 @@ class CronInstance implements CronHandle {
   /** Holds the job's lock for one run. Releasing it after each run rotates the work among the instances. */
   async #takeTurn(): Promise<void> {
     const { ttlMs } = this.#options;
-    const lock = await this.#client.lock(`jobs/cron/${this.#path}`, {
+    const lock = await this.#client.lock(lockPrefix + this.#path, {
       signal: this.#stopping.signal,
       ...(ttlMs !== undefined && { ttlMs }),
     });

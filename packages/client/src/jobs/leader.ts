@@ -11,6 +11,7 @@ import { ConclaveError, type ConclaveErrorCode, clientClosedError } from '../err
 import type { Key } from '../keys/key-space.ts';
 import type { ProofOptions } from '../lock/handle.ts';
 import { type HoldOptions, holdRules } from '../lock/lock.ts';
+import { registerLoop } from './duplicate-loops.ts';
 import { createHoldContext, type HoldContext, isAbortError } from './hold-context.ts';
 import { retryMs } from './run.ts';
 
@@ -75,7 +76,10 @@ export async function runAsLeader(
   check('run', run, callback);
   checkOptions(options, leaderRules);
   if (core.isClosed) throw clientClosedError();
-  await new LeaderLoop(core, client.election(name), run, { ...options }).run();
+  const election = client.election(name);
+  const label = `election ${election.name}`;
+  const unregister = registerLoop(core, label, label, options.signal);
+  await new LeaderLoop(core, election, run, { ...options }).run().finally(unregister);
 }
 
 class LeaderLoop {

@@ -11,6 +11,7 @@ import {
   toCallOptions,
   toDeadline,
   waitFor,
+  waitUntilSent,
 } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { asConclaveError, ConclaveError, clientClosedError, timeoutError } from '../error.ts';
@@ -70,6 +71,7 @@ export async function announce(
     return announcement;
   } catch (error) {
     void announcement.close();
+    await waitUntilSent(core.environment);
     throw error;
   }
 }

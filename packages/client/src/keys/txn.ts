@@ -70,9 +70,12 @@ export interface TxnPut {
   readonly put: Key;
   /** The new value, up to 1.5 MiB. */
   readonly value: string | Uint8Array;
-  /** Deletes the key when this session ends. By default the key is permanent. */
+  /**
+   * Deletes the key when this session ends. Pass it with every update: a write without `session` or `lease` makes the
+   * key permanent, even if it had one before.
+   */
   readonly session?: Session;
-  /** Deletes the key when this lease ends. Cannot be combined with `session`. Default: none. */
+  /** Deletes the key when this lease ends. Pass it with every update. Cannot be combined with `session`. */
   readonly lease?: number;
   /** Returns the replaced entry. Default: `false`. */
   readonly previous?: boolean;

@@ -13,9 +13,12 @@ import { rangeOperation } from './read.ts';
 
 /** Options for `Client.put`. */
 export interface PutOptions extends WriteOptions {
-  /** Deletes the key when this session ends. By default the key is permanent. */
+  /**
+   * Deletes the key when this session ends. Pass it with every update: a write without `session` or `lease` makes the
+   * key permanent, even if it had one before.
+   */
   readonly session?: Session;
-  /** Deletes the key when this lease ends. Cannot be combined with `session`. Default: none. */
+  /** Deletes the key when this lease ends. Pass it with every update. Cannot be combined with `session`. */
   readonly lease?: number;
   /**
    * Writes only if the key's `modRevision` equals this value. Use 0 to require that the key does not exist. Default: no

@@ -3,7 +3,7 @@
 import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
 import { check, checkOptions, type Rule, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
+import { type CallOptions, callRules, toDeadline, waitFor, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
@@ -207,11 +207,13 @@ export class LockHandle implements Lock {
     checkOptions(options, callRules);
     const { environment } = this.core;
     const deadline = toDeadline(environment, options);
-    await waitFor(environment, this.releaseTo(null), {
-      label: `release of ${this.name}`,
-      deadline,
-      outcome: 'unknown',
-    });
+    const label = `release of ${this.name}`;
+    try {
+      await waitFor(environment, this.releaseTo(null), { label, deadline, outcome: 'unknown' });
+    } catch (error) {
+      await waitUntilSent(environment);
+      throw error;
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -265,8 +267,13 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     if (mode === this.mode) return true;
     // The cluster may admit other holders before the response to a downgrade arrives.
     this.grant.isShared = true;
-    const isConverted = await convertLock(this.core, this.grant, conversion, { label, deadline });
-    if (isConverted) this.grant.isShared = mode === 'shared';
-    return isConverted;
+    try {
+      const isConverted = await convertLock(this.core, this.grant, conversion, { label, deadline });
+      if (isConverted) this.grant.isShared = mode === 'shared';
+      return isConverted;
+    } catch (error) {
+      await waitUntilSent(this.core.environment);
+      throw error;
+    }
   }
 }

@@ -13,7 +13,7 @@ import {
   type Rule,
   type Rules,
 } from '../argument.ts';
-import { type CallOptions, callRules, toDeadline } from '../call.ts';
+import { type CallOptions, callRules, toDeadline, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { encode } from '../exchange/exchange.ts';
@@ -148,6 +148,9 @@ export async function acquireHold(
         if (session !== undefined || !hasExpired) throw error;
       }
     }
+  } catch (error) {
+    await waitUntilSent(core.environment);
+    throw error;
   } finally {
     if (call !== null) core.selfWaits.end(call, grant?.hold ?? null);
   }

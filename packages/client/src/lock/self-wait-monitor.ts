@@ -9,6 +9,8 @@ import { toLatin1, toText } from '../text.ts';
  * taking turns. The client cannot tell which, so the call stays queued (docs/decisions/self-deadlock.md).
  */
 export class SelfWaitMonitor {
+  /** Number of `cron` and `runAsLeader` loops, by their lock's kind and name. Duplicates have their own warning. */
+  readonly loops: Map<string, number> = new Map();
   readonly #environment: Environment;
   readonly #listHolds: () => readonly Hold[];
   readonly #waiting = new Set<LockCall>();
@@ -67,13 +69,17 @@ export class SelfWaitMonitor {
   }
 
   #warn({ name }: LockClaim, holder: LockCall): void {
+    const lock = `${name.kind} ${toText(name.name)}`;
+    if ((this.loops.get(lock) ?? 0) > 1) return;
     const frames = holder.site === null ? ['    at an unrecorded location'] : applicationFrames(holder.site);
     const [site = ''] = frames;
     if (this.#warnedSites.has(site) || this.#warnedSites.size >= bounds.maxSelfWaitWarnings) return;
     this.#warnedSites.add(site);
+    const advice =
+      name.kind === 'lock' ? 'release first, or pass the same owner option to both lock() calls' : 'resign first';
     this.#environment.warn?.(
-      `${name.kind} ${toText(name.name)}: a call is waiting for it, but this client already holds it. ` +
-        'If the holder awaits that call, both hang: release first, or pass the same owner option to both lock() calls. ' +
+      `${lock}: a call is waiting for it, but this client already holds it. ` +
+        `If the holder awaits that call, both hang: ${advice}. ` +
         `It was acquired\n${frames.join('\n')}`,
     );
   }
