@@ -72,10 +72,10 @@ export interface TxnPut {
   readonly value: string | Uint8Array;
   /**
    * Deletes the key when this session ends. Pass it with every update: a write without `session` or `lease` makes the
-   * key permanent, even if it had one before.
+   * key permanent, even if it had one before. Default: none.
    */
   readonly session?: Session;
-  /** Deletes the key when this lease ends. Pass it with every update. Cannot be combined with `session`. */
+  /** Deletes the key when this lease ends. Pass it with every update, and never with `session`. Default: none. */
   readonly lease?: number;
   /** Returns the replaced entry. Default: `false`. */
   readonly previous?: boolean;

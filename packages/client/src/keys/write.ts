@@ -15,10 +15,10 @@ import { rangeOperation } from './read.ts';
 export interface PutOptions extends WriteOptions {
   /**
    * Deletes the key when this session ends. Pass it with every update: a write without `session` or `lease` makes the
-   * key permanent, even if it had one before.
+   * key permanent, even if it had one before. Default: none.
    */
   readonly session?: Session;
-  /** Deletes the key when this lease ends. Pass it with every update. Cannot be combined with `session`. */
+  /** Deletes the key when this lease ends. Pass it with every update, and never with `session`. Default: none. */
   readonly lease?: number;
   /**
    * Writes only if the key's `modRevision` equals this value. Use 0 to require that the key does not exist. Default: no
