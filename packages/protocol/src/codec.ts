@@ -165,7 +165,7 @@ export function decodeEntryPayload(input: Uint8Array): EntryPayload {
 }
 
 /** Like `encodeToView`, but reports a violation as a `ProtocolError` whose message starts with `label`. */
-export function encode<T>(schema: Schema<T>, value: T, code: ErrorCode, label: string): Uint8Array {
+export function encode<T>(schema: Pick<Schema<T>, 'write'>, value: T, code: ErrorCode, label: string): Uint8Array {
   try {
     return encodeToView(schema, value);
   } catch (error) {
@@ -192,7 +192,12 @@ function toProtocolError(error: unknown, code: ErrorCode, label: string): unknow
   return new ProtocolError(isTooLarge ? 'TOO_LARGE' : code, `${label}: ${message}`, outcome, details);
 }
 
-export function checkSize({ length }: Uint8Array, limit: number, label: string, code: ErrorCode = 'TOO_LARGE'): void {
+export function checkSize(
+  { length }: { readonly length: number },
+  limit: number,
+  label: string,
+  code: ErrorCode = 'TOO_LARGE',
+): void {
   if (length <= limit) return;
   throw new ProtocolError(code, `${label}: ${length} bytes, the limit is ${limit}`, 'not-applied', { limit });
 }

@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import * as arbitrary from '../testing/arbitrary.ts';
 import { decodeClientFrame } from '../testing/frames.ts';
+import { encodeResult } from './codec.ts';
 import { ProtocolError } from './error.ts';
 import {
   decodeMemberFrame,
@@ -11,10 +12,12 @@ import {
   encodeClientMessage,
   encodeMemberFrame,
   encodeMemberMessage,
+  encodeResultMessage,
   joinFrames,
 } from './frame.ts';
 import { wireLimits } from './limits.ts';
 import { fromErrorBody, toErrorBody } from './messages/requests.ts';
+import type { Result } from './operations/operation.ts';
 
 const cancel = { type: 'watchCancel', watch: 7 } as const;
 
@@ -156,4 +159,19 @@ test('an oversized error is truncated instead of failing to encode', () => {
   assert.match(String(long), /^x{900,}$/);
   assert.ok(arrived.message.startsWith('\ufffdgone: é\ufffdgone: é'));
   assert.ok(arrived.message.length > 1_000);
+});
+
+test('a result that is encoded in place gives the same frame, at each length of its header', () => {
+  const assertSame = (result: Result): void => {
+    const head = { type: 'result', id: 300, stalenessMs: 5 } as const;
+    assert.deepEqual(
+      encodeResultMessage({ ...head, result }),
+      encodeMemberMessage({ ...head, result: encodeResult(result) }),
+    );
+  };
+  const entry = { key: Uint8Array.of(1), createRevision: 1, modRevision: 1, version: 1, lease: null };
+  for (const limit of [0xff, 0xffff]) {
+    for (let length = limit - 30; length <= limit; length++)
+      assertSame({ type: 'put', revision: 2, previous: { ...entry, value: new Uint8Array(length).fill(7) } });
+  }
 });

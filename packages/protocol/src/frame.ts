@@ -5,8 +5,10 @@
 
 import { checkSize, encode } from './codec.ts';
 import { ProtocolError } from './error.ts';
-import { wireLimits } from './limits.ts';
+import { limits, wireLimits } from './limits.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
+import { ResultMessage } from './messages/requests.ts';
+import { Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
 import { Reader } from './schema/reader.ts';
 import { decodeExact, type Schema } from './schema/schema.ts';
@@ -38,9 +40,32 @@ export function encodeMemberMessage(message: MemberMessage): Uint8Array {
   return encodeMessage(MemberMessage, message, wireLimits.maxMemberFrameBytes);
 }
 
+/** A `ResultMessage` whose result is not encoded yet. */
+type ResultReply = Omit<ResultMessage, 'result'> & { readonly result: Result };
+
+const resultReply: Pick<Schema<ResultReply>, 'write'> = {
+  write({ id, result, stalenessMs }, writer) {
+    const { fields, tag } = ResultMessage.shape;
+    writer.array(4);
+    writer.integer(tag!.number);
+    fields['id']!.write(id, writer);
+    fields['stalenessMs']!.write(stalenessMs, writer);
+    checkSize({ length: writer.embedded(Result, result) }, limits.maxResponseBytes, 'result');
+  },
+};
+
+/** Returns the same as `encodeMemberMessage` after `encodeResult`, but copies the result once instead of three times. */
+export function encodeResultMessage(reply: ResultReply): Uint8Array {
+  return toFrame(encode(resultReply, reply, 'INTERNAL', 'result'));
+}
+
 function encodeMessage<T>(schema: Schema<T>, message: T, maxFrameBytes: number): Uint8Array {
   const view = encode(schema, message, 'INVALID_ARGUMENT', 'message');
   checkSize(view, maxFrameBytes - maxFrameHeaderBytes, 'message');
+  return toFrame(view);
+}
+
+function toFrame(view: Uint8Array): Uint8Array {
   const frame = messageSlabs.allocate(1 + view.length);
   frame[0] = singleHeader;
   frame.set(view, 1);

@@ -1,6 +1,5 @@
 import {
   type ClientMessage,
-  encodeResult,
   type Hello,
   negotiateVersion,
   ProtocolError,
@@ -105,14 +104,11 @@ export class ClientConnection {
       this.activity.count();
     const traced = this.#traced;
     const traceparent = traced !== null && 'id' in message && message.id === traced.id ? traced.traceparent : null;
-    this.#services.service.submit(this.client, message, { bytes, arrivedMs, traceparent, respond: this.#reply });
+    const envelope = { bytes, arrivedMs, traceparent, borrowsReply: true, respond: this.#reply };
+    this.#services.service.submit(this.client, message, envelope);
   }
 
-  readonly #reply = (reply: Reply): void => {
-    if (reply.type !== 'result') return this.outbox.add(reply);
-    const { id, result, stalenessMs } = reply;
-    this.outbox.add({ type: 'result', id, stalenessMs, result: encodeResult(result) });
-  };
+  readonly #reply = (reply: Reply): void => this.outbox.add(reply);
 
   #hello(hello: Hello, bytes: number): void {
     if (this.#state !== 'new') throw new ProtocolError('PROTOCOL', 'hello: received twice');

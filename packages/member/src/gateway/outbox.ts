@@ -1,10 +1,17 @@
-import { encodeMemberMessage, joinFrames, type MemberMessage, wireLimits } from '@conclave/protocol';
+import {
+  encodeMemberMessage,
+  encodeResultMessage,
+  joinFrames,
+  type MemberMessage,
+  wireLimits,
+} from '@conclave/protocol';
 import { costMs } from '../admission/cost.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import type { Throttle } from '../admission/throttle.ts';
 import type { ClientSocket, Clock, Timers } from '../environment.ts';
 import type { Corkable } from '../replication/replication.ts';
+import type { Reply } from '../service/calls.ts';
 import { bounds } from '../settings.ts';
 
 /** Size of the header that precedes the messages of a frame. */
@@ -45,9 +52,9 @@ export class Outbox {
   }
 
   /** Encodes the message immediately, so that frame sizes are exact and an encoding error reaches the caller. */
-  add(message: MemberMessage): void {
+  add(message: Exclude<MemberMessage, { type: 'result' }> | Reply): void {
     if (this.#isClosed) return;
-    const bytes = encodeMemberMessage(message);
+    const bytes = message.type === 'result' ? encodeResultMessage(message) : encodeMemberMessage(message);
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
     if (isFull || this.#bytes + bytes.length > bounds.clientFrameBytes - frameHeaderBytes) this.flush();
     if (this.#messages.push(bytes) === 1) this.#services.flusher.add(this);

@@ -46,6 +46,8 @@ export interface Envelope {
   readonly arrivedMs?: number | null;
   /** W3C trace context. */
   readonly traceparent?: string | null;
+  /** Whether `respond` keeps nothing of the reply, which saves a copy of its values. */
+  readonly borrowsReply?: boolean;
   /** Receives the reply, possibly before `submit` returns. If it throws, it next gets that error. */
   readonly respond: (reply: Reply) => void;
 }

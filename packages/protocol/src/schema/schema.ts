@@ -46,7 +46,7 @@ const sharedWriter = new Writer();
 const sharedReader = new Reader();
 
 /** Encodes `value` into a shared buffer. Copy the result before encoding anything else. */
-export function encodeToView<T>(schema: Schema<T>, value: T): Uint8Array {
+export function encodeToView<T>(schema: Pick<Schema<T>, 'write'>, value: T): Uint8Array {
   sharedWriter.begin();
   schema.write(value, sharedWriter);
   return sharedWriter.view();

@@ -5,6 +5,7 @@ const initialLength = 8_192;
 const maxRetainedLength = 4_194_304;
 /** Size of the longest header: a type byte and a 64-bit integer. */
 const maxHeaderLength = 9;
+const longBytesHeaderLength = 5;
 
 /**
  * Writes the MessagePack subset of this protocol into one reusable buffer.
@@ -58,13 +59,31 @@ export class Writer {
   }
 
   bytes(value: Uint8Array): void {
-    const length = value.length;
-    this.#reserve(maxHeaderLength + length);
+    this.#reserve(maxHeaderLength + value.length);
+    this.#bytesHeader(value.length);
+    this.#bytes.set(value, this.#length);
+    this.#length += value.length;
+  }
+
+  /** Like `bytes` with the encoding of `value`, but encodes it in place. Returns the length of that encoding. */
+  embedded<T>(schema: { write(value: T, writer: Writer): void }, value: T): number {
+    this.#reserve(maxHeaderLength);
+    const headerStart = this.#length;
+    const start = headerStart + longBytesHeaderLength;
+    this.#length = start;
+    schema.write(value, this);
+    const length = this.#length - start;
+    this.#length = headerStart;
+    this.#bytesHeader(length);
+    if (this.#length < start) this.#bytes.copyWithin(this.#length, start, start + length);
+    this.#length += length;
+    return length;
+  }
+
+  #bytesHeader(length: number): void {
     if (length <= 0xff) this.#header(0xc4, length, 1);
     else if (length <= 0xffff) this.#header(0xc5, length, 2);
     else this.#header(0xc6, length, 4);
-    this.#bytes.set(value, this.#length);
-    this.#length += length;
   }
 
   /** Appends a value that is already encoded. */

@@ -21,7 +21,11 @@ export interface FirstByRevision {
   readonly max: number;
 }
 
-type RangeQuery = Range & { readonly first?: FirstByRevision };
+type RangeQuery = Range & {
+  readonly first?: FirstByRevision;
+  /** The caller keeps nothing of the result, so its values may be views of the cache. */
+  readonly isLent?: boolean;
+};
 
 /** Reads a range at `operation.revision`, by default the current one. Throws FUTURE_REVISION or COMPACTED. */
 export function queryRange(state: State, operation: RangeQuery): RangeResult {
@@ -175,13 +179,13 @@ class Page {
   #bytes = 0;
   #cachedBytes = 0;
   readonly #state: State;
-  readonly #operation: Range;
+  readonly #operation: RangeQuery;
   /** Number of keys in the range. */
   readonly #count: number;
   readonly #maxEntries: number;
   readonly #maxBytes: number;
 
-  constructor(state: State, operation: Range, count: number, maxBytes: number) {
+  constructor(state: State, operation: RangeQuery, count: number, maxBytes: number) {
     this.#state = state;
     this.#operation = operation;
     this.#count = count;
@@ -206,20 +210,24 @@ class Page {
     const position = this.#versions.push(version) - 1;
     this.isFull = this.#versions.length === this.#maxEntries;
     if (!withValue) return false;
-    if (this.#operation.range.end === null) this.#read[position] = withoutSegment(keys.borrowValue(version));
+    const { isLent = false, range } = this.#operation;
+    if (range.end === null)
+      this.#read[position] = isLent ? keys.borrowValue(version) : withoutSegment(keys.borrowValue(version));
     else if (keys.isCached(version)) this.#cachedBytes += keys.valueBytes(version);
     else this.#read[position] = keys.value(version, bytes * this.#count > maxCachedRangeBytes);
     return position in this.#read;
   }
 
-  /** The values of a range share one buffer. Views of the cache could retain segments that it has evicted. */
+  /** Unless they are lent, the values share one buffer. Views of the cache could retain segments that it has evicted. */
   #entries(): KeyValue[] {
     const { keys } = this.#state;
-    const shared = this.#cachedBytes === 0 ? noBytes : new Uint8Array(this.#cachedBytes);
+    const { isLent = false } = this.#operation;
+    const shared = isLent || this.#cachedBytes === 0 ? noBytes : new Uint8Array(this.#cachedBytes);
     let offset = 0;
     return this.#versions.map((version, position) => {
       const read = this.#read[position] ?? null;
       if (read !== null || !this.#sendsValue(version)) return keys.entry(version, read);
+      if (isLent) return keys.entry(version, keys.borrowValue(version));
       shared.set(keys.borrowValue(version), offset);
       return keys.entry(version, shared.subarray(offset, (offset += keys.valueBytes(version))));
     });

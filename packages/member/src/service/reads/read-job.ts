@@ -28,6 +28,8 @@ export interface ReadServices extends Pick<MemberContext, 'clock' | 'machine'> {
 /** Size of a transaction with a few steps. Decoded, a larger one can take fifty times its size, so it waits encoded. */
 const maxDecodedBytes = 128;
 
+const lent = { isLent: true } as const;
+
 /** Evaluates a query. A large one takes several steps, and other clients get their turn in between. */
 export class ReadJob implements Job {
   readonly request: Request;
@@ -52,6 +54,7 @@ export class ReadJob implements Job {
     this.#services = services;
     this.#query = query.type === 'txn' && call.operation.length > maxDecodedBytes ? copyViews(call.operation) : query;
     if (query.type === 'range' && call.first !== undefined) this.#query = Object.assign(query, { first: call.first });
+    if (query.type === 'range' && request.envelope.borrowsReply === true) Object.assign(query, lent);
     request.client.charge(costMs.read);
   }
 
