@@ -20,6 +20,8 @@ const apis = ['SDK', 'etcd API'] as const;
 type Api = (typeof apis)[number];
 
 const floorKinds = { put: 'write', cas: 'write', get: 'read', list: 'read', watch: 'watch' } as const;
+/** Each run needs only to connect, because all systems are warmed up once. */
+const warmupSeconds = 0.5;
 /** The floor has little code for V8 to optimize. */
 const floorJitSeconds = 2;
 
@@ -80,7 +82,7 @@ export async function compareSizes(options: SizesOptions): Promise<LoadsReport> 
 async function compare(selected: Workload, options: SizesOptions): Promise<LoadsReport> {
   const { keys, name, outstanding, targets, valueBytes, work } = selected;
   const { directory, generator, rounds } = options;
-  const size = { ...options.size, keys, valueBytes };
+  const size = { ...options.size, keys, valueBytes, warmupSeconds };
   await using etcd = await EtcdCluster.start(options.etcd, directory);
   await using ours = await DevCluster.start(directory, { flags: ['--etcd'] });
   await using floor = await startFloor(directory, valueBytes, work === 'list' ? keys : 1);
