@@ -1,5 +1,5 @@
 import type { ClientConnection, Member } from '@conclave/member';
-import { ClientFrameReader, type ClientMessage, type MemberMessage } from '@conclave/protocol';
+import { ClientFrameReader, type ClientMessage, encodeResult, type MemberMessage } from '@conclave/protocol';
 import type { MemberObserver } from '../observer.ts';
 
 /** A member's end of a client connection. */
@@ -33,7 +33,8 @@ export function tap(
   const { outbox } = connection;
   const add = outbox.add.bind(outbox);
   outbox.add = (message) => {
-    if (!outbox.isClosed) for (const observer of observers) observer.onSent?.(tapped, message, member.applied);
+    const sent = message.type === 'result' ? { ...message, result: encodeResult(message.result) } : message;
+    if (!outbox.isClosed) for (const observer of observers) observer.onSent?.(tapped, sent, member.applied);
     add(message);
   };
   return (frame) => {
