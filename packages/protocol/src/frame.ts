@@ -54,7 +54,7 @@ const resultReply: Pick<Schema<ResultReply>, 'write'> = {
   },
 };
 
-/** Returns the same as `encodeMemberMessage` after `encodeResult`, but copies the result once instead of three times. */
+/** Like `encodeMemberMessage` after `encodeResult`, but copies the result once instead of three times. */
 export function encodeResultMessage(reply: ResultReply): Uint8Array {
   return toFrame(encode(resultReply, reply, 'INTERNAL', 'result'));
 }

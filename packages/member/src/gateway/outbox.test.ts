@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeMemberFrame, type MemberMessage, ProtocolError, wireLimits } from '@conclave/protocol';
+import {
+  decodeMemberFrame,
+  type KeepaliveResponse,
+  ProtocolError,
+  type WatchProgress,
+  wireLimits,
+} from '@conclave/protocol';
 import { AdmissionWorld } from '../../testing/event-loop.ts';
 import type { Account } from '../admission/pool.ts';
 import { bounds } from '../settings.ts';
@@ -34,13 +40,13 @@ function setUp(): Fixture {
   return { outbox, output, socket, frames: socket.frames, turn: () => world.turn() };
 }
 
-const progress = (revision: number): MemberMessage => ({
+const progress = (revision: number): WatchProgress => ({
   type: 'watchProgress',
   watches: [1],
   revision,
   hasQuorum: true,
 });
-const keepalive = (id: number): MemberMessage => ({
+const keepalive = (id: number): KeepaliveResponse => ({
   type: 'keepaliveResponse',
   lost: [],
   defaultTtlMs: 15_000,

@@ -218,7 +218,7 @@ class Page {
     return position in this.#read;
   }
 
-  /** Unless they are lent, the values share one buffer. Views of the cache could retain segments that it has evicted. */
+  /** Unless they are lent, the values share one buffer, because views could retain evicted segments of the cache. */
   #entries(): KeyValue[] {
     const { keys } = this.#state;
     const { isLent = false } = this.#operation;
