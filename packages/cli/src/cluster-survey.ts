@@ -142,7 +142,7 @@ export function agree(a: ClusterStatus, b: ClusterStatus): boolean {
   return a.clusterId === b.clusterId && a.leader === b.leader;
 }
 
-/** Whether restores have made two clusters out of one. Clients accept either. */
+/** Returns whether a restore has split one cluster into these two. Clients would connect to either. */
 export function areSplit(a: ClusterStatus, b: ClusterStatus): boolean {
   return a.clusterId !== b.clusterId && originalClusterId(a.clusterId) === originalClusterId(b.clusterId);
 }

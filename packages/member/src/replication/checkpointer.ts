@@ -63,7 +63,7 @@ export class Checkpointer {
     });
   }
 
-  /** Whether applying must wait for the checkpoint in progress, because changes stay in memory until they are saved. */
+  /** True if too many unsaved changes are in memory. Applying must then wait for the checkpoint in progress. */
   get isBehind(): boolean {
     return this.#running !== null && this.#dirtyBytes >= this.#context.tuning.maxDirtyBytes;
   }

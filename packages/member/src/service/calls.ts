@@ -46,7 +46,7 @@ export interface Envelope {
   readonly arrivedMs?: number | null;
   /** W3C trace context. */
   readonly traceparent?: string | null;
-  /** Whether `respond` keeps nothing of the reply, which saves a copy of its values. */
+  /** Set this if `respond` encodes the reply at once. Its values are then not copied out of the cache. */
   readonly borrowsReply?: boolean;
   /** Receives the reply, possibly before `submit` returns. If it throws, it next gets that error. */
   readonly respond: (reply: Reply) => void;
