@@ -39,7 +39,12 @@ export function stubContext(overrides: DeepPartial<MemberContext> = {}): MemberC
 
 /** Returns a messenger that passes each outgoing message to `onSend`. Every request has ID 1. */
 export function stubMessenger(onSend: (message: PeerMessage) => void = ignore): PeerMessenger {
-  return stub<PeerMessenger>({ on: ignore, nextRequestId: () => 1, send: (_, message) => onSend(message) });
+  return stub<PeerMessenger>({
+    on: ignore,
+    nextRequestId: () => 1,
+    bulkBacklogBytes: () => 0,
+    send: (_, message) => onSend(message),
+  });
 }
 
 export const idleDriver: Pick<RaftDriver, 'push' | 'wake'> = { push: ignore, wake: ignore };

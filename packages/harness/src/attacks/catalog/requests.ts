@@ -1,5 +1,5 @@
 // Requests sent as fast as members read them.
-import { limits, type MemberMessage, type Mutation, wireLimits } from '@conclave/protocol';
+import { limits, type MemberMessage, type Mutation, type Put, rangeQuery, wireLimits } from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';
 import { encodeFrame, type Request, useConnections } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
@@ -22,9 +22,9 @@ function repeatMutation(count: number, operation: Mutation): readonly Request[] 
   return Array.from({ length: count }, (_, index) => mutate(index + 1, { by: 'none' }, operation));
 }
 
-function buildPut(valueBytes: number): Mutation {
+function buildPut(valueBytes: number, key = 'hostile'): Put {
   const value = Buffer.alloc(valueBytes);
-  return { type: 'put', key: Buffer.from('hostile'), value, lease: null, returnPrevious: false };
+  return { type: 'put', key: Buffer.from(key), value, lease: null, returnPrevious: false };
 }
 
 export const smallWrites: Attack = {
@@ -46,25 +46,24 @@ export const expensiveTransactions: Attack = {
   summary: 'sends transactions that count all keys 1,000 times each, on 2 connections to each member',
   evidence: [{ received: 'result' }],
   run: async (target) => {
-    const count = {
-      type: 'range',
-      range: { key: new Uint8Array(), end: new Uint8Array() },
-      revision: null,
-      limit: 0,
-      order: 'ascending',
-      keysOnly: false,
-      countOnly: true,
-      modifiedSince: null,
-    } as const;
-    const put = {
-      type: 'put',
-      key: Buffer.from('hostile'),
-      value: Buffer.alloc(1),
-      lease: null,
-      returnPrevious: false,
-    } as const;
+    const count = rangeQuery({ key: new Uint8Array(), end: new Uint8Array() }, { countOnly: true });
     const counts = Array.from({ length: 1_000 }, () => count);
-    await flood(target, 2, repeatMutation(20, { type: 'txn', compares: [], then: [put, ...counts], else: [] }));
+    await flood(target, 2, repeatMutation(20, { type: 'txn', compares: [], then: [buildPut(1), ...counts], else: [] }));
+  },
+};
+
+export const shiftedReads: Attack = {
+  name: 'shifted-reads',
+  summary: 'sends transactions that read one byte when they arrive, and 1 MB when they are applied',
+  evidence: [{ received: 'result' }],
+  run: async (target) => {
+    const [small, large] = [buildPut(1, 'shifted/1'), buildPut(1_000_000, 'shifted/2')];
+    const readFirst = rangeQuery({ key: small.key, end: Buffer.from('shifted0') }, { limit: 1 });
+    const read: Mutation = { type: 'txn', compares: [], then: [buildPut(1), readFirst], else: [] };
+    const uncover: Mutation = { type: 'delete', range: { key: small.key, end: null }, returnPrevious: false };
+    const operations = [large, uncover, ...Array.from({ length: 200 }, () => read), small];
+    const requests = operations.map((operation, index) => mutate(index + 1, { by: 'none' }, operation));
+    await flood(target, 4, requests);
   },
 };
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
-import { encodeCommand } from '@conclave/protocol';
+import { encodeCommand, encodeOperation, rangeQuery } from '@conclave/protocol';
 import { leadership, stub, stubContext, stubMessenger } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
@@ -13,10 +13,11 @@ import { WritePipeline } from './write-pipeline.ts';
 
 const bytesOfEach = 100_000;
 const count = 100;
+const ignore = (): void => {};
 
 function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerMessage) => void): WritePipeline {
   const stamp = { clusterTimeMs: 0, wallTimeMs: 0 };
-  const context = stubContext({ clock, machine: { level: 1 } });
+  const context = stubContext({ clock, machine: { level: 1, estimateResponseBytes: () => 0 } });
   const writes = new WritePipeline(context, {
     driver: { wake },
     transfers: { isInProgress: false },
@@ -39,11 +40,10 @@ function operationOf(bytes: number): Uint8Array {
 /** Submits a write on a new connection. */
 function submit(
   writes: WritePipeline,
-  bytes: number,
+  operation: Uint8Array,
   deadlineMs: number,
   respond: (result: MutationResult) => void,
 ): void {
-  const operation = operationOf(bytes);
   const intent = {
     identity: { by: 'none' },
     author: null,
@@ -95,11 +95,25 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
   assert.deepEqual(turns, [42, 42, 16]);
 });
 
+test('a transaction that reads a range counts as large in both windows, although the range is empty now', () => {
+  const read = rangeQuery({ key: Uint8Array.of(1), end: Uint8Array.of(2) }, { limit: 1 });
+  const operation = encodeOperation({ type: 'txn', compares: [], then: [read], else: [] });
+  const pass = (leads: boolean): number => {
+    let forwarded = 0;
+    const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore, () => forwarded++);
+    if (!leads) writes.leadershipChanged(leadership(2));
+    for (let i = 0; i < count; i++) submit(writes, operation, 1_000, ignore);
+    return writes.takeProposals(defaultTuning.maxProposalsPerTurn).length + forwarded;
+  };
+  assert.deepEqual({ proposed: pass(true), forwarded: pass(false) }, { proposed: 29, forwarded: 15 });
+});
+
 test('an overdue write is not proposed, even before the sweep has run', () => {
   let nowMs = 0;
   const writes = leaderPipeline({ nowMs: () => nowMs, wallMs: () => 0 }, () => {});
   const responses: MutationResult[] = [];
-  for (const deadlineMs of [1_000, 3_000]) submit(writes, 100, deadlineMs, (result) => responses.push(result));
+  for (const deadlineMs of [1_000, 3_000])
+    submit(writes, operationOf(100), deadlineMs, (result) => responses.push(result));
   nowMs = 2_000;
   assert.equal(writes.takeProposals(defaultTuning.maxProposalsPerTurn).length, 1);
   assert.deepEqual(
