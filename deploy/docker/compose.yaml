@@ -2,7 +2,7 @@
 name: conclave
 
 x-member: &member
-  image: ghcr.io/OWNER/REPOSITORY:1.0.0-rc.1
+  image: ghcr.io/OWNER/REPOSITORY:1.0.0-rc.2
   restart: unless-stopped
   stop_grace_period: 15s
   mem_limit: 1g
