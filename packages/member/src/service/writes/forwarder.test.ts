@@ -283,6 +283,18 @@ test('writes wait while the socket buffer is full, and continue when it has drai
   assert.deepEqual([world.applied, world.log.length], [1, 1]);
 });
 
+test('a write that has timed out keeps its room in the window until the leader responds or is silent for too long', () => {
+  const world = new World(125 * megabyte);
+  world.losesResponse = () => true;
+  world.writes.leadershipChanged(leadership(leader));
+  const keepWriting = (): void => world.write(`${world.nowMs}`, newClient(), megabyte, keepWriting, world.nowMs + 100);
+  for (let i = 0; i < 10; i++) keepWriting();
+  world.run(defaultTuning.forwardTimeoutMs);
+  assert.equal(world.log.length, 5);
+  world.run(60_000, () => world.log.length > 5);
+  assert.ok(world.log.length > 5);
+});
+
 test('a write whose response is lost is retried, whether or not other responses arrive', () => {
   for (const isLost of [(index: number) => index === 3, (index: number) => index <= 10]) {
     const world = new World(125 * megabyte);

@@ -9,7 +9,10 @@ import type { Tuning } from '../../tuning.ts';
 import type { Mutation } from './mutation.ts';
 
 interface Forwarded {
-  readonly mutation: Mutation;
+  /** `null` once the write has been given up. */
+  mutation: Mutation | null;
+  readonly bytes: number;
+  readonly share: number;
   readonly sentAtMs: number;
   /** When a sweep first noticed that the leader had acknowledged a later request. */
   overtakenMs: number | null;
@@ -28,7 +31,7 @@ export class Forwarder {
   readonly #inFlight = new IdMap<Forwarded>();
   #bytes = 0;
   #share = 0;
-  /** Time of the leader's last response, including responses to abandoned requests. */
+  /** Time of the leader's last response, including responses to requests that counted as lost. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
 
@@ -41,7 +44,7 @@ export class Forwarder {
   /** Returns the free share of the window. It can be negative, because the last write may exceed the window. */
   freeShare(leader: MemberId): number {
     const { forwardWindowBytes, forwardWindowRequests } = this.#tuning;
-    // Abandoned requests may still fill the socket buffer, and the transport would drop new frames behind them.
+    // Requests that count as lost may still fill the socket buffer, and the transport would drop frames behind them.
     if (this.#messenger.bulkBacklogBytes(leader) > forwardWindowBytes) return 0;
     return this.#inFlight.size >= forwardWindowRequests ? 0 : 1 - this.#share;
   }
@@ -56,13 +59,14 @@ export class Forwarder {
     const request = this.#messenger.nextRequestId();
     mutation.trace?.enter('forward');
     mutation.unresolvedAttempts++;
-    this.#bytes += mutation.bytes;
-    this.#share += this.shareOf(mutation);
-    this.#inFlight.set(request, { mutation, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
+    const [bytes, share] = [mutation.bytes, this.shareOf(mutation)];
+    this.#bytes += bytes;
+    this.#share += share;
+    this.#inFlight.set(request, { mutation, bytes, share, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
     this.#messenger.send(leader, { type: 'forward', request, command });
   }
 
-  /** Records the leader's response. Returns the write, or `null` if it is no longer in flight. */
+  /** Records the leader's response. Returns the write, or `null` if it was given up or counted as lost. */
   acknowledge(request: PeerRequestId): Mutation | null {
     this.#lastResponseMs = this.#clock.nowMs();
     const forwarded = this.#inFlight.get(request);
@@ -74,11 +78,23 @@ export class Forwarder {
   }
 
   items(): readonly Mutation[] {
-    return this.#inFlight.values().map(({ mutation }) => mutation);
+    return this.#inFlight.values().flatMap(({ mutation }) => mutation ?? []);
   }
 
+  /** Gives writes up. They keep their room in the window, because the leader still has them. */
   remove(matches: (mutation: Mutation) => boolean): Mutation[] {
-    return this.#removeWhere(({ mutation }) => matches(mutation));
+    const removed: Mutation[] = [];
+    for (const forwarded of this.#inFlight.values()) {
+      if (forwarded.mutation === null || !matches(forwarded.mutation)) continue;
+      removed.push(forwarded.mutation);
+      forwarded.mutation = null;
+    }
+    return removed;
+  }
+
+  /** Empties the window and returns its writes, because no response will arrive. */
+  clear(): Mutation[] {
+    return this.#removeWhere(() => true);
   }
 
   /**
@@ -91,7 +107,7 @@ export class Forwarder {
     const inFlightBytes = Math.min(this.#bytes, peerFrameBytes + limits.maxOperationBytes);
     const silenceMs = forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
-      if (!forwarded.mutation.isRetryable) return false;
+      if (forwarded.mutation?.isRetryable === false) return false;
       if (request > this.#newestAcknowledged)
         return nowMs - Math.max(forwarded.sentAtMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;
@@ -104,14 +120,14 @@ export class Forwarder {
     for (const [request, forwarded] of this.#inFlight.entries()) {
       if (!matches(forwarded, request)) continue;
       this.#forget(request, forwarded);
-      removed.push(forwarded.mutation);
+      if (forwarded.mutation !== null) removed.push(forwarded.mutation);
     }
     return removed;
   }
 
-  #forget(request: PeerRequestId, { mutation }: Forwarded): void {
+  #forget(request: PeerRequestId, { bytes, share }: Forwarded): void {
     this.#inFlight.delete(request);
-    this.#bytes -= mutation.bytes;
-    this.#share -= this.shareOf(mutation);
+    this.#bytes -= bytes;
+    this.#share -= share;
   }
 }

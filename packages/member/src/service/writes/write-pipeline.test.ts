@@ -8,7 +8,7 @@ import type { Admission } from '../../admission/admission.ts';
 import type { Clock } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { defaultTuning } from '../../tuning.ts';
-import { Mutation, type MutationResult, type WriteWindow } from './mutation.ts';
+import { type Intent, Mutation, type MutationResult, type WriteWindow } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
 const bytesOfEach = 100_000;
@@ -37,6 +37,15 @@ function operationOf(bytes: number): Uint8Array {
   return operation;
 }
 
+function intentOf(operation: Uint8Array): Intent {
+  const absent = { author: null, reason: null, emergency: null, flow: null, rulesIndex: null, review: null };
+  return { ...absent, identity: { by: 'none' }, operation };
+}
+
+function forward(writes: WritePipeline, peer: number, operation: Uint8Array): void {
+  writes.handleForward(peer as MemberId, { type: 'forward', request: 1, command: encodeCommand(intentOf(operation)) });
+}
+
 /** Submits a write on a new connection. */
 function submit(
   writes: WritePipeline,
@@ -44,19 +53,9 @@ function submit(
   deadlineMs: number,
   respond: (result: MutationResult) => void,
 ): void {
-  const intent = {
-    identity: { by: 'none' },
-    author: null,
-    reason: null,
-    emergency: null,
-    flow: null,
-    rulesIndex: null,
-    review: null,
-    operation,
-  } as const;
   writes.submit(
     new Mutation(
-      intent,
+      intentOf(operation),
       { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client: {}, respond },
       deadlineMs,
     ),
@@ -66,20 +65,7 @@ function submit(
 test('a leader limits the bytes that it proposes per turn, and schedules more turns for the rest', () => {
   let wakes = 0;
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
-  const operation = operationOf(bytesOfEach);
-  const intent = {
-    identity: { by: 'none' },
-    author: null,
-    reason: null,
-    emergency: null,
-    flow: null,
-    rulesIndex: null,
-    review: null,
-    operation,
-  } as const;
-  for (let request = 0; request < count; request++) {
-    writes.handleForward(2 as MemberId, { type: 'forward', request, command: encodeCommand(intent) });
-  }
+  for (let i = 0; i < count; i++) forward(writes, 2 + (i % 2), operationOf(bytesOfEach));
   const turns: number[] = [];
   for (let proposed = 0; proposed < count; ) {
     wakes = 0;
@@ -93,6 +79,25 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
     assert.equal(wakes > 0, proposed < count, 'there is another turn as long as something waits');
   }
   assert.deepEqual(turns, [42, 42, 16]);
+});
+
+test('a leader declines what a peer forwards beyond two windows, and still accepts the writes of other peers', () => {
+  const sent: PeerMessage[] = [];
+  const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore, (message) => sent.push(message));
+  for (let i = 0; i < count; i++) forward(writes, 2, operationOf(1_000_000));
+  forward(writes, 3, operationOf(1_000_000));
+  assert.equal(writes.pendingCount, 9 + 1);
+  const declined = { type: 'declined', request: 1, code: 'OVERLOADED', message: '' };
+  assert.deepEqual(sent, Array(count - 9).fill(declined));
+});
+
+test('a peer gets as much of a batch as all connections of the leader together', () => {
+  const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore);
+  for (let i = 0; i < count; i++) submit(writes, operationOf(bytesOfEach), 1_000, ignore);
+  for (let i = 0; i < count; i++) forward(writes, 2, operationOf(bytesOfEach / 2));
+  const batch = writes.takeProposals(defaultTuning.maxProposalsPerTurn);
+  const local = batch.filter(({ data }) => data.length > bytesOfEach).length;
+  assert.deepEqual({ local, forwarded: batch.length - local }, { local: 21, forwarded: 42 });
 });
 
 test('a transaction that reads a range counts as large in both windows, although the range is empty now', () => {

@@ -14,7 +14,6 @@ import {
   supportedLevels,
 } from '@conclave/protocol';
 import type { Admission } from '../../admission/admission.ts';
-import { FairQueue, type Source } from '../../admission/fair-queue.ts';
 import { type Leadership, type LocalLeader, type MemberContext, type Timestamps } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
@@ -31,6 +30,7 @@ import { Forwarder } from './forwarder.ts';
 import { clientOf, IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
 import { Reviews } from './reviews.ts';
 import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
+import { WriteQueue } from './write-queue.ts';
 
 interface WriteDependencies {
   readonly driver: Pick<RaftDriver, 'wake'>;
@@ -77,7 +77,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   readonly #driver: WriteDependencies['driver'];
   readonly #transfers: WriteDependencies['transfers'];
   readonly #messenger: PeerMessenger;
-  readonly #queue = new FairQueue<Mutation>(({ bytes }) => bytes);
+  readonly #queue: WriteQueue;
   /** Proposals of the current turn that Raft has not accepted or rejected yet. */
   #proposing = new IdMap<readonly Mutation[]>();
   readonly #pacer: BatchPacer;
@@ -97,6 +97,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#driver = driver;
     this.#transfers = transfers;
     this.#messenger = messenger;
+    this.#queue = new WriteQueue(context.tuning);
     this.#pacer = new BatchPacer(context, () => driver.wake());
     this.#forwarder = new Forwarder(context, messenger);
     this.#reviews = new Reviews(context, admission, (mutation, outcome) => this.#reviewed(mutation, outcome));
@@ -134,6 +135,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   handleForward(peer: MemberId, { command, request }: Packed<'forward'>): void {
+    if (!this.#queue.hasRoomFor(peer))
+      return this.#messenger.send(peer, { type: 'declined', request, code: 'OVERLOADED', message: '' });
     const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     try {
       const mutation = new Mutation(decodeCommand(command), { from: 'peer', peer, request }, deadlineMs);
@@ -148,7 +151,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #enqueue(mutation: Mutation): void {
     if (mutation.isSettled) return;
     mutation.trace?.enter('queue');
-    this.#queue.add(sourceOf(mutation), mutation);
+    this.#queue.add(mutation);
     this.#driver.wake();
   }
 
@@ -177,7 +180,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     const roomMs = maxUnappliedMs - this.#unapplied.workMs;
     const roomBytes = leader.space.headroomBytes - this.#unapplied.memoryBytes;
     if (roomMs <= 0 || roomBytes <= 0 || this.#transfers.isInProgress) return [];
-    if (!this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
+    if (!this.#pacer.isDue(this.#queue.length, this.#queue.bytes)) return [];
     const shareOfBatch = ({ bytes, worstCost }: Mutation): number =>
       Math.max(bytes / maxProposedBytesPerTurn, worstCost.workMs / roomMs, worstCost.memoryBytes / roomBytes);
     const batch = this.#dequeue(max, 1, shareOfBatch).filter((mutation) => {
@@ -275,7 +278,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     const { from } = mutation.origin;
     if (reason === 'transferring' || (reason === 'overloaded' && from === 'leader')) {
       // Do not wake the driver: an immediate retry would be rejected again.
-      this.#queue.add(sourceOf(mutation), mutation);
+      this.#queue.add(mutation);
     } else if (reason === 'overloaded') this.#reject(mutation, 'OVERLOADED');
     else if (from === 'client') this.#enqueue(mutation);
     else this.#decline(mutation, 'NOT_LEADER');
@@ -331,9 +334,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   #takeForwarded(peer: MemberId, request: PeerRequestId): Mutation | null {
     if (peer !== this.#leaderId) return null;
-    const mutation = this.#forwarder.acknowledge(request);
-    if (mutation !== null) this.#wakeIfQueued();
-    return mutation;
+    this.#wakeIfQueued();
+    return this.#forwarder.acknowledge(request);
   }
 
   leadershipChanged({ leaderId, local }: Leadership): void {
@@ -394,7 +396,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #retryForwarded(): void {
-    for (const mutation of this.#forwarder.remove(() => true)) this.#retry(mutation);
+    for (const mutation of this.#forwarder.clear()) this.#retry(mutation);
   }
 
   #retry(mutation: Mutation): void {
@@ -434,7 +436,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   /** The places where a write can wait between turns. */
-  get #stages(): readonly Pick<FairQueue<Mutation>, 'items' | 'remove'>[] {
+  get #stages(): readonly Pick<WriteQueue, 'items' | 'remove'>[] {
     return [this.#queue, this.#forwarder, this.waiters, this.#reviews];
   }
 
@@ -466,10 +468,4 @@ export class WritePipeline implements ProposalSource, CommitListener {
     if (origin.from === 'peer')
       this.#messenger.send(origin.peer, { type: 'declined', request: origin.request, code, message });
   }
-}
-
-/** Each client is a source of the fair queue. So is each peer, which has already interleaved its own clients. */
-function sourceOf({ origin }: Mutation): Source {
-  if (origin.from === 'client') return origin.client;
-  return origin.from === 'peer' ? origin.peer : 'leader';
 }
