@@ -2,7 +2,7 @@ export type { AccessRules } from './access/rules.ts';
 export { validateIssuer } from './access/validation.ts';
 export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
-export { maxCachedResponseBytes, maxTxnResponseBytes } from './bounds.ts';
+export { maxCachedResponseBytes, maxComparedBytes, maxTxnResponseBytes } from './bounds.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
 export type { Digest } from './encoding/digest.ts';
 export { fromLatin1, toLatin1 } from './encoding/key-bytes.ts';

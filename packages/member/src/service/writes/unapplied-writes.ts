@@ -1,7 +1,8 @@
 import type { Index } from '@conclave/core';
-import { type ClientOperation, type Command, isClientOperation } from '@conclave/protocol';
+import { type ClientOperation, type Command, isClientOperation, limits, type Txn } from '@conclave/protocol';
 import {
   estimateKeyMemory,
+  maxComparedBytes,
   maxInflatedResponseBytes,
   maxTxnResponseBytes,
   returnsEntries,
@@ -9,6 +10,7 @@ import {
 } from '@conclave/state-machine';
 import { costMs, stepsOf, writeCostMs } from '../../admission/cost.ts';
 import { decodeKnown } from '../../decode-known.ts';
+import type { Clock } from '../../environment.ts';
 
 /** The work of applying writes, and the memory that they add to the state. */
 export interface Cost {
@@ -37,7 +39,25 @@ function worstReadMs(operation: ClientOperation, machine: Estimator): number {
   const steps = operation.type === 'txn' ? [...operation.then, ...operation.else] : [];
   const readsRange = steps.some((step) => step.type === 'range' && step.range.end !== null && !step.countOnly);
   const bytes = readsRange ? maxTxnResponseBytes : machine.estimateResponseBytes(operation);
-  return (returnsEntries(operation) ? costMs.recentValue : 0) + bytes * costMs.storedByte;
+  const comparedBytes = operation.type === 'txn' ? worstComparedBytes(operation) : 0;
+  return (returnsEntries(operation) ? costMs.recentValue : 0) + (bytes + comparedBytes) * costMs.storedByte;
+}
+
+/** A test for equality reads a value only if it is as long as the operand, which the write's own bytes pay for. */
+function worstComparedBytes({ compares }: Txn): number {
+  const ordering = compares.filter((compare) => compare.target === 'value' && /[<>]/.test(compare.relation));
+  return Math.min(ordering.length * limits.maxValueBytes, maxComparedBytes);
+}
+
+/** A shorter delay says nothing about the estimate, because a garbage collection can cause it. */
+const minMeasuredMs = 100;
+const slowdownHalfLifeMs = 10_000;
+
+interface UnappliedEntry extends Cost {
+  readonly index: Index;
+  /** The estimated work of this entry and of those ahead of it, when it was proposed. */
+  readonly backlogMs: number;
+  committedAtMs: number | null;
 }
 
 /**
@@ -45,28 +65,65 @@ function worstReadMs(operation: ClientOperation, machine: Estimator): number {
  *
  * The pool `writes` cannot bound it. Each member estimates a write from the state that it has applied, and a write
  * returns its room when it times out or its client leaves.
+ *
+ * The worst cost is only a formula, and the machine may be slow or busy. So this also measures how long committed
+ * entries wait to be applied, and leaves less room if that is longer than estimated.
  */
-export class UnappliedWrites implements Cost {
-  workMs = 0;
+export class UnappliedWrites {
   memoryBytes = 0;
-  readonly #entries: (Cost & { readonly index: Index })[] = [];
+  readonly #clock: Clock;
+  readonly #entries: UnappliedEntry[] = [];
+  #workMs = 0;
+  /** The highest ratio of measured to estimated time, and when it was measured. It decays from there. */
+  #peak = { slowdown: 1, atMs: 0 };
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the estimated work that can be added, so that applying everything takes at most `maxMs`. */
+  roomMs(maxMs: number): number {
+    return maxMs / this.#slowdown - this.#workMs;
+  }
+
+  get #slowdown(): number {
+    const { atMs, slowdown } = this.#peak;
+    return slowdown === 1 ? 1 : Math.max(1, slowdown / 2 ** ((this.#clock.nowMs() - atMs) / slowdownHalfLifeMs));
+  }
 
   add(index: Index, writes: readonly { readonly worstCost: Cost }[]): void {
-    const entry = { index, workMs: 0, memoryBytes: 0 };
+    let [workMs, memoryBytes] = [0, 0];
     for (const { worstCost } of writes) {
-      entry.workMs += worstCost.workMs;
-      entry.memoryBytes += worstCost.memoryBytes;
+      workMs += worstCost.workMs;
+      memoryBytes += worstCost.memoryBytes;
     }
-    this.#entries.push(entry);
-    this.workMs += entry.workMs;
-    this.memoryBytes += entry.memoryBytes;
+    this.#workMs += workMs;
+    this.memoryBytes += memoryBytes;
+    this.#entries.push({ index, workMs, memoryBytes, backlogMs: this.#workMs, committedAtMs: null });
+  }
+
+  committedUpTo(index: Index): void {
+    const nowMs = this.#clock.nowMs();
+    for (const entry of this.#entries) {
+      if (entry.index > index) return;
+      entry.committedAtMs ??= nowMs;
+    }
   }
 
   appliedUpTo(index: Index): void {
     const first = this.#entries.findIndex((entry) => entry.index > index);
-    for (const { memoryBytes, workMs } of this.#entries.splice(0, first === -1 ? this.#entries.length : first)) {
-      this.workMs -= workMs;
+    const applied = this.#entries.splice(0, first === -1 ? this.#entries.length : first);
+    for (const { memoryBytes, workMs } of applied) {
+      this.#workMs -= workMs;
       this.memoryBytes -= memoryBytes;
     }
+    const last = applied.at(-1);
+    if (last !== undefined) this.#measure(last);
+  }
+
+  #measure({ backlogMs, committedAtMs }: UnappliedEntry): void {
+    const atMs = this.#clock.nowMs();
+    const slowdown = (atMs - (committedAtMs ?? atMs)) / Math.max(backlogMs, minMeasuredMs);
+    if (slowdown > this.#slowdown) this.#peak = { slowdown, atMs };
   }
 }

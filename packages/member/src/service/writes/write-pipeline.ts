@@ -90,7 +90,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #reconnectTimer: Cancel | null = null;
   #nextProposalId = 1;
   #pendingCount = 0;
-  #unapplied = new UnappliedWrites();
+  #unapplied: UnappliedWrites;
 
   constructor(context: MemberContext, { admission, driver, messenger, transfers }: WriteDependencies) {
     this.#context = context;
@@ -98,6 +98,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#transfers = transfers;
     this.#messenger = messenger;
     this.#queue = new WriteQueue(context.tuning);
+    this.#unapplied = new UnappliedWrites(context.clock);
     this.#pacer = new BatchPacer(context, () => driver.wake());
     this.#forwarder = new Forwarder(context, messenger);
     this.#reviews = new Reviews(context, admission, (mutation, outcome) => this.#reviewed(mutation, outcome));
@@ -177,7 +178,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
     const { maxProposedBytesPerTurn, maxUnappliedMs } = this.#context.tuning;
-    const roomMs = maxUnappliedMs - this.#unapplied.workMs;
+    const roomMs = this.#unapplied.roomMs(maxUnappliedMs);
     const roomBytes = leader.space.headroomBytes - this.#unapplied.memoryBytes;
     if (roomMs <= 0 || roomBytes <= 0 || this.#transfers.isInProgress) return [];
     if (!this.#pacer.isDue(this.#queue.length, this.#queue.bytes)) return [];
@@ -286,6 +287,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   committed(entries: readonly Entry[]): void {
     this.waiters.traceCommit(entries);
+    const last = entries.at(-1);
+    if (last !== undefined) this.#unapplied.committedUpTo(last.index);
   }
 
   appliedUpTo(index: Index): void {
@@ -342,7 +345,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#pacer.reset();
-    this.#unapplied = new UnappliedWrites();
+    this.#unapplied = new UnappliedWrites(this.#context.clock);
     this.#isDisconnected = false;
     this.#retryForwarded();
     this.#wakeIfQueued();
