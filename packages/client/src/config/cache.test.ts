@@ -126,6 +126,19 @@ test('a valid document in the cluster overrides the cache, and an invalid one do
   assert.equal(limits.fromCache, false);
 });
 
+for (const stored of [null, 'broken']) {
+  test(`the cache takes precedence over the default if the document is ${stored ?? 'missing'}`, async (context) => {
+    const harness = await Harness.start(context);
+    const { client } = await harness.client();
+    const { revision } = await client.put(stored === null ? 'other' : 'config/limits', 'broken');
+    const cache = new MemoryCache();
+    cache.text = saved('{"perSecond":5}', 0, revision);
+    await using limits = await client.config('limits', limitsSchema, { cache, default: { perSecond: 1 } });
+    await new Promise((resolve) => limits.on('invalid', resolve));
+    assert.deepEqual([limits.value.perSecond, limits.fromCache, cache.saves], [5, true, 0]);
+  });
+}
+
 for (const [problem, text] of [
   ['truncated', saved('{"perSecond":5}').slice(0, -3)],
   ['in an unknown format', '{"format":2}'],

@@ -33,6 +33,8 @@ class TrackedDocument {
   valid: ValidDocument | null = null;
   /** Issues of the stored version, or `null` if it is valid. */
   issues: readonly SchemaIssue[] | null = null;
+  /** Whether the cache had a version at startup. It counts as the last valid one, so the default does not apply. */
+  isCached = false;
   #entry: Entry | null | undefined;
 
   constructor(spec: DocumentSpec) {
@@ -41,12 +43,16 @@ class TrackedDocument {
 
   /** Whether the stored version is valid, or the default still applies. */
   get isUsable(): boolean {
-    return this.issues === null || (this.valid === null && this.spec.fallback !== null);
+    return this.issues === null || (!this.#wasValid && this.spec.fallback !== null);
   }
 
   /** Whether to emit `invalid`. A document that is missing and was never valid is not reported. */
   get isInvalid(): boolean {
-    return this.issues !== null && (this.#entry !== null || this.valid !== null);
+    return this.issues !== null && (this.#entry !== null || this.#wasValid);
+  }
+
+  get #wasValid(): boolean {
+    return this.valid !== null || this.isCached;
   }
 
   /** Validates a new version. Returns false if nothing changed. */
@@ -218,7 +224,10 @@ export class ConfigHandle<T> implements Config<T> {
   async #load(cache: ConfigCache): Promise<CacheContents | null> {
     try {
       const text = await cache.load();
-      return text === null ? null : await decodeCache(text, this.#shape.documents);
+      if (text === null) return null;
+      const contents = await decodeCache(text, this.#shape.documents);
+      for (const [index, document] of this.#documents.entries()) document.isCached = contents.documents[index] !== null;
+      return contents;
     } catch (error) {
       this.#cacheFailed(error);
       return null;
