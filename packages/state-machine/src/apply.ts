@@ -93,7 +93,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
       session = resolveSession(state, identity);
       checkOwner(session, principalOf(command));
       sequence = identity.sequence;
-      cached = findDuplicate(state, session, identity);
+      cached = findDuplicate(state, session, identity, operation);
       if (cached === null) checkEpoch(session, identity);
       if (restoreFullTtl(state, session)) renewals = [{ type: 'leaseTtlRestored', lease: session.id }];
     } else if (identity.by === 'key') {

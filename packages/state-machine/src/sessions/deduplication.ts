@@ -1,12 +1,13 @@
 // Recognizes duplicate requests by session and sequence number (Raft dissertation §6.3). A duplicate gets the cached
 // response and has no effect. Commands without a session use `idempotency-keys.ts`.
 
-import { type Identity, limits, type Operation, ProtocolError, unnumbered } from '@conclave/protocol';
+import { decodeOperation, type Identity, limits, type Operation, ProtocolError, unnumbered } from '@conclave/protocol';
 import { maxCachedBytesPerSession } from '../bounds.ts';
 import { limitExceeded, type Response } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import { requestState } from '../locks/queries.ts';
+import { maxInflatedResponseBytes } from '../memory.ts';
 import type { State } from '../state.ts';
 import {
   type CachedResponse,
@@ -30,10 +31,15 @@ export function resolveSession(state: State, { session: id }: SessionIdentity): 
 
 /**
  * Returns the cached response if the command is a duplicate, or `null` if it is new. First evicts the responses that
- * the client has acknowledged. Throws STALE_SEQUENCE below the session window and LIMIT_EXCEEDED above it. Neither
- * error is cached.
+ * the client has acknowledged. Throws STALE_SEQUENCE below the session window, LIMIT_EXCEEDED above it, and
+ * INVALID_ARGUMENT if the response cannot be that of `operation`. None of these errors is cached.
  */
-export function findDuplicate(state: State, lease: SessionLease, identity: SessionIdentity): Response | null {
+export function findDuplicate(
+  state: State,
+  lease: SessionLease,
+  identity: SessionIdentity,
+  operation: Uint8Array,
+): Response | null {
   acknowledge(state, lease, identity.acknowledgedBelow);
   const { session } = lease;
   const { sequence } = identity;
@@ -48,6 +54,9 @@ export function findDuplicate(state: State, lease: SessionLease, identity: Sessi
   const entry = session.responses.get(sequence);
   if (entry !== undefined) {
     if (typeof entry === 'number') return { type: 'put', revision: entry, previous: null };
+    // Decoding a large response takes twenty times as long as a small write, so a duplicate must have paid for that.
+    if (entry.bytes > 0 && maxInflatedResponseBytes(identity, decodeOperation(operation)) === 0)
+      throw new ProtocolError('INVALID_ARGUMENT', `sequence ${sequence} was used before, for another operation`);
     const request = session.requests.get(sequence);
     return replayResponse(entry.cached, request === undefined ? null : requestState(request), state.counters.revision);
   }

@@ -176,6 +176,15 @@ test('a response that is too large to cache leaves only its revision', () => {
   );
 });
 
+test('a small write cannot fetch the large response of another operation', () => {
+  const member = withSession();
+  member.do(put('a', 'x'.repeat(60_000)));
+  const read = txn([range(everything)]);
+  member.do(read, session(1, 1));
+  assert.equal(codeOf(member.do(put('b', '1'), session(1, 1)).response), 'INVALID_ARGUMENT');
+  assert.equal(codeOf(member.do(read, session(1, 1)).response), 'txn');
+});
+
 test('the response cache of one session is bounded', () => {
   const member = withSession();
   member.do(put('a', 'x'.repeat(60_000)));

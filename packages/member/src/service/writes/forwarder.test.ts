@@ -12,7 +12,7 @@ import type { Packed } from '../../peers/messages.ts';
 import { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import { defaultTuning } from '../../tuning.ts';
-import { Mutation, type MutationResult, type WriteWindow } from './mutation.ts';
+import { Mutation, type MutationResult, type Writer, type WriteWindow } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
 const [leader, follower] = [1 as MemberId, 2 as MemberId];
@@ -78,7 +78,7 @@ class World {
 
   write(
     name: string,
-    client: object,
+    client: Writer,
     bytes: number,
     then: () => void = () => {},
     deadlineMs: number = Number.POSITIVE_INFINITY,
@@ -207,10 +207,9 @@ class World {
   }
 }
 
-/** The pipeline uses a client only to tell whose writes keep their order. */
-const newClient = (): object => ({});
+const newClient = (): Writer => ({ flow: { client: '@app', connection: 0 } });
 
-function clients(count: number): object[] {
+function clients(count: number): Writer[] {
   return Array.from({ length: count }, () => newClient());
 }
 
@@ -247,7 +246,7 @@ test('four clients saturate a 6 MB/s network, and a small write of a fifth compl
   const world = new World(6 * megabyte);
   world.writes.leadershipChanged(leadership(leader));
   let submitted = 0;
-  const keepWriting = (client: object): void =>
+  const keepWriting = (client: Writer): void =>
     world.write(`${submitted++}`, client, megabyte, () => keepWriting(client));
   for (const client of clients(4)) for (let n = 0; n < 7; n++) keepWriting(client);
   world.run(8_000);
@@ -310,7 +309,7 @@ test('a write whose response is lost is retried, whether or not other responses 
   world.losesResponse = (index) => index === 3;
   world.writes.leadershipChanged(leadership(leader));
   let submitted = 0;
-  const keepWriting = (client: object): void =>
+  const keepWriting = (client: Writer): void =>
     world.write(`${submitted++}`, client, megabyte, () => keepWriting(client));
   for (const client of clients(10)) keepWriting(client);
   world.run(8_000, () => world.responses.some(({ name }) => name === '2'));

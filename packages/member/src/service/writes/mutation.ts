@@ -1,5 +1,5 @@
 import type { MemberId } from '@conclave/core';
-import { type Command, type ErrorCode, limits, type Operation, ProtocolError } from '@conclave/protocol';
+import { type Command, type ErrorCode, type Flow, limits, type Operation, ProtocolError } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import { copyViews } from '../../copy-views.ts';
@@ -15,12 +15,16 @@ export interface WriteWindow {
   reenter(): Promise<void>;
 }
 
+/** One connection, whose writes keep their order. */
+export interface Writer {
+  readonly flow: Flow;
+}
+
 /** The source of a mutation: a local client, a follower that forwarded it, or the leader itself. */
 export type Origin =
   | {
       readonly from: 'client';
-      /** Identifies the client, whose writes keep their order. */
-      readonly client: object;
+      readonly client: Writer;
       readonly caller: Caller;
       readonly window: WriteWindow;
       readonly respond: (result: MutationResult) => void;

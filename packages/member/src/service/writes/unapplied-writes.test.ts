@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index } from '@conclave/core';
 import { type Command, encodeOperation, type Relation } from '@conclave/protocol';
-import { bytes, put } from '../../../testing/raw-client.ts';
+import { bytes } from '../../../testing/raw-client.ts';
 import { stub } from '../../../testing/stubs.ts';
 import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
 
@@ -34,7 +34,7 @@ test('each compare that orders values counts as a read of the largest value', ()
   const workMs = (relation: Relation, count: number): number => {
     const compare = { target: 'value', key: bytes('k'), relation, operand: bytes('') } as const;
     const compares = Array.from({ length: count }, () => compare);
-    const operation = encodeOperation({ type: 'txn', compares, then: [put('k', 'v')], else: [] });
+    const operation = encodeOperation({ type: 'txn', compares, then: [], else: [] });
     const command = stub<Command>({ identity: { by: 'none' }, operation });
     return Math.round(worstCostOf(command, { estimateResponseBytes: () => 0 }).workMs);
   };

@@ -52,11 +52,13 @@ function submit(
   operation: Uint8Array,
   deadlineMs: number,
   respond: (result: MutationResult) => void,
+  principal = '@app',
 ): void {
+  const client = { flow: { client: principal, connection: 0 } };
   writes.submit(
     new Mutation(
       intentOf(operation),
-      { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client: {}, respond },
+      { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client, respond },
       deadlineMs,
     ),
   );
@@ -88,16 +90,19 @@ test('a leader declines what a peer forwards beyond two windows, and still accep
   forward(writes, 3, operationOf(1_000_000));
   assert.equal(writes.pendingCount, 9 + 1);
   const declined = { type: 'declined', request: 1, code: 'OVERLOADED', message: '' };
-  assert.deepEqual(sent, Array(count - 9).fill(declined));
+  assert.deepEqual(
+    sent,
+    Array.from({ length: count - 9 }, () => declined),
+  );
 });
 
-test('a peer gets as much of a batch as all connections of the leader together', () => {
+test('a client with many connections gets no more of a batch than a peer or another client', () => {
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore);
-  for (let i = 0; i < count; i++) submit(writes, operationOf(bytesOfEach), 1_000, ignore);
-  for (let i = 0; i < count; i++) forward(writes, 2, operationOf(bytesOfEach / 2));
+  for (let i = 0; i < 1_000; i++) submit(writes, operationOf(bytesOfEach), 1_000, ignore);
+  submit(writes, operationOf(1_000), 1_000, ignore, '@other');
+  for (let i = 0; i < 10; i++) forward(writes, 2, operationOf(1_000));
   const batch = writes.takeProposals(defaultTuning.maxProposalsPerTurn);
-  const local = batch.filter(({ data }) => data.length > bytesOfEach).length;
-  assert.deepEqual({ local, forwarded: batch.length - local }, { local: 21, forwarded: 42 });
+  assert.equal(batch.filter(({ data }) => data.length < bytesOfEach).length, 1 + 10);
 });
 
 test('a transaction that reads a range counts as large in both windows, although the range is empty now', () => {

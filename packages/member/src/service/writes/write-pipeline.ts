@@ -27,7 +27,7 @@ import { BatchPacer } from './batch-pacer.ts';
 import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
 import { packIntoEntries } from './entry-packing.ts';
 import { Forwarder } from './forwarder.ts';
-import { clientOf, IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
+import { clientOf, IdempotencyDeadline, type Intent, Mutation, type MutationResult, type Writer } from './mutation.ts';
 import { Reviews } from './reviews.ts';
 import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
 import { WriteQueue } from './write-queue.ts';
@@ -412,7 +412,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   /** Drops the queued writes of a closed client. Writes that are already in flight continue. */
-  clientClosed(client: object): void {
+  clientClosed(client: Writer): void {
     for (const stage of [this.#queue, this.#reviews])
       for (const mutation of stage.removeSource(client)) this.#reject(mutation, 'UNAVAILABLE');
   }

@@ -1,39 +1,30 @@
 import type { MemberId } from '@conclave/core';
+import type { Flow } from '@conclave/protocol';
 import { FairQueue } from '../../admission/fair-queue.ts';
 import type { Tuning } from '../../tuning.ts';
-import type { Mutation } from './mutation.ts';
+import type { Mutation, Origin, Writer } from './mutation.ts';
 
 /** A follower sends its window again after a reconnect, while the leader may still have the first one. */
 const maxWindowsPerPeer = 2;
 
-/** Whose writes they are: a peer's, the leader's internal commands, or those of this member's clients. */
-type Lane = MemberId | 'client' | 'leader';
+/** Whose writes they are: a peer's, a client's of this member, or the leader's own (`null`). */
+type Lane = MemberId | Flow['client'] | null;
 
 /**
  * The writes that wait to be proposed or forwarded.
  *
- * Lanes take turns, so that the leader's clients cannot starve a follower's, however many they are. Within their lane,
- * this member's clients take turns. A peer has already interleaved its own.
+ * Lanes take turns, so a client gains nothing from more connections. Those take turns within its lane. A peer has
+ * already interleaved its own clients.
  */
 export class WriteQueue {
+  length = 0;
+  bytes = 0;
   /** The first lane in the map is served next. */
   readonly #lanes = new Map<Lane, FairQueue<Mutation>>();
   readonly #tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>;
 
   constructor(tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>) {
     this.#tuning = tuning;
-  }
-
-  get length(): number {
-    let length = 0;
-    for (const queue of this.#lanes.values()) length += queue.length;
-    return length;
-  }
-
-  get bytes(): number {
-    let bytes = 0;
-    for (const queue of this.#lanes.values()) bytes += queue.weight;
-    return bytes;
   }
 
   /** Returns whether to accept another write from `peer`. No pool counts them, because their clients are elsewhere. */
@@ -45,10 +36,12 @@ export class WriteQueue {
 
   add(mutation: Mutation): void {
     const { origin } = mutation;
-    const lane = origin.from === 'peer' ? origin.peer : origin.from;
+    const lane = laneOf(origin);
     const queue = this.#lanes.get(lane) ?? new FairQueue<Mutation>(({ bytes }) => bytes);
     this.#lanes.set(lane, queue);
-    queue.add(origin.from === 'client' ? origin.client : lane, mutation);
+    queue.add(origin.from === 'client' ? origin.client : origin.from, mutation);
+    this.length++;
+    this.bytes += mutation.bytes;
   }
 
   /** Takes up to `max` writes and `maxWeight`. The last write may exceed the weight. */
@@ -68,19 +61,37 @@ export class WriteQueue {
       this.#lanes.delete(lane);
       if (queue.length > 0) this.#lanes.set(lane, queue);
     }
-    return taken;
+    return this.#subtract(taken);
   }
 
   *items(): Iterable<Mutation> {
     for (const queue of this.#lanes.values()) yield* queue.items();
   }
 
-  /** Removes the writes of one of this member's clients. */
-  removeSource(client: object): Mutation[] {
-    return this.#lanes.get('client')?.removeSource(client) ?? [];
+  removeSource(client: Writer): Mutation[] {
+    return this.#removeFrom(client.flow.client, (queue) => queue.removeSource(client));
   }
 
   remove(matches: (mutation: Mutation) => boolean): Mutation[] {
-    return [...this.#lanes.values()].flatMap((queue) => queue.remove(matches));
+    return [...this.#lanes.keys()].flatMap((lane) => this.#removeFrom(lane, (queue) => queue.remove(matches)));
   }
+
+  #removeFrom(lane: Lane, remove: (queue: FairQueue<Mutation>) => Mutation[]): Mutation[] {
+    const queue = this.#lanes.get(lane);
+    if (queue === undefined) return [];
+    const removed = remove(queue);
+    if (queue.length === 0) this.#lanes.delete(lane);
+    return this.#subtract(removed);
+  }
+
+  #subtract(mutations: Mutation[]): Mutation[] {
+    this.length -= mutations.length;
+    for (const { bytes } of mutations) this.bytes -= bytes;
+    return mutations;
+  }
+}
+
+function laneOf(origin: Origin): Lane {
+  if (origin.from === 'client') return origin.client.flow.client;
+  return origin.from === 'peer' ? origin.peer : null;
 }

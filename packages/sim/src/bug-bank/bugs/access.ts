@@ -71,8 +71,8 @@ const planted: readonly Bug[] = [
       { file: 'state-machine/src/apply.ts', find: '      checkOwner(session, principalOf(command));\n', replace: '' },
       {
         file: 'state-machine/src/apply.ts',
-        find: '      cached = findDuplicate(state, session, identity);\n',
-        replace: `      cached = findDuplicate(state, session, identity);
+        find: '      cached = findDuplicate(state, session, identity, operation);\n',
+        replace: `      cached = findDuplicate(state, session, identity, operation);
       if (cached === null) checkOwner(session, principalOf(command));
 `,
       },
