@@ -15,6 +15,7 @@ import { supervise } from './supervisor.ts';
 const defaultKillAfterMs = 2_000;
 const waitNoticeMs = 1_000;
 const releaseTimeoutMs = 5_000;
+const nestedNotice = ', but this command already runs under it. Locks are not reentrant, so the wait may never end';
 
 export interface SessionFlags extends ClientFlags {
   readonly ttlMs: number | undefined;
@@ -114,7 +115,7 @@ async function hold<H extends Held>(
   const timeoutMs = isTry ? remainingMs() : maxWaitMs;
   const options = { session, signal, isTry, ...given({ timeoutMs }) };
   const notice = setTimeout(() => {
-    if (!isTry && !flags.json) printError(`waiting for ${name}`);
+    if (!isTry && !flags.json) printError(`waiting for ${name}${isInherited(target) ? nestedNotice : ''}`);
   }, waitNoticeMs);
   const held = await acquire(target, client, options).finally(() => clearTimeout(notice));
   if (held === null && signal.aborted) return exitCode.negative;
@@ -137,6 +138,14 @@ async function hold<H extends Held>(
   } finally {
     await release(target, held);
   }
+}
+
+/** Returns whether an outer command has passed one of the target's names on to this one. */
+function isInherited({ environment }: Pick<HoldTarget<Held>, 'environment'>): boolean {
+  return Object.entries(environment).some(([variable, names]) => {
+    const inherited = process.env[variable]?.split('\n') ?? [];
+    return names.split('\n').some((name) => inherited.includes(name));
+  });
 }
 
 async function acquire<H extends Held>(

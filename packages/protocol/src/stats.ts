@@ -269,14 +269,15 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   },
   noLeader: {
     title: 'No leader',
-    effect: 'Writes, locks and linearizable reads fail. Clients give up their locks within one TTL.',
+    effect: 'It serves no writes, locks or linearizable reads. If no member does, holders lose their locks.',
     remedy: 'Start the members that are down, and check that a majority can reach each other.',
     runbook: 'no-leader',
   },
   memberDown: {
     title: 'Member unreachable',
     effect: 'The cluster has less redundancy. It stops if a majority of its voters is down.',
-    remedy: 'Read the end of its log, and restart it. If its machine or disk is lost, run conclave member replace.',
+    remedy:
+      'Read the end of its log. Restart it, unless it is loading. If its disk is lost, run conclave member replace.',
     runbook: 'member-down',
   },
   massExpiry: {
@@ -365,7 +366,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   },
   leaderChanges: {
     title: 'Frequent elections',
-    effect: 'Writes and locks pause during each election.',
+    effect: 'Writes and locks pause during each election, and abandoned locks and leases last longer.',
     remedy: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
     runbook: 'leader-changes',
   },

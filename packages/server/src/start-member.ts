@@ -99,6 +99,7 @@ async function start(options: MemberOptions, parts: OptionalParts): Promise<Runn
     );
   }
   if (isExposed(options, ownAddress(identity).clientUrl)) warnAboutExposure(options, log);
+  log.info('loading the data, after which the ports open');
   const data = await openDataDirectory(options.directory, identity, storageBufferScale(memoryBudgetBytes));
   const { storage } = data;
   try {

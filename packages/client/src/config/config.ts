@@ -67,7 +67,7 @@ export type ConfigEvents<T> = {
 export interface Config<T> extends AsyncDisposable {
   /**
    * The last valid value. With several documents, the last state in which all of them were valid. It changes only while
-   * the event loop runs.
+   * the event loop runs. All readers share the object, so do not modify it.
    */
   readonly value: T;
   /** The revision of the last write that `value` reflects, or 0 for the default. */

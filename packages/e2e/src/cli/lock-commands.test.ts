@@ -336,3 +336,9 @@ test('without a quorum, lock, lock --max-wait 0 and elect exit with 3 after --ti
     [3, 3, 3],
   );
 });
+
+test('a lock command under the same lock says why it waits', { timeout }, async () => {
+  const inner = conclaveArguments(['lock', 'nested', ...endpoints, '--hold']);
+  await using outer = new Child(conclaveArguments(['lock', 'nested', ...endpoints, '--', process.execPath, ...inner]));
+  await outer.line(/waiting for nested, but this command already runs under it/, waitTimeoutMs);
+});

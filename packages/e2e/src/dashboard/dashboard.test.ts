@@ -485,7 +485,7 @@ test('the page fails over when its member is killed, and the chart shows a gap',
   await expectText(page, 'The previous leader disconnected.');
   await expectText(page, 'The cluster is available, but needs attention');
   const problem = page.getByRole('region', { name: 'Member unreachable' });
-  for (const text of [`member-${leader}`, /^For \d+ s/, /^Read the end of its log, and restart it\./])
+  for (const text of [`member-${leader}`, /^For \d+ s/, /^Read the end of its log\. Restart it/])
     await expectText(problem, text);
   await problem.getByText('Runbook').click();
   await expectText(problem, 'It catches up automatically.');
