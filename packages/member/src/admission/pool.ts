@@ -244,10 +244,15 @@ export class Account {
     else if (amount < 0 && this.#waiters.length > 0) this.#pool.schedule();
   }
 
+  /** Stops waiting. The account keeps what it holds. */
+  cancelWaits(): void {
+    this.#setWaiters([]);
+  }
+
   /** Releases everything and stops waiting. Later changes are ignored. */
   close(): void {
     this.add(-this.#used);
     this.#isClosed = true;
-    this.#setWaiters([]);
+    this.cancelWaits();
   }
 }

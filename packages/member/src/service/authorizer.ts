@@ -5,7 +5,7 @@ import { copyViews } from '../copy-views.ts';
 import { bounds } from '../settings.ts';
 import type { Call } from './calls.ts';
 import type { Request } from './request.ts';
-import type { ServiceClient } from './service-client.ts';
+import { closedError, type ServiceClient } from './service-client.ts';
 
 interface Parked {
   readonly request: Request;
@@ -68,8 +68,11 @@ export class Authorizer {
   }
 
   clientClosed(client: ServiceClient): void {
-    this.#backlogs.get(client)?.task.cancel();
+    const backlog = this.#backlogs.get(client);
+    if (backlog === undefined) return;
+    backlog.task.cancel();
     this.#backlogs.delete(client);
+    for (const { request } of [...backlog.due.splice(0), ...backlog.waiting.splice(0)]) request.fail(closedError);
   }
 
   #park(request: Request, call: Call): false {

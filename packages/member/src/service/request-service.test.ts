@@ -173,14 +173,14 @@ for (const [event, code] of [
   });
 }
 
-test('a closed client gets no reply, and keeps its room in the log only until its writes are applied', async () => {
+test('a closed client gets no reply, and keeps its room in the pools only until its writes are applied', async () => {
   const world = await World.start();
   const { pools } = world.member.admission;
   const client = new DirectClient(world.member);
   const resumeDisk = world.cluster.stallDisk(1);
   const writes = await world.flood(client);
   client.client.close();
-  assert.deepEqual([pools.requests.used, pools.writes.used > 0], [0, true]);
+  assert.deepEqual([pools.requests.used > 0, pools.writes.used > 0], [true, true]);
   resumeDisk();
   await world.advance(50);
   assert.deepEqual(writes.flat(), []);

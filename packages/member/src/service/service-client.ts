@@ -187,8 +187,9 @@ export class ServiceClient {
     if (this.isClosed) return;
     this.state = 'closed';
     this.failWaiting(closedError);
-    // Writes in flight keep their room in the log, or a client could gain more by reconnecting.
-    for (const part of [this.requests, this.output, this.watches, this.sessions]) part.close();
+    // Requests that have started keep their room in `requests` and `writes`, or a client could gain by reconnecting.
+    this.requests.cancelWaits();
+    for (const part of [this.output, this.watches, this.sessions]) part.close();
     this.quota.use(0);
     this.#services.onClosed(this);
   }

@@ -3,6 +3,7 @@ import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
 import { costMs } from '../admission/cost.ts';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
+import { bounds } from '../settings.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
@@ -37,6 +38,8 @@ export class ServiceClients {
   /** Clients whose credentials have expired. Thousands can share a token, so a task ends them one by one. */
   readonly #expired = new Set<ServiceClient>();
   readonly #endExpired: Task;
+  /** Closed clients whose requests still wait somewhere, and when to stop counting those. */
+  readonly #draining = new Map<ServiceClient, number>();
   /** The access rules that all clients were last checked against. */
   #rules: AccessRules;
 
@@ -69,6 +72,8 @@ export class ServiceClients {
 
   clientClosed(client: ServiceClient): void {
     this.#expired.delete(client);
+    if (client.pendingRequests === 0) client.requests.close();
+    else this.#draining.set(client, this.#access.context.clock.nowMs() + bounds.defaultDeadlineMs);
     if (this.all.delete(client) && this.all.size === 0) this.#onPresence(false);
   }
 
@@ -143,6 +148,12 @@ export class ServiceClients {
       if (client.caller.hasExpired(wallMs)) this.#expired.add(client);
     }
     if (this.#expired.size > 0) this.#endExpired.run(0);
+    for (const [client, untilMs] of this.#draining) {
+      // The time limit keeps a request that a bug has dropped from taking room forever.
+      if (client.pendingRequests > 0 && nowMs < untilMs) continue;
+      client.requests.close();
+      this.#draining.delete(client);
+    }
   }
 
   /** Applies changed access rules to all clients and their watches. */
