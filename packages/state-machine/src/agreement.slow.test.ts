@@ -1,7 +1,9 @@
 // Property tests over random logs. They compare the state machine with a naive model, and with a second instance that
 // checkpoints, sweeps and restarts at random times.
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
+import { queryObjects } from 'node:v8';
 import {
   decodeEntryPayload,
   decodeOperation,
@@ -73,6 +75,24 @@ test('a request gets DEADLOCK exactly when the model finds a deadlock among lock
   );
   assert.ok(seen.upgradeDeadlocks > numRuns / 10 && seen.deadlocks > seen.upgradeDeadlocks, JSON.stringify(seen));
   assert.ok(seen.waits > numRuns, JSON.stringify(seen));
+});
+
+test('a running member keeps no more objects of any class than one that has loaded the same state', async () => {
+  const classes = await findClasses();
+  const members = fc.sample(fc.oneof(intents, contention, nestedLocking), 5 * runs).map((log) => {
+    const member = new MachineMember();
+    for (const { entry } of generateEntries(log, new Model())) member.apply(entry);
+    member.checkpoint();
+    return member;
+  });
+  const running = classes.map((each) => queryObjects(each, { format: 'count' }));
+  for (const member of members) member.restart();
+  // V8's stack can still refer to an object of the last command.
+  const leaking = classes.filter((each, i) => running[i]! > queryObjects(each, { format: 'count' }) + 2);
+  assert.deepEqual(
+    leaking.map(({ name }) => name),
+    [],
+  );
 });
 
 test('reads match the model at every readable revision', () => {
@@ -385,4 +405,12 @@ function identityOf({ command }: LogEntry): Identity | null {
 
 function codeOf(response: { type: string }): string {
   return 'code' in response ? String(response.code) : response.type;
+}
+
+/** Returns the classes that the modules of locks and sessions export. Keys are rows of tables, and not objects. */
+async function findClasses(): Promise<(new () => unknown)[]> {
+  const paths = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' });
+  const modules = paths.filter((path) => /^(locks|sessions).[\w-]+\.ts$/.test(path));
+  const exported = await Promise.all(modules.map(async (path) => Object.values(await import(`./${path}`))));
+  return exported.flat().filter((value): value is new () => unknown => String(value).startsWith('class'));
 }

@@ -83,19 +83,18 @@ class PriorityLevel<Request extends Prioritized> {
   readonly priority: number;
   /** A set, because canceled requests leave from the middle. */
   readonly requests: Set<Request>;
-  first: Request;
-  /** The most recently added request, which may have been removed since. */
-  newest: Request;
-  /** Positioned after `first`. A fresh iterator would have to skip the deleted slots at the front every time. */
-  readonly #cursor: Iterator<Request, undefined>;
+  /** The most recently added request, or `null` if it has been removed. */
+  newest: Request | null;
 
   constructor(request: Request) {
     this.priority = request.priority;
     this.requests = new Set([request]);
-    this.first = request;
     this.newest = request;
-    this.#cursor = this.requests.values();
-    this.#cursor.next();
+  }
+
+  /** Do not keep the iterator to save time. While it rests, V8 keeps everything that is deleted from the set. */
+  get first(): Request | undefined {
+    return this.requests.values().next().value;
   }
 
   add(request: Request): void {
@@ -105,8 +104,7 @@ class PriorityLevel<Request extends Prioritized> {
 
   /** Returns whether the request was present. A level that becomes empty must be discarded. */
   delete(request: Request): boolean {
-    if (!this.requests.delete(request)) return false;
-    if (request === this.first) this.first = this.#cursor.next().value ?? request;
-    return true;
+    if (request === this.newest) this.newest = null;
+    return this.requests.delete(request);
   }
 }
