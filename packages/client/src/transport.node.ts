@@ -106,7 +106,11 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
     `${trustRemedy}. If you already do, add the intermediate certificates to the member's --tls-cert`,
   ],
-  [/^(?:(?:DEPTH_ZERO_)?SELF_SIGNED_CERT|CERT_SIGNATURE_FAILURE)/, trustRemedy],
+  [
+    /^DEPTH_ZERO_SELF_SIGNED_CERT/,
+    `${trustRemedy}. If you already do, this may be the port for peers, not for clients`,
+  ],
+  [/^(?:SELF_SIGNED_CERT|CERT_SIGNATURE_FAILURE)/, trustRemedy],
   [/^ERR_TLS_CERT_ALTNAME_INVALID/, 'Connect under one of those names, or add this host to the certificate'],
   [
     /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)/,

@@ -41,6 +41,7 @@ test('each TLS mistake fails with its remedy', async (context) => {
     [{ endpoints, ca: (await createAuthority('test', 1)).cert }, /certificate.*the ca option/],
     [{ endpoints, ca: '/etc/ca.crt' }, /ca must contain PEM certificates/],
     [{ endpoints: [`wss://localhost:${port}`], ca }, /localhost.*add this host to the certificate/],
+    [{ endpoints: [`wss://${host}:${cluster.member(1).peerPort}`], ca }, /may be the port for peers/],
     [{ endpoints: [`ws://${host}:${port}`] }, /requires TLS: use wss:/],
     [{ endpoints: [`wss://${host}:${(plain.address() as AddressInfo).port}`] }, /does not speak TLS: use ws:/],
   ] as const) {

@@ -2,10 +2,11 @@
 const emitWarning = process.emitWarning.bind(process);
 const printError = console.error.bind(console);
 
-// Node.js 20 and 22 call the mock timers of node:test experimental. `--disable-warning` could only hide all warnings
-// about experimental features, including those that the product causes.
+// Older versions of Node.js call these two experimental. `--disable-warning` could only hide all warnings about
+// experimental features, including those that the product causes.
 process.emitWarning = (warning, ...details) => {
-  if (!String(warning).startsWith('The MockTimers API is an experimental feature')) emitWarning(warning, ...details);
+  const isExpected = /^(The MockTimers API|v8\.queryObjects\(\)) is an experimental feature/.test(String(warning));
+  if (!isExpected) emitWarning(warning, ...details);
 };
 
 // The SDK reports each long outage, and many tests cause one on purpose.

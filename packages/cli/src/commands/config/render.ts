@@ -24,7 +24,7 @@ const withoutIdentity: Decrypt = async ({ key }) => {
 };
 
 export const render: Command = command({
-  summary: 'Keep a file equal to the document, and take part in rollouts.',
+  summary: 'Write each version of the document to a file, and take part in rollouts.',
   details: [
     'A document that is a JSON string is written as its text, and any other as it is stored.',
     'Each CMD runs in a shell, gets the path of the file in $CONCLAVE_FILE, and must exit with 0 within 10 seconds.',
