@@ -42,7 +42,9 @@ export class Reviews {
 
   async #drain(client: object, queue: Set<Mutation>): Promise<void> {
     this.#byClient.set(client, queue);
-    for (const mutation of queue) {
+    while (queue.size > 0) {
+      // An iterator that waits with this loop would keep every write that times out meanwhile.
+      const mutation = queue.values().next().value as Mutation;
       const outcome = await this.#prepare(mutation, () => queue.has(mutation)).catch((error: unknown) =>
         toRequestError(this.#context, error, 'not-applied'),
       );
