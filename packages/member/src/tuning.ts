@@ -46,7 +46,7 @@ export const defaultTuning = {
   checkpointBytes: 1_048_576,
   checkpointIntervalMs: 500,
   /** Applying waits for the checkpoint in progress once this many bytes were applied since it began. */
-  maxDirtyBytes: 16_777_216,
+  maxDirtyBytes: 25_165_824,
   /** Versions of compacted history to remove per turn. */
   sweptPerTurn: 512,
   /** Unacknowledged chunks of a snapshot per receiver. */
@@ -86,8 +86,6 @@ export const defaultTuning = {
   renewalTimeoutMs: peerTimeoutMs,
   /** A keepalive batch with this many leases and holds is sent immediately. */
   fullKeepaliveBatch: 512,
-  /** Time that a renewed keepalive waits for the read barrier that confirms its locks. */
-  holdCheckTimeoutMs: 100,
   /** Leases that the leader expires, and leases that it checkpoints. Further ones are delayed, but never dropped. */
   maxLeasesPerSecond: 1_000,
   leaseCheckpoints: { aboveTtlMs: 60_000, everyMs: 10_000, quietAfterMs: limits.maxTtlMs } as LeaseCheckpointSchedule,

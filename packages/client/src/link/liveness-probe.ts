@@ -106,11 +106,11 @@ export class LivenessProbe implements LinkListener {
       return false;
     }
     const isPong = message.type === 'pong' && message.id === probeId;
-    // A renewal that has checked the holds proves as much as a pong with a quorum.
-    if (!isPong && (message.type !== 'keepaliveResponse' || message.lost === null)) return false;
+    // A member that lags still keeps locks alive, so its renewals are no reason to leave. They do not spare it a probe.
+    if (!isPong && (message.type !== 'keepaliveResponse' || !message.hasQuorum)) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
-    this.#noteQuorum(!isPong || message.hasQuorum, this.#respondedMs);
+    this.#noteQuorum(message.hasQuorum, this.#respondedMs);
     return isPong;
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LockDescription } from '@conclave/protocol';
+import { type LockDescription, wireLimits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError } from '../error.ts';
@@ -158,14 +158,14 @@ test('a hold whose upgrade notification was lost is not mistaken for revoked', a
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   let dropsGrants = true;
-  // The member lags, so holds are confirmed by guard queries. The grant notification is lost.
-  network.filters.replace = (message) => {
-    if (message.type === 'keepaliveResponse') return { ...message, lost: null };
-    return message.type === 'granted' && dropsGrants ? { type: 'contended', session: 999_999, sequence: 1 } : message;
-  };
+  network.filters.replace = (message) =>
+    message.type === 'granted' && dropsGrants ? { type: 'contended', session: 999_999, sequence: 1 } : message;
   network.current?.cut();
   await until(() => client.state === 'ready');
   const session = await client.session({ ttlMs: 3_000 });
+  // These fill the keepalive, so the next hold is confirmed by guard queries.
+  const names = Array.from({ length: wireLimits.maxHoldsPerKeepalive }, (_, i) => `${i}`);
+  await Promise.all(names.map(async (name) => client.lock(name, { session })));
   const lock = await client.lock('l', { ...shared, session });
   const reader = await other.lock('l', shared);
   const upgrading = lock.upgrade();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClientMessage, MemberMessage } from '@conclave/protocol';
+import { type ClientMessage, wireLimits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { listSessions } from '../admin.ts';
@@ -13,15 +13,16 @@ const shortTtlMs = 1_500;
 /** Acquires two locks, revokes one and drops the notification. `rewrite` can alter the member's other messages. */
 async function revokeSilently(
   harness: Harness,
-  rewrite: (message: MemberMessage) => MemberMessage,
+  earlierHolds: number,
 ): Promise<{ readonly network: TestNetwork; readonly lost: Lock; readonly kept: Lock }> {
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client();
   network.filters.replace = (message) =>
-    message.type === 'revoked' ? { type: 'contended', session: 999_999, sequence: 1 } : rewrite(message);
+    message.type === 'revoked' ? { type: 'contended', session: 999_999, sequence: 1 } : message;
   network.current?.cut();
   await until(() => client.state === 'ready');
   const session = await client.session({ ttlMs: shortTtlMs });
+  await Promise.all(Array.from({ length: earlierHolds }, async (_, i) => client.lock(`${i}`, { session })));
   const lost = await client.lock('lost', { session });
   const kept = await client.lock('kept', { session });
   network.framesSent.length = 0;
@@ -49,16 +50,14 @@ async function assertOutlivesTtl({ cluster }: Harness, kept: Lock): Promise<void
 
 test('a keepalive detects a revoked hold without an extra query', async (context) => {
   const harness = await Harness.start(context);
-  const { kept, network } = await revokeSilently(harness, (message) => message);
+  const { kept, network } = await revokeSilently(harness, 0);
   await assertOutlivesTtl(harness, kept);
   assert.deepEqual([...sentTypes(network)], ['keepalive']);
 });
 
-test('holds are confirmed by a query if the member lags too far to confirm them with the keepalive', async (context) => {
+test('the holds that do not fit into a keepalive are confirmed by a query', async (context) => {
   const harness = await Harness.start(context);
-  const late = await revokeSilently(harness, (message) =>
-    message.type === 'keepaliveResponse' ? { ...message, lost: null } : message,
-  );
+  const late = await revokeSilently(harness, wireLimits.maxHoldsPerKeepalive);
   await assertOutlivesTtl(harness, late.kept);
   assert.deepEqual([...sentTypes(late.network)].toSorted(), ['keepalive', 'query']);
 });

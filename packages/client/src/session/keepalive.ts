@@ -163,15 +163,11 @@ export class KeepaliveLoop {
         if (ttlMs === null) find(lease)?.ended('expired');
         else find(lease)?.liveness.lease.confirm(sentMs);
       }
-      // `lost` is null if the member lags too far behind to know.
-      if (result.lost !== null) {
-        for (const index of result.lost) holds[index]?.end('revoked');
-        for (const hold of holds) hold.lease.confirm(sentMs);
-      }
+      for (const index of result.lost) holds[index]?.end('revoked');
+      for (const hold of holds) hold.lease.confirm(sentMs);
       // This checks the deadlines, so all of them must have moved first.
       for (const { lease, ttlMs } of result.leases)
         if (ttlMs !== null) find(lease)?.renewed(ttlMs, result.defaultTtlMs, sentMs);
-      if (result.lost === null) this.#confirmByQuery(holds, deadline);
     } catch {
       this.#isFailing = true;
       this.#renewWithin(this.#intervalMs / 4);

@@ -49,6 +49,7 @@ const progress = (revision: number): WatchProgress => ({
 const keepalive = (id: number): KeepaliveResponse => ({
   type: 'keepaliveResponse',
   lost: [],
+  hasQuorum: true,
   defaultTtlMs: 15_000,
   id,
   leases: Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, i) => ({
@@ -96,7 +97,7 @@ test('a message counts as output from when it is added until the socket has sent
   socket.isRead = false;
   while (output.hasRoom(0)) outbox.add(keepalive(1));
   turn();
-  assert.deepEqual([output.used, output.hasRoom(0)], [socket.bufferedBytes, false]);
+  assert.deepEqual([output.used, output.hasRoom(0)], [socket.bufferedBytes + 512 * (socket.frames.length - 1), false]);
   socket.bufferedBytes = 0;
   outbox.measure();
   assert.equal(output.used, 0);

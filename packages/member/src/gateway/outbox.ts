@@ -17,6 +17,9 @@ import { bounds } from '../settings.ts';
 /** Size of the header that precedes the messages of a frame. */
 const frameHeaderBytes = 3;
 
+/** Memory of the objects around each frame that waits in the socket. */
+const bufferedFrameBytes = 512;
+
 export interface OutboxServices {
   readonly flusher: OutboxFlusher;
   readonly throttle: Throttle;
@@ -37,6 +40,9 @@ export class Outbox {
   #chargedBytes = 0;
   /** Bytes in the socket's buffer when it was last measured. */
   #socketBytes = 0;
+  /** The length of each frame among them, oldest first, and their sum. */
+  readonly #frameLengths: number[] = [];
+  #framesBytes = 0;
   /** The first sweep since the client last read anything, or `null` if there was none yet. */
   #stalledSinceMs: number | null = null;
   #isClosed = false;
@@ -67,8 +73,10 @@ export class Outbox {
     if (this.#messages.length === 0) return;
     const frame = joinFrames(this.#messages);
     this.#services.throttle.charge(this.#output.flow, 'requests', this.#chargedBytes * costMs.sentByte);
-    this.#output.add(frame.length - this.#bytes);
+    this.#output.add(frame.length - this.#bytes + bufferedFrameBytes);
     this.#socketBytes += frame.length;
+    this.#frameLengths.push(frame.length);
+    this.#framesBytes += frame.length;
     this.#messages = [];
     this.#bytes = 0;
     this.#chargedBytes = 0;
@@ -80,7 +88,14 @@ export class Outbox {
   measure(): void {
     const { bufferedBytes } = this.#socket;
     if (bufferedBytes < this.#socketBytes) this.#stalledSinceMs = null;
-    this.#output.add(bufferedBytes - this.#socketBytes);
+    let sent = 0;
+    for (const length of this.#frameLengths) {
+      if (this.#framesBytes - length < bufferedBytes) break;
+      this.#framesBytes -= length;
+      sent++;
+    }
+    this.#frameLengths.splice(0, sent);
+    this.#output.add(bufferedBytes - this.#socketBytes - sent * bufferedFrameBytes);
     this.#socketBytes = bufferedBytes;
   }
 

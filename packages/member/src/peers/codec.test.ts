@@ -125,12 +125,14 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   }),
   fc.record({
     type: fc.constant('renew' as const),
+    holds: fc.array(fc.record({ session: fc.nat(), sequence: fc.nat(), fence: fc.nat() }, { noNullPrototype: true })),
     request: number,
     isReadOnly: fc.boolean(),
     leases: fc.array(number, { maxLength: 9 }),
   }),
   fc.record({
     type: fc.constant('renewed' as const),
+    lost: fc.array(fc.nat()),
     request: number,
     ttlsMs: fc.option(fc.array(ttl, { maxLength: 9 })),
   }),

@@ -86,10 +86,15 @@ export const packedMessages = {
   /** This attempt of the forwarded write did not reach the log, and never will. */
   declined: { request, code: keyOf(errorCodes), message: string },
 
-  /** The lease renewals of one client request. With `isReadOnly`, it only asks for the remaining times. */
-  renew: { request, isReadOnly: boolean, leases: list(integer) },
-  /** The response to `renew`. See `TtlCallback`. */
-  renewed: { request, ttlsMs: nullable(list(nullable(integer))) },
+  /** The lease renewals of one client request, and the holds to check. With `isReadOnly`, it renews nothing. */
+  renew: {
+    request,
+    isReadOnly: boolean,
+    leases: list(integer),
+    holds: list(object({ session: integer, sequence: integer, fence: integer })),
+  },
+  /** The response to `renew`. See `RenewalCallback`. */
+  renewed: { request, ttlsMs: nullable(list(nullable(integer))), lost: list(integer) },
 
   /** A member's progress, broadcast once a second so that every member can report on the whole cluster. */
   report: {

@@ -3,9 +3,14 @@ import type { MemberContext } from '../component.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import type { DigestSamples } from './divergence/digest-samples.ts';
 
+/** The longest slice, which follows a turn of the event loop that took at least as long. */
+const maxCatchUpMs = 100;
+
 /**
- * Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. It also
- * waits while checkpoints are behind. Raft then accepts no more than `maxUnappliedBytes`.
+ * Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. After a
+ * longer turn of the event loop it gets as much time as that took, because no lock is confirmed behind a backlog.
+ *
+ * It waits while checkpoints are behind. Raft then accepts no more than `maxUnappliedBytes`.
  */
 export class Applier {
   readonly #context: MemberContext;
@@ -48,11 +53,11 @@ export class Applier {
     this.#next = 0;
   }
 
-  #applySlice(): void {
+  #applySlice(waitedMs = 0): void {
     this.#isScheduled = false;
     if (this.#isSuspended || this.#checkpointer.isBehind) return;
     const { clock, events, machine } = this.#context;
-    const untilMs = clock.nowMs() + this.#context.tuning.maxApplySliceMs;
+    const untilMs = clock.nowMs() + Math.max(this.#context.tuning.maxApplySliceMs, Math.min(waitedMs, maxCatchUpMs));
     try {
       while (this.#next < this.#queue.length && !this.#isStopped) {
         this.#apply(this.#queue[this.#next++] as Entry);
@@ -75,8 +80,10 @@ export class Applier {
   #schedule(): void {
     if (this.#isScheduled || this.#queue.length === 0) return;
     this.#isScheduled = true;
-    this.#context.timers.soon(() => {
-      if (!this.#isStopped) this.#applySlice();
+    const { clock, timers } = this.#context;
+    const scheduledMs = clock.nowMs();
+    timers.soon(() => {
+      if (!this.#isStopped) this.#applySlice(clock.nowMs() - scheduledMs);
     });
   }
 

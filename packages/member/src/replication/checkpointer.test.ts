@@ -4,7 +4,7 @@ import type { Configuration, Index } from '@conclave/core';
 import { MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { compact, put } from '@conclave/state-machine/testing/operations.ts';
 import { startMembers } from '../../testing/cluster.ts';
-import { put as putText, RawClient } from '../../testing/raw-client.ts';
+import { get, put as putText, RawClient } from '../../testing/raw-client.ts';
 import { idleDriver, stub, stubContext } from '../../testing/stubs.ts';
 import { until } from '../../testing/until.ts';
 import { Checkpointer } from './checkpointer.ts';
@@ -36,7 +36,7 @@ test('no sweep reads the state store while a snapshot replaces it', async ({ moc
 });
 
 for (const role of ['leader', 'follower'] as const) {
-  test(`a ${role} stops applying while its checkpoint is behind, and catches up afterward`, async (context) => {
+  test(`a ${role} applies little while its checkpoint is behind, and catches up afterward`, async (context) => {
     const cluster = await startMembers(3, undefined, { tuning: { checkpointBytes: 1_000, maxDirtyBytes: 5_000 } });
     context.after(() => cluster.stop());
     await until(() => cluster.leader !== null);
@@ -52,6 +52,10 @@ for (const role of ['leader', 'follower'] as const) {
     })();
     await cluster.sleep(2_000);
     assert.ok(member.applied - before < 10, `it has applied ${member.applied - before} entries`);
+    // The writes wait outside the log, so the leader can still confirm reads and locks.
+    const reader = new RawClient(cluster.member(cluster.leader!)!);
+    await reader.wait('welcome');
+    assert.equal((await reader.call(get('key0'))).type, 'range');
 
     resume();
     await flood;

@@ -13,6 +13,9 @@ const digestBytes = 12;
 /** Size charged against `checkpointBytes` for each deleted record. */
 const removalBytes = 64;
 
+/** The share of `maxDirtyBytes` at which a leader stops proposing. */
+const proposedShare = 1 / 3;
+
 export function encodeDigest({ count, high, low }: Digest): Uint8Array {
   const bytes = new Uint8Array(digestBytes);
   const view = new DataView(bytes.buffer);
@@ -66,6 +69,14 @@ export class Checkpointer {
   /** True if too many unsaved changes are in memory. Applying must then wait for the checkpoint in progress. */
   get isBehind(): boolean {
     return this.#running !== null && this.#dirtyBytes >= this.#context.tuning.maxDirtyBytes;
+  }
+
+  /**
+   * Bytes that a leader may have in flight. A leader that `isBehind` confirms no locks, so writes should wait before
+   * they enter the log instead. The margin is for followers with slower checkpoints.
+   */
+  get roomBytes(): number {
+    return this.#context.tuning.maxDirtyBytes * proposedShare - (this.#running === null ? 0 : this.#dirtyBytes);
   }
 
   /** Age of the checkpoint in progress, or 0. */

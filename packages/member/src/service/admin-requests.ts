@@ -40,6 +40,8 @@ const shortReplyBytes = admissionLimits.requestOverheadBytes;
 
 /** About the encoded size of one sample, or of one client without its labels. */
 const statsRowBytes = 256;
+/** About the largest result of a query for statistics: 256 clients with their labels. */
+const maxStatsBytes = 393_216;
 
 /** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
@@ -66,7 +68,7 @@ export class AdminRequests {
     return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.hasQuorum }));
   }
 
-  /** A follower that has a stalled disk or lags far behind cannot confirm locks, so its clients must leave in time. */
+  /** A follower that has a stalled disk or lags far behind serves no reads or grants, so clients that wait must leave. */
   get hasQuorum(): boolean {
     const { raft, settings } = this.#context;
     const { diskBehindMs, role } = raft.status();
@@ -103,6 +105,7 @@ export class AdminRequests {
       client.admit(this.#job(request, estimateStatsBytes(stats), reply));
     };
     const execute = (): void => {
+      request.keep(maxStatsBytes);
       const querying = this.#stats().query(call.query);
       querying.then(admitReply).catch((error: unknown) => request.fail(error));
     };

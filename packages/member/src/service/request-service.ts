@@ -98,13 +98,20 @@ export class RequestService implements Component {
     this.access = new AccessControl(context, barrier);
     this.cluster = new ClusterView(context, peers.membership, this.access.policy);
     this.quotas = new MemberQuotas(context);
-    this.writes = new WritePipeline(context, { driver, transfers, messenger: peers.messenger, admission });
+    this.writes = new WritePipeline(context, {
+      checkpointer: replication.checkpointer,
+      driver,
+      transfers,
+      messenger: peers.messenger,
+      admission,
+    });
     this.#authorizer = new Authorizer(this.access, admission.scheduler, (request, call) => this.#serve(request, call));
     const staleness = new Staleness(context, barrier);
     this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };
     this.#reads = new ReadPipeline(context, barrier);
     this.#writeRequests = new WriteRequests(context, this.writes, this.access.policy);
-    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication);
+    const hasQuorum = (): boolean => this.hasQuorum;
+    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication.reports, hasQuorum);
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
     this.#admin = new AdminRequests(context, replication, this.access, stats);

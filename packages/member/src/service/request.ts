@@ -22,7 +22,7 @@ export class Request implements WaitingRequest {
   /** The ID of the call, or of the watch that it creates. */
   readonly id: number;
   readonly expectsReply: boolean;
-  readonly bytes: number;
+  bytes: number;
   readonly envelope: Envelope;
   readonly startedMs: number;
   /** The session that sent a write, and the write's sequence number. */
@@ -68,6 +68,12 @@ export class Request implements WaitingRequest {
     client.output.add(-this.outputBytes);
     this.leaveWriteWindow();
     respond(this, outcome);
+  }
+
+  /** Charges for data that the request will keep while it waits. Call it only while the request is in no queue. */
+  keep(bytes: number): void {
+    this.bytes += bytes;
+    this.client.requests.add(bytes);
   }
 
   /** Returns the request's room in the log to the other writes. */

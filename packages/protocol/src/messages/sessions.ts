@@ -75,9 +75,11 @@ export const KeepaliveResponse = variant('keepaliveResponse', 68, {
   leases: list(LeaseTtl, wireLimits.maxLeasesPerKeepalive),
   /**
    * Zero-based indexes of the holds that have ended, from a linearizable read. The others are held with the given fence
-   * or a later one. `null` if the member lags too far to know.
+   * or a later one.
    */
-  lost: nullable(list(integer(0, wireLimits.maxHoldsPerKeepalive - 1), wireLimits.maxHoldsPerKeepalive)),
+  lost: list(integer(0, wireLimits.maxHoldsPerKeepalive - 1), wireLimits.maxHoldsPerKeepalive),
+  /** As in `pong`. The leader has checked the leases and holds, so they are valid either way. */
+  hasQuorum: boolean,
   /** The TTL that a session would get now if it asked for none. An older one can catch up with `sessionExtend`. */
   defaultTtlMs: ttlMs,
 });

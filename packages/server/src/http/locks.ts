@@ -87,7 +87,7 @@ async function request(
   } catch (error) {
     if (!(error instanceof ProtocolError) || error.code !== 'STALE_SEQUENCE') throw error;
     // Later acquires have evicted the response. The request may still be waiting or granted, but can no longer begin.
-    await renew(http, session, [number]);
+    await renew(http, session, true);
     return true;
   }
 }

@@ -38,13 +38,12 @@ export function sentBy(session: LeaseId, own: number, acquire: number): Pick<Mut
   return { identity: { by: 'session', session, sequence: own, acknowledgedBelow, epoch: 0 }, reason: null };
 }
 
-/** Renews the session and returns its TTL. Afterward, this member knows every earlier change to the given holds. */
-export async function renew(http: HttpContext, { id }: JoinedSession, sequences: readonly number[]): Promise<number> {
-  const holds = sequences.map((held) => ({ session: id, sequence: held, fence: 1 }));
-  const { leases, lost } = await http.control('keepalive', { leases: [id], holds });
+/** Renews the session and returns its TTL. With `catchesUp`, this member then knows all earlier changes. */
+export async function renew(http: HttpContext, { id }: JoinedSession, catchesUp: boolean): Promise<number> {
+  const { leases } = await http.control('keepalive', { leases: [id], holds: [] });
   const renewedMs = leases[0]?.ttlMs ?? null;
   if (renewedMs === null) throw expired(id);
-  if (lost === null) await http.revision('linearizable');
+  if (catchesUp) await http.revision('linearizable');
   return renewedMs;
 }
 
@@ -101,7 +100,7 @@ const keepalive = route({
   },
   async handle({ body: { holds }, headers, http, respond }) {
     const session = await join(http, headers);
-    const renewed = { ttlMs: await renew(http, session, holds) };
+    const renewed = { ttlMs: await renew(http, session, holds.length > 0) };
     const lost = holds.filter((held) => session.holdOf(held) === null);
     if (lost.length === 0) return respond(200, renewed);
     return respond(412, { error: 'LOCK_LOST', message: `sequence ${lost[0]} holds no lock`, ...renewed, lost });

@@ -41,7 +41,6 @@ export function randomTuning(random: Random): Tuning {
     forwardTimeoutMs: (raft.maxAppendBytes ?? raft.maxLogWindowBytes) === undefined ? [1, 300] : [300],
     renewalTimeoutMs: [500],
     fullKeepaliveBatch: [1, 2],
-    holdCheckTimeoutMs: [0, 2],
     maxLeasesPerSecond: [1],
     maxWatchChecks: [1],
     historyPageBytes: [1, 1_000],

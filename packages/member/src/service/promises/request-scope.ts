@@ -62,6 +62,9 @@ export class RequestScope {
   readonly #pending = new Set<(error: unknown) => void>();
   #watches: Set<number> | null = null;
   #endedBy: ProtocolError | null = null;
+  /** Bytes of the client's `output` that large results hold, and the tasks that wait to work on them. */
+  #resultBytes = 0;
+  #waitingTasks = 0;
 
   constructor(shared: AsyncClient) {
     this.client = shared.client;
@@ -136,17 +139,24 @@ export class RequestScope {
   }
 
   /**
-   * Without `render`, a large result counts as output until its handler has run. Otherwise the member would see room
-   * for the results of all waiting reads, and produce them in one turn.
+   * Without `render`, a large result counts as output until its handler has run, along with the task that it starts.
+   * Otherwise the member would see room for the results of all waiting reads, and produce them before it encodes one.
    */
   #accept<T>({ result }: ResultReply, render: ((result: never) => T) | undefined): T {
     if (render !== undefined) return render(result as never);
     const bytes = sizeOfResult(result);
     if (bytes > admissionLimits.smallBytes) {
       this.client.output.add(bytes);
-      this.member.timers.soon(() => this.client.output.add(-bytes));
+      this.#resultBytes += bytes;
+      this.member.timers.soon(() => this.#releaseResults());
     }
     return result as T;
+  }
+
+  #releaseResults(): void {
+    if (this.#waitingTasks > 0) return;
+    this.client.output.add(-this.#resultBytes);
+    this.#resultBytes = 0;
   }
 
   /** Runs work that may take milliseconds in the client's turn, and charges the client for it. */
@@ -154,9 +164,14 @@ export class RequestScope {
     // No pool counts the data that `work` refers to after the scope has ended, so the queued task must let go of it.
     let wanted: typeof work | null = work;
     const step = (): T => (this.hasEnded ? undefined : wanted?.()) as T;
+    this.#waitingTasks++;
     return this.unlessEnded<T>((resolve, reject) => {
       this.member.admission.scheduler.inTurn(this.client.flow, bytes, step).then(resolve, reject);
-    }).finally(() => (wanted = null));
+    }).finally(() => {
+      wanted = null;
+      this.#waitingTasks--;
+      this.#releaseResults();
+    });
   }
 
   /**

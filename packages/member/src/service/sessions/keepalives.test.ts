@@ -5,10 +5,11 @@ import type { HoldRef, LeaseId } from '@conclave/protocol';
 import { startMembers } from '../../../testing/cluster.ts';
 import { bytes, RawClient } from '../../../testing/raw-client.ts';
 import { stubContext } from '../../../testing/stubs.ts';
-import type { TtlCallback } from '../../component.ts';
+import { until } from '../../../testing/until.ts';
 import type { Timers } from '../../environment.ts';
 import { defaultTuning } from '../../tuning.ts';
-import { type KeepaliveResult, Keepalives } from './keepalives.ts';
+import { Keepalives } from './keepalives.ts';
+import type { RenewalCallback } from './renewals.ts';
 
 /** TTLs by session. */
 const ttls: ReadonlyMap<LeaseId, number> = new Map([
@@ -17,12 +18,10 @@ const ttls: ReadonlyMap<LeaseId, number> = new Map([
   [300, 300_000],
 ]);
 
-/** `Keepalives` with renewals, barriers and timers that the test completes by hand. */
+/** `Keepalives` with renewals and timers that the test completes by hand. */
 class Fixture {
-  readonly renewals: { readonly leases: readonly LeaseId[]; readonly done: TtlCallback }[] = [];
-  readonly rounds: ((confirmed: boolean) => void)[] = [];
-  readonly held = new Set<number>();
-  readonly responses: (KeepaliveResult | null)[] = [];
+  readonly renewals: { readonly leases: readonly LeaseId[]; readonly done: RenewalCallback }[] = [];
+  readonly responses: unknown[] = [];
   /** The delay of each timer that was set. */
   readonly waits: number[] = [];
   nowMs = 0;
@@ -43,19 +42,14 @@ class Fixture {
       stubContext({
         timers,
         clock: { nowMs: () => this.nowMs },
-        machine: {
-          isHeld: ({ sequence }) => this.held.has(sequence),
-          sessionTtlMs: (lease) => ttls.get(lease) ?? null,
-        },
+        machine: { sessionTtlMs: (lease) => ttls.get(lease) ?? null },
       }),
-      { renew: (leases, done) => void this.renewals.push({ leases, done }) },
-      { wait: (done) => void this.rounds.push(done) },
+      { renew: (leases, _holds, done) => void this.renewals.push({ leases, done }) },
     );
   }
 
-  submit(leases: readonly LeaseId[], ...sequences: readonly number[]): void {
-    const holds = sequences.map((sequence): HoldRef => ({ session: 7, sequence, fence: 1 }));
-    this.keepalives.submit({ leases, holds, done: (result) => this.responses.push(result) });
+  submit(leases: readonly LeaseId[]): void {
+    this.keepalives.submit({ leases, holds: [], done: (result) => this.responses.push(result) });
   }
 
   fireTimers(): void {
@@ -63,20 +57,16 @@ class Fixture {
   }
 }
 
-test('keepalives of one batch share a barrier, which starts only when the batch is sent', () => {
+test('keepalives are renewed only when their batch is sent', () => {
   const fixture = new Fixture();
-  fixture.submit([7], 1);
-  fixture.submit([8], 2);
-  assert.deepEqual([fixture.renewals.length, fixture.rounds.length], [0, 0]);
+  fixture.submit([7]);
+  fixture.submit([8]);
+  assert.equal(fixture.renewals.length, 0);
   fixture.fireTimers();
   assert.deepEqual(
     fixture.renewals.map(({ leases }) => leases),
     [[7], [8]],
   );
-  assert.equal(fixture.rounds.length, 1);
-  fixture.submit([9]);
-  fixture.fireTimers();
-  assert.equal(fixture.rounds.length, 1, 'a keepalive without holds needs no barrier');
 });
 
 test('the shortest TTL in a batch determines its delay', () => {
@@ -104,53 +94,11 @@ test('a keepalive without leases is sent too', () => {
   assert.deepEqual(fixture.waits, [250]);
 });
 
-test('holds are checked after both the renewal and the barrier, in either order', () => {
-  for (const leaderFirst of [true, false]) {
-    const fixture = new Fixture();
-    fixture.held.add(1).add(2);
-    fixture.submit([7], 1, 2);
-    fixture.fireTimers();
-    const renew = (): void => fixture.renewals[0]?.done([1_000]);
-    const barrierDone = (): void => {
-      // This member applies a revocation while it waits for the barrier.
-      fixture.held.delete(2);
-      fixture.rounds[0]?.(true);
-    };
-    for (const confirm of leaderFirst ? [renew, barrierDone] : [barrierDone, renew]) {
-      assert.deepEqual(fixture.responses, []);
-      confirm();
-    }
-    assert.deepEqual(fixture.responses, [{ ttlsMs: [1_000], lost: [1] }]);
-    fixture.fireTimers();
-    assert.equal(fixture.responses.length, 1);
-  }
-});
-
-test('if the barrier is late or fails, the session is renewed and its holds are reported as unknown', () => {
-  const late = new Fixture();
-  late.submit([7], 1);
-  late.fireTimers();
-  late.renewals[0]?.done([1_000]);
-  assert.deepEqual(late.responses, []);
-  late.fireTimers();
-  assert.deepEqual(late.responses, [{ ttlsMs: [1_000], lost: null }]);
-  late.rounds[0]?.(true);
-  assert.equal(late.responses.length, 1);
-
-  const refused = new Fixture();
-  refused.submit([7], 1);
-  refused.fireTimers();
-  refused.rounds[0]?.(false);
-  refused.renewals[0]?.done([1_000]);
-  assert.deepEqual(refused.responses, [{ ttlsMs: [1_000], lost: null }]);
-});
-
 test('keepalives fail if no leader confirms them or the member stops', () => {
   const fixture = new Fixture();
-  fixture.submit([7], 1);
+  fixture.submit([7]);
   fixture.fireTimers();
-  fixture.rounds[0]?.(true);
-  fixture.renewals[0]?.done(null);
+  fixture.renewals[0]?.done(null, []);
   assert.deepEqual(fixture.responses, [null]);
   fixture.submit([8]);
   fixture.keepalives.stop();
@@ -158,7 +106,7 @@ test('keepalives fail if no leader confirms them or the member stops', () => {
   assert.deepEqual(fixture.responses, [null, null, null]);
 });
 
-test('a keepalive through any member reports a lost hold once the revocation is acknowledged', async (context) => {
+test('a keepalive reports a lost hold once the revocation is acknowledged, even through a member that lags', async (context) => {
   const cluster = await startMembers();
   context.after(() => cluster.stop());
   const clients: RawClient[] = [];
@@ -167,8 +115,9 @@ test('a keepalive through any member reports a lost hold once the revocation is 
     await client.wait('welcome');
     clients.push(client);
   }
-  const [operator] = clients as [RawClient];
-  for (const holder of clients) {
+  await until(() => cluster.leader !== null);
+  const operator = clients[cluster.ids.findIndex((id) => id === cluster.leader)]!;
+  for (const [index, holder] of clients.entries()) {
     const session = await holder.openSession(60_000);
     const refs: HoldRef[] = [];
     for (const [i, text] of ['a', 'b', 'c'].entries()) {
@@ -188,7 +137,7 @@ test('a keepalive through any member reports a lost hold once the revocation is 
       assert.ok(held.type === 'lockAcquire' && held.state === 'held');
       refs.push({ session, sequence, fence: held.fence });
     }
-    const call = async (id: number, holds: readonly HoldRef[]): Promise<readonly number[] | null> => {
+    const call = async (id: number, holds: readonly HoldRef[]): Promise<readonly number[]> => {
       holder.send({ type: 'keepalive', id, leases: [session], holds });
       const result = await holder.response('keepaliveResponse', id);
       assert.deepEqual(result.leases, [{ lease: session, ttlMs: 60_000 }]);
@@ -197,9 +146,11 @@ test('a keepalive through any member reports a lost hold once the revocation is 
     assert.deepEqual(await call(100, refs), []);
     const [, b] = refs as [HoldRef, HoldRef];
     const name = { kind: 'lock', name: bytes('b') } as const;
+    const resume = holder === operator ? null : cluster.stallDisk(cluster.ids[index]!);
     await operator.call({ type: 'lockRevoke', name, fence: b.fence, holder: null, now: true });
     const lost = await call(101, [...refs, { ...b, sequence: 99 }, { ...b, session: 999 }]);
     assert.deepEqual(lost, [1, 3, 4]);
+    resume?.();
     await holder.call({ type: 'sessionClose', session }, { session, sequence: 4 });
   }
 });

@@ -46,7 +46,7 @@ function startFollower(seed = 1): Follower {
   renewals.leadershipChanged(leadership(leader));
   const results: unknown[] = [];
   const renew = (lease: number): Packed<'renew'> => {
-    renewals.renew([lease], (ttlsMs) => results.push(ttlsMs));
+    renewals.renew([lease], [], (ttlsMs) => results.push(ttlsMs));
     for (let run = soon.shift(); run !== undefined; run = soon.shift()) run();
     return sent.at(-1) as Packed<'renew'>;
   };
@@ -58,26 +58,26 @@ test('a response to a previous process of the member confirms no renewal after a
   const { request } = before.renew(7);
   const after = startFollower(2);
   const { request: own } = after.renew(8);
-  after.receive({ type: 'renewed', request, ttlsMs: [1_000] });
+  after.receive({ type: 'renewed', request, lost: [], ttlsMs: [1_000] });
   assert.deepEqual(after.results, []);
-  after.receive({ type: 'renewed', request: own, ttlsMs: [2_000] });
+  after.receive({ type: 'renewed', request: own, lost: [], ttlsMs: [2_000] });
   assert.deepEqual(after.results, [[2_000]]);
 });
 
 test('the renewals of one turn are answered separately, so that none waits for the lease of another client', () => {
   const { receive, renew, renewals, results } = startFollower();
-  renewals.renew([7], () => assert.fail('the leader holds this renewal back'));
+  renewals.renew([7], [], () => assert.fail('the leader holds this renewal back'));
   const { leases, request } = renew(8);
-  receive({ type: 'renewed', request, ttlsMs: leases.map(() => 1_000) });
+  receive({ type: 'renewed', request, lost: [], ttlsMs: leases.map(() => 1_000) });
   assert.deepEqual(results, [[1_000]]);
 });
 
 test('stopping fails sent, unsent and later renewals', () => {
   const { renew, renewals, results } = startFollower();
   renew(7);
-  renewals.renew([8], (ttlsMs) => results.push(ttlsMs));
+  renewals.renew([8], [], (ttlsMs) => results.push(ttlsMs));
   renewals.stop();
   assert.deepEqual([...results], [null, null]);
-  renewals.renew([9], (ttlsMs) => results.push(ttlsMs));
+  renewals.renew([9], [], (ttlsMs) => results.push(ttlsMs));
   assert.deepEqual([...results], [null, null, null]);
 });

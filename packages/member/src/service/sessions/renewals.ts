@@ -1,23 +1,31 @@
 import type { MemberId } from '@conclave/core';
-import { IdMap, type LeaseId } from '@conclave/protocol';
+import { type HoldRef, IdMap, type LeaseId } from '@conclave/protocol';
+import type { StateMachine } from '@conclave/state-machine';
 import type { Leadership, LocalLeader, MemberContext, TtlCallback } from '../../component.ts';
 import type { Cancel, Channel, Timers } from '../../environment.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import type { Tuning } from '../../tuning.ts';
 
+/** Like `TtlCallback`. `lost` has the positions of the holds that have ended. */
+export type RenewalCallback = (ttlsMs: Parameters<TtlCallback>[0], lost: readonly number[]) => void;
+
+type Renewal = Pick<Packed<'renew'>, 'holds' | 'isReadOnly' | 'leases'>;
+
 interface InFlight {
-  readonly done: TtlCallback;
+  readonly done: RenewalCallback;
   readonly cancelTimeout: Cancel;
 }
 
 /**
- * Routes lease renewals to the leader's lessor.
+ * Routes lease renewals to the leader's lessor. The leader also checks the holds, so that a follower's clients keep
+ * their locks however far it lags.
  *
  * Each request is a message of its own, because the lessor may hold one back until a lease's expiry is decided. The
  * messages of one turn still share a frame and a round of heartbeats.
  */
 export class Renewals {
+  readonly #machine: Pick<StateMachine, 'isHeld'>;
   readonly #messenger: PeerMessenger;
   readonly #timers: Timers;
   readonly #tuning: Tuning;
@@ -26,40 +34,48 @@ export class Renewals {
   #localLeader: LocalLeader | null = null;
   #isStopped = false;
 
-  constructor({ timers, tuning }: MemberContext, messenger: PeerMessenger) {
+  constructor({ machine, timers, tuning }: MemberContext, messenger: PeerMessenger) {
+    this.#machine = machine;
     this.#messenger = messenger;
     this.#timers = timers;
     this.#tuning = tuning;
     messenger.on('renew', (peer, message) => this.#handleRequest(peer, message));
-    messenger.on('renewed', (_, { request, ttlsMs }) => this.#settle(request, ttlsMs));
+    messenger.on('renewed', (_, { lost, request, ttlsMs }) => this.#settle(request, ttlsMs, lost));
   }
 
-  renew(leases: readonly LeaseId[], done: TtlCallback): void {
-    this.#send(leases, false, done);
+  renew(leases: readonly LeaseId[], holds: readonly HoldRef[], done: RenewalCallback): void {
+    this.#send({ isReadOnly: false, leases, holds }, done);
   }
 
   /** Queries the remaining time of each lease. */
   timeToLive(leases: readonly LeaseId[], done: TtlCallback): void {
-    this.#send(leases, true, done);
+    this.#send({ isReadOnly: true, leases, holds: [] }, done);
   }
 
-  #send(leases: readonly LeaseId[], isReadOnly: boolean, done: TtlCallback): void {
-    if (this.#isStopped || this.#leaderId === null) return done(null);
-    if (this.#localLeader !== null) return this.#callLessor(leases, isReadOnly, done);
+  #send(renewal: Renewal, done: RenewalCallback): void {
+    if (this.#isStopped || this.#leaderId === null) return done(null, []);
+    if (this.#localLeader !== null) return this.#callLessor(renewal, done);
     const request = this.#messenger.nextRequestId();
-    const cancelTimeout = this.#timers.after(this.#tuning.renewalTimeoutMs, () => this.#settle(request, null));
+    const cancelTimeout = this.#timers.after(this.#tuning.renewalTimeoutMs, () => this.#settle(request, null, []));
     this.#inFlight.set(request, { done, cancelTimeout });
-    this.#messenger.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
+    this.#messenger.send(this.#leaderId, { type: 'renew', request, ...renewal });
   }
 
-  #handleRequest(peer: MemberId, { leases, isReadOnly, request }: Packed<'renew'>): void {
-    this.#callLessor(leases, isReadOnly, (ttlsMs) => this.#messenger.send(peer, { type: 'renewed', request, ttlsMs }));
+  #handleRequest(peer: MemberId, message: Packed<'renew'>): void {
+    const { request } = message;
+    this.#callLessor(message, (ttlsMs, lost) => this.#messenger.send(peer, { type: 'renewed', request, ttlsMs, lost }));
   }
 
-  #callLessor(leases: readonly LeaseId[], isReadOnly: boolean, done: TtlCallback): void {
-    if (this.#localLeader === null) done(null);
-    else if (isReadOnly) this.#localLeader.lessor.timeToLive(leases, done);
-    else this.#localLeader.lessor.renew(leases, done);
+  /** The lessor responds behind a read barrier that began after this call, which makes the check linearizable. */
+  #callLessor({ holds, isReadOnly, leases }: Renewal, done: RenewalCallback): void {
+    const respond: TtlCallback = (ttlsMs) => done(ttlsMs, ttlsMs === null ? [] : this.#findLost(holds));
+    if (this.#localLeader === null) respond(null);
+    else if (isReadOnly) this.#localLeader.lessor.timeToLive(leases, respond);
+    else this.#localLeader.lessor.renew(leases, respond);
+  }
+
+  #findLost(holds: readonly HoldRef[]): number[] {
+    return holds.flatMap((hold, position) => (this.#machine.isHeld(hold) ? [] : position));
   }
 
   leadershipChanged({ leaderId, local }: Leadership): void {
@@ -73,7 +89,7 @@ export class Renewals {
   }
 
   #failInFlight(): void {
-    for (const [request] of this.#inFlight.entries()) this.#settle(request, null);
+    for (const [request] of this.#inFlight.entries()) this.#settle(request, null, []);
   }
 
   stop(): void {
@@ -81,10 +97,10 @@ export class Renewals {
     this.#failInFlight();
   }
 
-  #settle(request: PeerRequestId, ttlsMs: readonly (number | null)[] | null): void {
+  #settle(request: PeerRequestId, ...result: Parameters<RenewalCallback>): void {
     const sent = this.#inFlight.delete(request);
     if (sent === undefined) return;
     sent.cancelTimeout();
-    sent.done(ttlsMs);
+    sent.done(...result);
   }
 }

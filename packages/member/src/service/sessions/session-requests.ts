@@ -13,15 +13,14 @@ import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import type { MemberReports } from '../../replication/member-reports.ts';
-import type { Replication } from '../../replication/replication.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import type { MutationResult } from '../writes/mutation.ts';
 import { completeWrite, type WriteRequests } from '../writes/write-requests.ts';
 import { Attachments } from './attachments.ts';
 import { expiredError } from './client-sessions.ts';
-import { type KeepaliveResult, Keepalives } from './keepalives.ts';
-import { Renewals } from './renewals.ts';
+import { Keepalives } from './keepalives.ts';
+import { type RenewalCallback, Renewals } from './renewals.ts';
 
 const anonymous = { identity: { by: 'none' }, reason: null, emergency: null } as const;
 
@@ -33,19 +32,22 @@ export class SessionRequests {
   readonly #writes: WriteRequests;
   readonly #keepalives: Keepalives;
   readonly #reports: MemberReports;
+  readonly #hasQuorum: () => boolean;
   #hasLeader = false;
 
   constructor(
     context: MemberContext,
     writes: WriteRequests,
     messenger: PeerMessenger,
-    { barrier, reports }: Pick<Replication, 'barrier' | 'reports'>,
+    reports: MemberReports,
+    hasQuorum: () => boolean,
   ) {
+    this.#hasQuorum = hasQuorum;
     this.#context = context;
     this.#writes = writes;
     this.#reports = reports;
     this.renewals = new Renewals(context, messenger);
-    this.#keepalives = new Keepalives(context, this.renewals, barrier);
+    this.#keepalives = new Keepalives(context, this.renewals);
   }
 
   /** Counts clients and not sessions, because those without a session compete for the same handshakes. */
@@ -76,7 +78,7 @@ export class SessionRequests {
     if (this.#context.machine.session(session)?.epoch === 0) request.client.sessions.attach(session, 0);
     if (!result.repeated) return completeWrite(request, result);
     // The TTL has been running since the first attempt, but the client counts from this one. Renew before responding.
-    this.renewals.renew([session], (ttlsMs) => {
+    this.renewals.renew([session], [], (ttlsMs) => {
       if (ttlsMs === null) request.fail(unconfirmedError('session', 'unknown'));
       else if (ttlsMs[0] === null) request.fail(expiredError(session));
       else completeWrite(request, result);
@@ -108,7 +110,7 @@ export class SessionRequests {
     const granted = claims
       .filter(({ epoch, session }, i) => (outcomes[i]?.ttlMs ?? null) !== null && sessions.attach(session, epoch))
       .map(({ session }) => session);
-    this.renewals.renew(granted, (ttlsMs) => {
+    this.renewals.renew(granted, [], (ttlsMs) => {
       if (ttlsMs === null) {
         for (const session of granted) sessions.detach(session);
         return request.fail(unconfirmedError('sessions'));
@@ -131,14 +133,15 @@ export class SessionRequests {
         client.notify({ type: 'sessionEnded', session, cause: 'fenced' });
       renewable = leases.filter((lease) => !isForeign(lease));
     }
-    const done = (result: KeepaliveResult | null): void => {
-      if (result === null) return request.fail(unconfirmedError('keepalive'));
-      const ttls = renewable.map((lease, i) => ({ lease, ttlMs: result.ttlsMs[i] ?? null }));
+    const done: RenewalCallback = (ttlsMs, lost) => {
+      if (ttlsMs === null) return request.fail(unconfirmedError('keepalive'));
+      const ttls = renewable.map((lease, i) => ({ lease, ttlMs: ttlsMs[i] ?? null }));
       request.complete({
         type: 'keepaliveResponse',
         id,
         leases: ttls,
-        lost: result.lost,
+        lost,
+        hasQuorum: this.#hasQuorum(),
         defaultTtlMs: this.#defaultTtlMs,
       });
     };

@@ -64,6 +64,7 @@ class World {
     });
     this.#messenger = new PeerMessenger(context);
     this.writes = new WritePipeline(context, {
+      checkpointer: { roomBytes: Number.POSITIVE_INFINITY },
       driver: { wake: () => this.#wake() },
       transfers: { isInProgress: false },
       messenger: this.#messenger,

@@ -11,7 +11,7 @@ function roomAfter(commitMs: number, applyMs: number): number[] {
   let nowMs = 0;
   const unapplied = new UnappliedWrites({ nowMs: () => nowMs, wallMs: () => 0 });
   const index = 1 as Index;
-  unapplied.add(index, [{ worstCost: { workMs: 400, memoryBytes: 0 } }]);
+  unapplied.add(index, [{ bytes: 0, worstCost: { workMs: 400, memoryBytes: 0 } }]);
   assert.equal(unapplied.roomMs(500), 100);
   nowMs += commitMs;
   unapplied.committedUpTo(index);

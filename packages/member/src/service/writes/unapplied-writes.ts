@@ -55,6 +55,7 @@ const slowdownHalfLifeMs = 10_000;
 
 interface UnappliedEntry extends Cost {
   readonly index: Index;
+  readonly bytes: number;
   /** The estimated work of this entry and of those ahead of it, when it was proposed. */
   readonly backlogMs: number;
   committedAtMs: number | null;
@@ -70,6 +71,7 @@ interface UnappliedEntry extends Cost {
  * entries wait to be applied, and leaves less room if that is longer than estimated.
  */
 export class UnappliedWrites {
+  bytes = 0;
   memoryBytes = 0;
   readonly #clock: Clock;
   readonly #entries: UnappliedEntry[] = [];
@@ -91,15 +93,17 @@ export class UnappliedWrites {
     return slowdown === 1 ? 1 : Math.max(1, slowdown / 2 ** ((this.#clock.nowMs() - atMs) / slowdownHalfLifeMs));
   }
 
-  add(index: Index, writes: readonly { readonly worstCost: Cost }[]): void {
-    let [workMs, memoryBytes] = [0, 0];
-    for (const { worstCost } of writes) {
-      workMs += worstCost.workMs;
-      memoryBytes += worstCost.memoryBytes;
+  add(index: Index, writes: readonly { readonly bytes: number; readonly worstCost: Cost }[]): void {
+    let [bytes, workMs, memoryBytes] = [0, 0, 0];
+    for (const write of writes) {
+      bytes += write.bytes;
+      workMs += write.worstCost.workMs;
+      memoryBytes += write.worstCost.memoryBytes;
     }
+    this.bytes += bytes;
     this.#workMs += workMs;
     this.memoryBytes += memoryBytes;
-    this.#entries.push({ index, workMs, memoryBytes, backlogMs: this.#workMs, committedAtMs: null });
+    this.#entries.push({ index, bytes, workMs, memoryBytes, backlogMs: this.#workMs, committedAtMs: null });
   }
 
   committedUpTo(index: Index): void {
@@ -113,7 +117,8 @@ export class UnappliedWrites {
   appliedUpTo(index: Index): void {
     const first = this.#entries.findIndex((entry) => entry.index > index);
     const applied = this.#entries.splice(0, first === -1 ? this.#entries.length : first);
-    for (const { memoryBytes, workMs } of applied) {
+    for (const { bytes, memoryBytes, workMs } of applied) {
+      this.bytes -= bytes;
       this.#workMs -= workMs;
       this.memoryBytes -= memoryBytes;
     }

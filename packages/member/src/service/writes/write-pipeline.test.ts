@@ -19,6 +19,7 @@ function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerM
   const stamp = { clusterTimeMs: 0, wallTimeMs: 0 };
   const context = stubContext({ clock, machine: { level: 1, estimateResponseBytes: () => 0 } });
   const writes = new WritePipeline(context, {
+    checkpointer: { roomBytes: Number.POSITIVE_INFINITY },
     driver: { wake },
     transfers: { isInProgress: false },
     messenger: stubMessenger(onSend),

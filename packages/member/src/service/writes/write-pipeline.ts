@@ -18,6 +18,7 @@ import { type Leadership, type LocalLeader, type MemberContext, type Timestamps 
 import type { Cancel, Channel } from '../../environment.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
+import type { Checkpointer } from '../../replication/checkpointer.ts';
 import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';
@@ -33,6 +34,7 @@ import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
 import { WriteQueue } from './write-queue.ts';
 
 interface WriteDependencies {
+  readonly checkpointer: Pick<Checkpointer, 'roomBytes'>;
   readonly driver: Pick<RaftDriver, 'wake'>;
   readonly transfers: Pick<LeaderTransfers, 'isInProgress'>;
   readonly messenger: PeerMessenger;
@@ -74,6 +76,7 @@ const internalIntent: Intent = {
 export class WritePipeline implements ProposalSource, CommitListener {
   readonly waiters: CommitWaiters = new CommitWaiters(this);
   readonly #context: MemberContext;
+  readonly #checkpointer: WriteDependencies['checkpointer'];
   readonly #driver: WriteDependencies['driver'];
   readonly #transfers: WriteDependencies['transfers'];
   readonly #messenger: PeerMessenger;
@@ -92,8 +95,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #pendingCount = 0;
   #unapplied: UnappliedWrites;
 
-  constructor(context: MemberContext, { admission, driver, messenger, transfers }: WriteDependencies) {
+  constructor(context: MemberContext, { admission, checkpointer, driver, messenger, transfers }: WriteDependencies) {
     this.#context = context;
+    this.#checkpointer = checkpointer;
     this.#driver = driver;
     this.#transfers = transfers;
     this.#messenger = messenger;
@@ -179,11 +183,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #propose(leader: LocalLeader, max: number): Proposal[] {
     const { maxProposedBytesPerTurn, maxUnappliedMs } = this.#context.tuning;
     const roomMs = this.#unapplied.roomMs(maxUnappliedMs);
-    const roomBytes = leader.space.headroomBytes - this.#unapplied.memoryBytes;
-    if (roomMs <= 0 || roomBytes <= 0 || this.#transfers.isInProgress) return [];
+    const roomBytes = Math.min(maxProposedBytesPerTurn, this.#checkpointer.roomBytes - this.#unapplied.bytes);
+    const roomMemoryBytes = leader.space.headroomBytes - this.#unapplied.memoryBytes;
+    if (Math.min(roomMs, roomBytes, roomMemoryBytes) <= 0 || this.#transfers.isInProgress) return [];
     if (!this.#pacer.isDue(this.#queue.length, this.#queue.bytes)) return [];
     const shareOfBatch = ({ bytes, worstCost }: Mutation): number =>
-      Math.max(bytes / maxProposedBytesPerTurn, worstCost.workMs / roomMs, worstCost.memoryBytes / roomBytes);
+      Math.max(bytes / roomBytes, worstCost.workMs / roomMs, worstCost.memoryBytes / roomMemoryBytes);
     const batch = this.#dequeue(max, 1, shareOfBatch).filter((mutation) => {
       try {
         return this.#prepare(leader, mutation);

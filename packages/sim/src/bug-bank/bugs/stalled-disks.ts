@@ -23,7 +23,6 @@ const planted: readonly Bug[] = [
         find: 'return this.#hasLeader && !isStuck',
         replace: 'return this.#hasLeader && (isStuck || !isStuck)',
       },
-      { file: 'client/src/link/liveness-probe.ts', find: ' || message.lost === null', replace: '' },
     ],
   },
   {
@@ -39,9 +38,8 @@ const planted: readonly Bug[] = [
       // Probes learned to reveal a stalled disk only later. Undo that for moves alone, or staying would fail first.
       {
         file: 'client/src/link/liveness-probe.ts',
-        find: '    this.#noteQuorum(!isPong || message.hasQuorum,',
-        replace:
-          '    this.#isResuming &&= isPong;\n    this.#noteQuorum(!isPong || message.hasQuorum || this.#isResuming,',
+        find: '    this.#noteQuorum(message.hasQuorum,',
+        replace: '    this.#isResuming &&= isPong;\n    this.#noteQuorum(message.hasQuorum || this.#isResuming,',
       },
       {
         file: 'client/src/link/liveness-probe.ts',
