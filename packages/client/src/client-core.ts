@@ -125,6 +125,8 @@ export class ClientCore {
     });
     this.livenessProbe = new LivenessProbe(environment, this.link, {
       isWaiting: () => this.exchange.hasDelayedRequests(0) || this.sessions.needsProbe,
+      isOnlyRenewing: () =>
+        this.exchange.isIdle && !this.sessions.needsProbe && this.watches.count + this.statsSubscribers === 0,
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
       silenceMs: () => this.#silenceLimitMs(),
     });

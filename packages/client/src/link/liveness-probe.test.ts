@@ -41,7 +41,7 @@ function startProbe(silenceMs: () => number | null, isWaiting = (): boolean => t
     patienceMs: (limitMs: number) => limitMs,
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
-  const timing = { checkEveryMs: () => 250, isWaiting, silenceMs };
+  const timing = { checkEveryMs: () => 250, isOnlyRenewing: () => false, isWaiting, silenceMs };
   const probe = new LivenessProbe({ clock, report: () => {}, timers }, link, timing);
   probe.connected({ leaderId: 1 });
   const check = (): number => {

@@ -18,6 +18,8 @@ type ProbedLink = Pick<
 export interface ProbeTiming {
   /** Returns whether the client waits for a response or a grant, and not only for events. */
   readonly isWaiting: () => boolean;
+  /** Returns whether it needs nothing but renewals, and gets them. A member that lags can still pass those on. */
+  readonly isOnlyRenewing: () => boolean;
   /** Returns the time between checks while it does. */
   readonly checkEveryMs: () => number;
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
@@ -192,8 +194,8 @@ export class LivenessProbe implements LinkListener {
     // A member that sends events but never responds is unusable too.
     if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs) return 'the member does not respond to requests';
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
-    if (noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs && this.#link.hasAlternatives)
-      return noQuorum;
+    const isUseless = noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs;
+    if (isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing()) return noQuorum;
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
     if (probedMs === null && (isElecting || nowMs - this.#heardMs >= halfLimitMs)) {
