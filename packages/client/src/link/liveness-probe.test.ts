@@ -14,7 +14,11 @@ interface Probed {
 
 const progress = { type: 'watchProgress', watches: [1], revision: 1 } as const;
 
-function startProbe(silenceMs: () => number | null, isWaiting = (): boolean => true): Probed {
+function startProbe(
+  silenceMs: () => number | null,
+  isWaiting = (): boolean => true,
+  isOnlyRenewing = (): boolean => false,
+): Probed {
   let nowMs = 0;
   let fire = (): void => {};
   const sent: ClientMessage[] = [];
@@ -41,7 +45,7 @@ function startProbe(silenceMs: () => number | null, isWaiting = (): boolean => t
     patienceMs: (limitMs: number) => limitMs,
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
-  const timing = { checkEveryMs: () => 250, isOnlyRenewing: () => false, isWaiting, silenceMs };
+  const timing = { checkEveryMs: () => 250, isOnlyRenewing, isWaiting, silenceMs };
   const probe = new LivenessProbe({ clock, report: () => {}, timers }, link, timing);
   probe.connected({ leaderId: 1 });
   const check = (): number => {
@@ -107,6 +111,23 @@ test('progress without a quorum brings the next probe forward', () => {
   assert.equal(probe.trustedUntilMs, 0);
   assert.equal(check(), 249);
   assert.equal(sent.length, 1);
+});
+
+test('a member that lags is left only once the client needs more than renewals', () => {
+  let isOnlyRenewing = true;
+  const { check, disconnects, probe } = startProbe(
+    () => 2_000,
+    () => true,
+    () => isOnlyRenewing,
+  );
+  for (let i = 0; i < 20; i++) {
+    probe.handleMessage({ type: 'pong', id: 0xffff_ffff, hasQuorum: false });
+    check();
+  }
+  assert.deepEqual(disconnects, []);
+  isOnlyRenewing = false;
+  check();
+  assert.equal(disconnects.length, 1);
 });
 
 test('the checks pause until the client waits for something', () => {
