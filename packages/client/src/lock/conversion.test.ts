@@ -165,7 +165,7 @@ test('a hold whose upgrade notification was lost is not mistaken for revoked', a
   const session = await client.session({ ttlMs: 3_000 });
   // These fill the keepalive, so the next hold is confirmed by guard queries.
   const names = Array.from({ length: wireLimits.maxHoldsPerKeepalive }, (_, i) => `${i}`);
-  await Promise.all(names.map(async (name) => client.lock(name, { session })));
+  await Promise.all(names.map(async (each) => client.lock(each, { session })));
   const lock = await client.lock('l', { ...shared, session });
   const reader = await other.lock('l', shared);
   const upgrading = lock.upgrade();

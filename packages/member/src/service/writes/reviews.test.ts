@@ -30,5 +30,5 @@ test('a slow review does not keep the writes in memory that have timed out behin
   collect();
   assert.equal(writes.filter((write) => write.deref() !== undefined).length, 2);
   assert.equal([...reviews.items()].length, 3);
-  assert.equal(await Promise.race([slow, 'pending']), 'pending');
+  assert.equal(await Promise.race([slow, Promise.resolve('pending')]), 'pending');
 });
