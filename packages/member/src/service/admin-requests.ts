@@ -40,8 +40,6 @@ const shortReplyBytes = admissionLimits.requestOverheadBytes;
 
 /** About the encoded size of one sample, or of one client without its labels. */
 const statsRowBytes = 256;
-/** About the largest result of a query for statistics: 256 clients with their labels. */
-const maxStatsBytes = 393_216;
 
 /** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
@@ -68,7 +66,7 @@ export class AdminRequests {
     return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.hasQuorum }));
   }
 
-  /** A follower that has a stalled disk or lags far behind serves no reads or grants, so clients that wait must leave. */
+  /** A follower that has a stalled disk or lags far behind serves no reads or grants, so waiting clients leave. */
   get hasQuorum(): boolean {
     const { raft, settings } = this.#context;
     const { diskBehindMs, role } = raft.status();
@@ -96,16 +94,19 @@ export class AdminRequests {
     const { client } = request;
     const call = copyViews(message);
     const admitReply = (stats: StatsResult): void => {
+      const bytes = estimateStatsBytes(stats);
+      if (bytes > admissionLimits.smallBytes && !client.requests.hasRoom(bytes))
+        throw new ProtocolError('OVERLOADED', 'too many statistics wait for this client to read them');
+      request.keep(bytes);
       const reply = (): Reply => {
         // The names and addresses of other clients require `sessions read`.
         const mustRedact = stats.about === 'member' && !client.caller.permissions.allows('sessions read');
         const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
         return { type: 'statsResponse', id: call.id, result };
       };
-      client.admit(this.#job(request, estimateStatsBytes(stats), reply));
+      client.admit(this.#job(request, bytes, reply));
     };
     const execute = (): void => {
-      request.keep(maxStatsBytes);
       const querying = this.#stats().query(call.query);
       querying.then(admitReply).catch((error: unknown) => request.fail(error));
     };

@@ -72,6 +72,7 @@ export class Request implements WaitingRequest {
 
   /** Charges for data that the request will keep while it waits. Call it only while the request is in no queue. */
   keep(bytes: number): void {
+    if (this.#respond === null) return;
     this.bytes += bytes;
     this.client.requests.add(bytes);
   }

@@ -38,8 +38,9 @@ const planted: readonly Bug[] = [
       // Probes learned to reveal a stalled disk only later. Undo that for moves alone, or staying would fail first.
       {
         file: 'client/src/link/liveness-probe.ts',
-        find: '    this.#noteQuorum(message.hasQuorum,',
-        replace: '    this.#isResuming &&= isPong;\n    this.#noteQuorum(message.hasQuorum || this.#isResuming,',
+        find: '    this.#noteQuorum(message.hasQuorum, this.#respondedMs',
+        replace:
+          '    this.#isResuming &&= isPong;\n    this.#noteQuorum(message.hasQuorum || this.#isResuming, this.#respondedMs',
       },
       {
         file: 'client/src/link/liveness-probe.ts',
