@@ -16,7 +16,7 @@ export const costMs = {
   storedByte: 0.000_008,
   /** Confirming and serving a small read. */
   read: 0.02,
-  /** Renewing or querying one lease on the leader. */
+  /** Renewing or querying one lease on the leader, or checking one hold there. */
   lease: 0.002,
   /** Signing or verifying a JWT. */
   jwt: 0.3,

@@ -123,7 +123,7 @@ export class SessionRequests {
 
   keepalive(request: Request, { holds, id, leases }: Keepalive): Job {
     const { client } = request;
-    client.charge(leases.length * costMs.lease);
+    client.charge((leases.length + holds.length) * costMs.lease);
     // A client that has lost a session must not renew it, or the session could outlive its new owner.
     const isForeign = (lease: LeaseId): boolean =>
       !client.sessions.has(lease) && this.#context.machine.session(lease) !== null;
