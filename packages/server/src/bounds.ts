@@ -48,7 +48,10 @@ export const bounds = {
   inputPieceBytes: 4_096,
   /** A client connection that sends more pings and pongs than this is closed. */
   maxControlFramesPerSecond: 100,
-  /** Input that a connection may send before its welcome, after its goodbye, or as a message without reserving room. */
+  /**
+   * Input that a connection may send before its welcome, after its goodbye, or as a message without reserving room.
+   * Also the unsent output that it may keep after its goodbye.
+   */
   maxUnreservedBytes: 65_536,
   /** Time for a large message to get room, and again to arrive completely. */
   messageTimeoutMs: memberBounds.maxClientStallMs / 2,

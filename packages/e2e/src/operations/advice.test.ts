@@ -199,7 +199,7 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
   memberDown: inVirtualTime(async (world) => {
     const { cluster, followers, operator } = world;
     await cluster.kill(followers[0]);
-    await operator.reads('memberDown', 'restart it');
+    await operator.reads('memberDown', 'Restart it');
     await cluster.restart(followers[0]);
     await operator.findsHealth([]);
     await cluster.kill(followers[1]);

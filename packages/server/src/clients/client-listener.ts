@@ -221,6 +221,10 @@ export class ClientListener {
         client.close();
         // A paused connection would never read the client's close frame.
         input.resume();
+        // No pool counts the unsent output any more. TLS reports a finished write only in the next turn.
+        setImmediate(() => {
+          if (client.bufferedAmount > bounds.maxUnreservedBytes) client.terminate();
+        });
       },
     });
     transport.on('drain', () => connection.drained());

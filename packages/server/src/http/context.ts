@@ -8,6 +8,7 @@ import {
   RequestScope,
 } from '@conclave/member';
 import { limits, noConnection, ProtocolError } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import { bearerCredentials } from './bearer.ts';
 import type { HttpExchange, HttpResponse } from './exchange.ts';
 
@@ -28,14 +29,16 @@ const disconnected = new ProtocolError('UNAVAILABLE', 'the client disconnected',
 export class HttpContext extends RequestScope {
   readonly exchange: HttpExchange;
   readonly randomBytes: ApiHost['randomBytes'];
-  #hasResponse = false;
+  /** The unsent output after the latest part of the response was encoded. */
+  #outputBytes = 0;
 
   constructor({ member, randomBytes }: ApiHost, exchange: HttpExchange) {
     const { address, signal } = exchange;
     signal.throwIfAborted();
     const ended = (error: ProtocolError): void => {
-      // The output pool has evicted this client. Only closing the connection frees the unsent response.
-      if (this.#hasResponse && error.code === 'OVERLOADED') exchange.destroy();
+      // No pool counts an unsent response any more, and only closing the connection frees it.
+      const keptBytes = error.code === 'OVERLOADED' ? 0 : bounds.maxUnreservedBytes;
+      if (this.#outputBytes > keptBytes && error.code !== 'UNAVAILABLE') exchange.destroy();
       this.end(error);
     };
     // In the replicated shares, all requests of one HTTP client count as one connection.
@@ -89,8 +92,8 @@ export class HttpContext extends RequestScope {
   /** Encodes a part of the response, and counts it as unsent output. */
   encode(text: string): Buffer {
     const bytes = Buffer.from(text);
-    this.#hasResponse = true;
     this.client.output.add(bytes.length);
+    this.#outputBytes = this.client.output.used;
     return bytes;
   }
 }

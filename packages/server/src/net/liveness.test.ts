@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -30,6 +30,37 @@ async function connectRaw(port: number): Promise<{ readonly socket: Socket; read
   await new Promise<void>((resolve) => socket.once('data', () => resolve()));
   return { socket, closed };
 }
+
+test('a connection that the member has ended keeps no large output, even after a FIN', async (context) => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-fin-'));
+  const running = await startMember({
+    directory: join(directory, 'member'),
+    id: 1,
+    cluster: 'fin',
+    members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
+    listen: '127.0.0.1:0',
+    listenPeer: '127.0.0.1:0',
+    logLevel: 'silent',
+  });
+  const connectClient = context.mock.method(running.member, 'connectClient');
+  const { socket } = await connectRaw(running.clientPort);
+  try {
+    const [accepted] = connectClient.mock.calls[0]!.arguments;
+    socket.pause();
+    accepted.send(new Uint8Array(50_000_000));
+    const ending = context.mock.method(Socket.prototype, 'end');
+    socket.end();
+    await until(() => ending.mock.callCount() >= 2);
+    accepted.close();
+    await endOfTurn();
+    await endOfTurn();
+    assert.ok((ending.mock.calls[1]!.this as Socket).destroyed, 'the member has destroyed its socket');
+  } finally {
+    socket.destroy();
+    await running.stop();
+    await rm(directory, { recursive: true });
+  }
+});
 
 test('a silent client is dropped, but not one that responds to pings or sends a frame slowly', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-silence-'));
@@ -232,6 +263,13 @@ test('an active socket is not pinged, and gets the normal timeout once it falls 
   assert.deepEqual(calls, ['ping']);
   check();
   assert.deepEqual(calls, ['ping', 'terminate']);
+});
+
+test('a socket that never finishes closing is terminated', (context) => {
+  const { calls, check, socket } = watchFakeSocket(context);
+  Object.assign(socket, { readyState: WebSocket.CLOSING });
+  for (let checks = 0; checks < 3; checks++) check();
+  assert.deepEqual(calls, ['terminate']);
 });
 
 test('a pong with an invalid offset does not change the timeout', (context) => {

@@ -75,7 +75,11 @@ export class LivenessMonitor {
 
   #check(): void {
     for (const [socket, state] of this.#sockets) {
-      if (socket.readyState !== socket.OPEN) continue;
+      if (socket.readyState !== socket.OPEN) {
+        // After a FIN, ws waits without a timer until its own output has been read.
+        if (++state.silentChecks > this.#allowedSilentChecks(state)) socket.terminate();
+        continue;
+      }
       state.silentChecks = isAlive(socket, state) ? 0 : state.silentChecks + 1;
       if (state.silentChecks >= this.#allowedSilentChecks(state)) failWebSocket(socket, 'no response to pings');
       else if (state.silentChecks > 0 || bytesSincePing(state) >= this.#minBytesPerCheck) ping(socket, state);
