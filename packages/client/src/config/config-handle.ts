@@ -33,7 +33,7 @@ class TrackedDocument {
   valid: ValidDocument | null = null;
   /** Issues of the stored version, or `null` if it is valid. */
   issues: readonly SchemaIssue[] | null = null;
-  /** Whether the cache had a version at startup. It counts as the last valid one, so the default does not apply. */
+  /** Whether the cache had this document at startup. A cached document takes precedence over the default. */
   isCached = false;
   #entry: Entry | null | undefined;
 

@@ -108,7 +108,7 @@ export class LivenessProbe implements LinkListener {
       return false;
     }
     const isPong = message.type === 'pong' && message.id === probeId;
-    // A member that lags still keeps locks alive, so its renewals are no reason to leave. They do not spare it a probe.
+    // A renewal with a quorum counts as a pong. One without is ignored, because a lagging member still renews locks.
     if (!isPong && (message.type !== 'keepaliveResponse' || !message.hasQuorum)) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();

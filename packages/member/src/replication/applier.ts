@@ -7,8 +7,8 @@ import type { DigestSamples } from './divergence/digest-samples.ts';
 const maxCatchUpMs = 100;
 
 /**
- * Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. After a
- * longer turn of the event loop it gets as much time as that took, because no lock is confirmed behind a backlog.
+ * Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time.
+ * After a long turn of the event loop it runs for equally long, because reads and renewals wait for its backlog.
  *
  * It waits while checkpoints are behind. Raft then accepts no more than `maxUnappliedBytes`.
  */

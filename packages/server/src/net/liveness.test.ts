@@ -13,7 +13,7 @@ import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
 import { ClientListener } from '../clients/client-listener.ts';
 import { OriginPolicy } from '../config/origin-policy.ts';
-import { startMember } from '../start-member.ts';
+import { type RunningMember, startMember } from '../start-member.ts';
 import { LivenessMonitor } from './liveness.ts';
 
 const liveness = { pingIntervalMs: 50, silenceMs: 100 };
@@ -31,17 +31,22 @@ async function connectRaw(port: number): Promise<{ readonly socket: Socket; read
   return { socket, closed };
 }
 
-test('a connection that the member has ended keeps no large output, even after a FIN', async (context) => {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-fin-'));
+async function startSingleMember(): Promise<{ readonly directory: string; readonly running: RunningMember }> {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-liveness-'));
   const running = await startMember({
     directory: join(directory, 'member'),
     id: 1,
-    cluster: 'fin',
+    cluster: 'liveness',
     members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
     listen: '127.0.0.1:0',
     listenPeer: '127.0.0.1:0',
     logLevel: 'silent',
   });
+  return { directory, running };
+}
+
+test('a connection that the member has ended keeps no large output, even after a FIN', async (context) => {
+  const { directory, running } = await startSingleMember();
   const connectClient = context.mock.method(running.member, 'connectClient');
   const { socket } = await connectRaw(running.clientPort);
   try {
@@ -63,16 +68,7 @@ test('a connection that the member has ended keeps no large output, even after a
 });
 
 test('a silent client is dropped, but not one that responds to pings or sends a frame slowly', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-silence-'));
-  const running = await startMember({
-    directory: join(directory, 'member'),
-    id: 1,
-    cluster: 'silence',
-    members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
-    listen: '127.0.0.1:0',
-    listenPeer: '127.0.0.1:0',
-    logLevel: 'silent',
-  });
+  const { directory, running } = await startSingleMember();
   const policy = new OriginPolicy(() => [], {});
   // Both ends share this process, so on a busy machine two checks can run before a pong is read.
   const patient = { pingIntervalMs: 50, silenceMs: 500 };
