@@ -37,7 +37,7 @@ import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
 import { RequestService } from './service/request-service.ts';
 import { memberIsStopping } from './service/service-clients.ts';
-import type { MemberAddress, MemberSettings } from './settings.ts';
+import { bounds, type MemberAddress, type MemberSettings } from './settings.ts';
 import { Stats } from './stats/stats.ts';
 import { defaultTuning } from './tuning.ts';
 import { WatchHub } from './watch/watch-hub.ts';
@@ -245,8 +245,12 @@ export class Member {
     this.#replication.memory.applyPressure();
   }
 
-  /** Frees memory that no pool counts: closes half of the client connections, and pauses the leader's own clients. */
+  /**
+   * Frees memory that no pool counts: closes half of the client connections, and stops the leader's own clients. The
+   * other clients wait a moment, or they would take more before that memory has been collected.
+   */
   shedClients(): void {
+    this.admission.scheduler.pause(bounds.shedPauseMs);
     this.#context.limitConnections?.('halve');
     this.#leaderRole.suspendOwnClients();
   }

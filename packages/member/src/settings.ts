@@ -80,6 +80,8 @@ export const bounds = {
   defaultStateCapacityBytes: 671_088_640,
   /** Interval for measuring the memory of the process. */
   memorySampleMs: 100,
+  /** About the time in which V8 frees the buffers of the connections that a member has shed. */
+  shedPauseMs: 300,
   /** Time for which a leader that is short of memory stops its own clients. Automatic rollbacks wait this long. */
   ownClientPauseMs: 10_000,
 

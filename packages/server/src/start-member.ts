@@ -236,10 +236,9 @@ async function run(
   const clients: ClientPorts = new ClientPorts(member, identity, options, log, network);
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
-  const residentWatch = watchResidentMemory(availableMemory(), (isUrgent) => {
-    member.shrinkPools();
-    if (isUrgent) member.shedClients();
-  });
+  const residentWatch = watchResidentMemory(availableMemory(), (isUrgent) =>
+    isUrgent ? member.shedClients() : member.shrinkPools(),
+  );
   const scavenger = scavengeBuffers();
   const close = async (): Promise<void> => {
     scavenger[Symbol.dispose]();

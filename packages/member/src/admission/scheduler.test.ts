@@ -45,6 +45,21 @@ test('a task runs inline until the turn has no time left, and continues in the n
   assert.deepEqual([long.doneMs, late.doneMs], [3 * turnMs, stepMs]);
 });
 
+test('no task runs during a pause, and all continue afterward', () => {
+  const world = new AdmissionWorld();
+  const [queued, inline] = [
+    new Work(world, world.flow(), 'background', stepMs),
+    new Work(world, world.flow(), 'input', stepMs),
+  ];
+  queued.task.wake();
+  world.admission.scheduler.pause(100);
+  inline.task.run(1);
+  world.advance(99);
+  assert.deepEqual([queued.doneMs, inline.doneMs], [0, 0]);
+  world.advance(2);
+  assert.deepEqual([queued.doneMs, inline.doneMs], [stepMs, stepMs]);
+});
+
 test('a canceled task leaves the queue, even if its client has another name by then', () => {
   const world = new AdmissionWorld();
   const flow = { ...world.flow('an address') };

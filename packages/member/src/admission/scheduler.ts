@@ -65,6 +65,7 @@ export class Scheduler {
   #yieldAtMs: number | null = null;
   #isScheduled = false;
   #isRetryScheduled = false;
+  #isPaused = false;
 
   constructor(clock: Clock, timers: Timers, throttle: Throttle) {
     this.throttle = throttle;
@@ -98,10 +99,20 @@ export class Scheduler {
     });
   }
 
+  /** Runs no task for `ms`. A call during a pause does not prolong it. */
+  pause(ms: number): void {
+    if (this.#isPaused) return;
+    this.#isPaused = true;
+    this.#timers.after(ms, () => {
+      this.#isPaused = false;
+      this.#schedule();
+    });
+  }
+
   /** @internal Runs the task if there is time. A task that another one starts runs as part of that one. */
   runInline(task: Task): boolean {
     if (this.#yieldAtMs !== null) task.runSteps(this.#hasTime);
-    else if (this.#usedMs < turnMs) this.#run(task, turnMs - this.#usedMs);
+    else if (this.#usedMs < turnMs && !this.#isPaused) this.#run(task, turnMs - this.#usedMs);
     else return false;
     return true;
   }
@@ -145,6 +156,7 @@ export class Scheduler {
     const startedMs = this.#clock.nowMs();
     const elsewhereMs = startedMs - (this.#exhaustedAtMs ?? startedMs);
     this.#exhaustedAtMs = null;
+    if (this.#isPaused) return;
     while (this.#usedMs < turnMs) {
       const nowMs = this.#clock.nowMs();
       const next = this.#nextClass(nowMs);

@@ -34,6 +34,7 @@ test('a member does not start with too few file descriptors', () => {
 
 class FakeSocket extends EventEmitter {
   destroyed = false;
+  writableLength = 0;
   readonly remoteAddress: string;
 
   constructor(remoteAddress: string) {
@@ -126,6 +127,17 @@ test('a shortage of memory closes pending connections, and then the newest of th
   for (let i = 0; i < 10; i++) table.restrict(1 / 2);
   assert.equal(table.limit, 1);
   assert.deepEqual([table.restrict(null), table.limit], [0, 32]);
+});
+
+test('a shortage closes the connections with unsent output first, however many idle ones are newer', () => {
+  const { sockets, table } = filled(32, '10.0.0.1');
+  const [plain, encrypted] = sockets as [FakeSocket, FakeSocket];
+  for (const socket of sockets.slice(0, 20)) establish(table, socket);
+  const transport = new FakeSocket('10.0.0.1');
+  table.alias(transport as unknown as Socket, encrypted as unknown as Socket);
+  for (const socket of [plain, transport]) socket.writableLength = bounds.maxUnreservedBytes + 1;
+  assert.equal(table.restrict(15 / 16), 2);
+  assert.deepEqual([plain.destroyed, encrypted.destroyed], [true, true]);
 });
 
 test('a shortage closes even the last connections, but leaves room for new ones', () => {

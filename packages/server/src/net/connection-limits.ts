@@ -71,6 +71,7 @@ export class ConnectionTable {
   #limit: number;
   readonly #clients = new Map<string, ClientConnections>();
   readonly #tcpSockets = new WeakMap<Socket, Socket>();
+  readonly #transports = new WeakMap<Socket, Socket>();
   /** The client of each pending connection, oldest first. */
   readonly #pending = new Map<Socket, string>();
   #established = 0;
@@ -117,8 +118,9 @@ export class ConnectionTable {
   }
 
   /**
-   * Lowers the limit to `share` of the present connections, or restores it for `null`. Closes the excess: pending
-   * connections first, and then the newest of the clients that have the most. Returns how many it has closed.
+   * Lowers the limit to `share` of the present connections, or restores it for `null`. Closes the excess: first those
+   * with much unsent output, then pending ones, and then the newest of the clients that have the most. Returns how many
+   * it has closed.
    *
    * Until the limit is restored, every connection ends with a reset. After an ordinary close, the kernel keeps the
    * unread output for minutes, and charges it to the container.
@@ -134,12 +136,20 @@ export class ConnectionTable {
       ...Array.from(pending, (socket, rank) => ({ client, socket, rank: configured + rank })),
     ]);
     // Even one connection can hold thousands of calls, so the floor of the limit protects none.
-    const excess = ranked.toSorted((a, b) => a.rank - b.rank).slice(Math.floor(wanted));
+    const excess = ranked
+      .toSorted((a, b) => this.#hoardOf(a.socket) - this.#hoardOf(b.socket) || a.rank - b.rank)
+      .slice(Math.floor(wanted));
     for (const { client, socket } of excess) {
       this.#remove(client, socket);
       socket.destroy();
     }
     return excess.length;
+  }
+
+  /** Returns the unsent bytes of a connection, if they are more than a client that reads leaves behind. */
+  #hoardOf(socket: Socket): number {
+    const { writableLength } = this.#transports.get(socket) ?? socket;
+    return writableLength > bounds.maxUnreservedBytes ? writableLength : 0;
   }
 
   /** Node.js cannot set `SO_LINGER` ahead of time, and many layers destroy a socket. */
@@ -159,6 +169,7 @@ export class ConnectionTable {
   /** Lets `transport`, which wraps `socket` in TLS, stand for it in later calls. */
   alias(transport: Socket, socket: Socket): void {
     this.#tcpSockets.set(transport, socket);
+    this.#transports.set(socket, transport);
   }
 
   /** Returns `false` if no more connections can be established and this one's client has the most. */

@@ -34,10 +34,10 @@ test('the memory of a child process counts', { skip: process.platform !== 'linux
 test('resident memory calls for relief when it grows near the limit, but not when it stays', {
   skip: process.platform !== 'linux',
 }, (context) => {
-  context.mock.timers.enable({ apis: ['setInterval'] });
+  context.mock.timers.enable({ apis: ['setTimeout'] });
   const residentBytes = 1_024 * Number(/RssAnon:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]);
   let reliefs = 0;
-  using _ = watchResidentMemory((residentBytes + 100 * mib) / 0.9, (isUrgent) => (reliefs += Number(isUrgent)));
+  using _ = watchResidentMemory((residentBytes + 100 * mib) / 0.75, (isUrgent) => (reliefs += Number(!isUrgent)));
   const kept: Buffer[] = [];
   const reliefsAfter = (bytes: number): number => {
     kept.push(Buffer.alloc(bytes, 1));
@@ -47,21 +47,21 @@ test('resident memory calls for relief when it grows near the limit, but not whe
   assert.deepEqual([0, 200 * mib, 0, 100 * mib].map(reliefsAfter), [0, 1, 1, 2]);
 });
 
-test('resident memory calls for gentle relief before it is urgent', (context) => {
-  context.mock.timers.enable({ apis: ['setInterval'] });
+test('resident memory calls for gentle relief first, and then for urgent relief with each percent', (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
   const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
   context.after(() => rmSync(cgroup, { recursive: true }));
   const reliefs: boolean[] = [];
   using _ = watchResidentMemory(200_000 * mib, (isUrgent) => reliefs.push(isUrgent), cgroup);
-  for (const percent of [70, 80, 80, 85, 95]) {
+  for (const percent of [70, 80, 80, 85, 92.5]) {
     writeFileSync(join(cgroup, 'memory.stat'), `sock ${percent * 1_000 * mib}\n`);
     context.mock.timers.tick(100);
   }
-  assert.deepEqual(reliefs, [false, false, true]);
+  assert.deepEqual(reliefs, [false, false, false, true, true, true]);
 });
 
 test('the socket buffers of a container call for relief before they fill it', (context) => {
-  context.mock.timers.enable({ apis: ['setInterval'] });
+  context.mock.timers.enable({ apis: ['setTimeout'] });
   const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
   context.after(() => rmSync(cgroup, { recursive: true }));
   let reliefs = 0;
@@ -71,5 +71,20 @@ test('the socket buffers of a container call for relief before they fill it', (c
     context.mock.timers.tick(100);
     return reliefs;
   };
-  assert.deepEqual([mib, 50_000 * mib].map(reliefsWith), [0, 1]);
+  assert.deepEqual([mib, 45_200 * mib].map(reliefsWith), [0, 1]);
+});
+
+test('resident memory is measured more often when little is free', (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
+  context.after(() => rmSync(cgroup, { recursive: true }));
+  let reliefs = 0;
+  using _ = watchResidentMemory(100_000 * mib, (isUrgent) => (reliefs += Number(!isUrgent)), cgroup);
+  const reliefsWith = (socketMib: number, waitedMs: number): number => {
+    writeFileSync(join(cgroup, 'memory.stat'), `sock ${socketMib * mib}\n`);
+    context.mock.timers.tick(waitedMs);
+    return reliefs;
+  };
+  assert.deepEqual([reliefsWith(0, 100), reliefsWith(50_000, 5)], [0, 0]);
+  assert.deepEqual([reliefsWith(50_000, 95), reliefsWith(60_000, 5)], [1, 2]);
 });

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import type { HostMemory } from '@conclave/member';
+import { wireLimits } from '@conclave/protocol';
 import type { MemoryLimits } from '../config/memory-budget.ts';
 
 /** Memory of Node.js itself, its young generation, its sockets and LevelDB under load, which no statistic covers. */
@@ -12,16 +13,22 @@ const sweepMs = 20;
 /** Under a flood of buffers, V8 starts a collection sooner than this. */
 const ownCollectionMs = 2_000;
 const pollMs = 50;
+const closeMs = 5;
 
 /** From the share `high` of the available memory on, each further step of growth calls for relief. */
 const residentShares = { high: 0.75, urgent: 0.9, step: 0.01 };
-const residentSampleMs = 100;
+/** Relief is also urgent with less than this. One step can copy the largest revision, and cannot be interrupted. */
+const minFreeBytes = 2 * wireLimits.maxRevisionBytes;
+/** The next sample comes before the fastest growth, which is that of copying, could use half of the free memory. */
+const residentSampleMs = { min: 5, max: 100 };
+const fastestBytesPerMs = 2 ** 20;
 /** Socket buffers can grow by tens of megabytes between two samples, so they need a larger margin. */
 const socketWeight = 2;
 
 /**
  * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
- * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident.
+ * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident. Urgent
+ * relief is called for each step of growth, however fast that was.
  *
  * It also collects garbage then. V8 cannot reuse what `malloc` has freed, and would grow its heap on top of that.
  */
@@ -30,20 +37,43 @@ export function watchResidentMemory(
   relieve: (isUrgent: boolean) => void,
   cgroup: string | null = findOwnCgroup(),
 ): Disposable {
+  const urgentShare = Math.min(residentShares.urgent, 1 - minFreeBytes / availableBytes);
   let toleratedShare = residentShares.high;
-  let collection: Promise<void> | null = null;
+  const collect = collectAfterEachCall();
+  const respondTo = (share: number): void => {
+    const { high, step } = residentShares;
+    const before = toleratedShare;
+    const nextShare = Math.max(high, share + step);
+    toleratedShare = share > before ? nextShare : Math.min(before, nextShare);
+    if (share <= before) return;
+    relieve(false);
+    for (let passed = Math.max(before, urgentShare); passed < Math.min(share, 1); passed += step) relieve(true);
+    collect();
+  };
   const sample = (): void => {
     const bytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(cgroup);
-    const share = bytes / availableBytes;
-    const hasGrown = share > toleratedShare;
-    const nextShare = Math.max(residentShares.high, share + residentShares.step);
-    toleratedShare = hasGrown ? nextShare : Math.min(toleratedShare, nextShare);
-    if (!hasGrown) return;
-    relieve(share > residentShares.urgent);
-    collection ??= collectIncrementally().finally(() => (collection = null));
+    respondTo(bytes / availableBytes);
+    const safeMs = (availableBytes - bytes) / 2 / fastestBytesPerMs;
+    timer = setTimeout(sample, Math.min(Math.max(safeMs, residentSampleMs.min), residentSampleMs.max)).unref();
   };
-  const timer = setInterval(sample, residentSampleMs).unref();
-  return { [Symbol.dispose]: () => clearInterval(timer) };
+  let timer = setTimeout(sample, residentSampleMs.max).unref();
+  return { [Symbol.dispose]: () => clearTimeout(timer) };
+}
+
+/** Returns a function that has a collection begin soon. One that is running would miss what has just been dropped. */
+function collectAfterEachCall(): () => void {
+  let last = Promise.resolve();
+  let isQueued = false;
+  const begin = async (): Promise<void> => {
+    // A destroyed socket keeps its buffers until its `close` event.
+    await delay(closeMs);
+    isQueued = false;
+    await collectIncrementally();
+  };
+  return () => {
+    if (!isQueued) last = last.then(begin);
+    isQueued = true;
+  };
 }
 
 /** Measures this process against both limits that can end it: that of V8's heap, and that of its container. */
