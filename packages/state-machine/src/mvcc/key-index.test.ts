@@ -109,6 +109,17 @@ test('descending inserts after a full bucket do not get a bucket each', () => {
   subject.check(subject.index, '', 'z');
 });
 
+test('deleting most keys of each bucket leaves few buckets', () => {
+  const subject = new IndexWithModel();
+  const keys = Array.from({ length: 10_000 }, (_, i) => String(i).padStart(5, '0'));
+  for (const key of keys) subject.put(key);
+  const deleted = keys.filter((_, i) => i % 200 !== 0);
+  for (const key of deleted) subject.delete(key);
+  for (const key of deleted) subject.compact(key);
+  assert.equal(subject.index.bucketCount, 1);
+  subject.check(subject.index, '', 'z');
+});
+
 test('iteration stops when the callback returns false', () => {
   const subject = new IndexWithModel();
   for (const key of ['a', 'b', 'c']) subject.put(key);

@@ -7,6 +7,8 @@ import { sortKeys } from './sort-keys.ts';
 
 /** Larger buckets are split. A million keys need 2,000 to 4,000 buckets. */
 const maxBucketSize = 512;
+/** Neighbors that are no larger together are merged, so that no churn can leave each key a bucket of its own. */
+const mergedBucketSize = 256;
 /** Bucket size after a bulk load. It leaves room for inserts before the first split. */
 const loadedBucketSize = 384;
 const bucketsPerStep = 16;
@@ -78,6 +80,16 @@ export class OrderedKeys {
     const { ids } = this.#buckets[index]!;
     ids.splice(ids.indexOf(id), 1);
     if (ids.length === 0) this.#buckets.splice(index, 1);
+    else this.#mergeIfSmall(index);
+    this.#mergeIfSmall(index - 1);
+  }
+
+  #mergeIfSmall(index: number): void {
+    const [lower, upper] = [this.#buckets[index], this.#buckets[index + 1]];
+    if (lower === undefined || upper === undefined || lower.ids.length + upper.ids.length > mergedBucketSize) return;
+    lower.ids.push(...upper.ids);
+    lower.liveCount += upper.liveCount;
+    this.#buckets.splice(index + 1, 1);
   }
 
   /** Records that a key in the index was recreated (1) or deleted (-1). */
