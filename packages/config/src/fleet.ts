@@ -3,7 +3,7 @@ import { type CallOptions, type Client, ConclaveError, type Entry, type Revision
 import { unwrap } from '@conclave/client/internal';
 import {
   configLimits,
-  hasLabel,
+  hasAnyLabel,
   instancesPrefix,
   livePrefix,
   type Presence,
@@ -63,7 +63,7 @@ export async function listInstances(client: Client, name: string, options: CallO
 
 /**
  * Throws LIMIT_EXCEEDED if the document has too many instance keys. If `steps` is given, instances keep only the labels
- * that it names, because labels take ten times as much memory as their text. The result then takes at most
+ * that matter to a rollout, because labels take ten times as much memory as their text. The result then takes about
  * `heapBytes`.
  */
 export async function readFleet(
@@ -76,6 +76,7 @@ export async function readFleet(
   const { maxInstanceBytes, maxInstanceKeys } = configLimits;
   const [liveKeys, reportKeys] = [livePrefix(key), reportsPrefix(key, release)];
   const fleet = { live: new Map<string, LiveInstance>(), reports: new Map<string, Report>() };
+  const unseen = new Set(steps);
   let [count, bytes] = [0, 0];
   for (const prefix of [liveKeys, reportKeys]) {
     for await (const entry of root.list(prefix, options)) {
@@ -88,7 +89,7 @@ export async function readFleet(
       if (prefix === reportKeys) fleet.reports.set(id, parseReport(entry));
       else {
         const instance = parseLive(id, entry);
-        if (instance !== null) fleet.live.set(id, steps === undefined ? instance : withLabels(instance, steps));
+        if (instance !== null) fleet.live.set(id, steps === undefined ? instance : withLabels(instance, steps, unseen));
       }
     }
   }
@@ -115,9 +116,12 @@ function parseLive(id: string, entry: Entry): LiveInstance | null {
   };
 }
 
-function withLabels(instance: LiveInstance, steps: readonly string[]): LiveInstance {
+/** Keeps the label of the first step that selects the instance, and those that no earlier instance has. */
+function withLabels(instance: LiveInstance, steps: readonly string[], unseen: Set<string>): LiveInstance {
   const { labels } = instance;
-  const names = Object.keys(labels).filter((name) => steps.includes(`${name}=${labels[name]}`));
+  const nameOf = new Map(Object.keys(labels).map((name) => [`${name}=${labels[name]}`, name]));
+  const kept = steps.filter((step) => nameOf.has(step)).filter((step, rank) => unseen.delete(step) || rank === 0);
+  const names = kept.map((step) => nameOf.get(step) as string);
   // Any other way to copy `{"1000":"a"}` takes 12 KB.
   return { ...instance, labels: JSON.parse(JSON.stringify(labels, names)) as Presence['labels'] };
 }
@@ -179,7 +183,7 @@ export function vacanciesOf(fleet: Fleet, step: string, { selected }: Progress):
 
 /** Returns whether a step of a policy names a label that no running instance has. */
 export function lacksLabel({ live }: Fleet, step: string): boolean {
-  return percentOf(step) === null && ![...live.values()].some((instance) => hasLabel(instance, step));
+  return percentOf(step) === null && ![...live.values()].some((instance) => hasAnyLabel(instance, [step]));
 }
 
 /** Deletes the reports on all releases of a document. Release IDs are digits, which sort between `0` and `:`. */

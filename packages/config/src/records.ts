@@ -156,9 +156,9 @@ export function percentOf(step: string): number | null {
 export function selects(step: Step, instance: Presence & { readonly revision: Revision }, began: Revision): boolean {
   const { cutoff, joinedAfter = 0, labels } = step;
   const isInShare = instance.bucket <= cutoff && instance.revision > joinedAfter && instance.revision <= began;
-  return cutoff === configLimits.maxBucket || isInShare || labels.some((label) => hasLabel(instance, label));
+  return cutoff === configLimits.maxBucket || isInShare || hasAnyLabel(instance, labels);
 }
 
-export function hasLabel({ labels }: Presence, label: string): boolean {
-  return Object.entries(labels).some(([name, value]) => `${name}=${value}` === label);
+export function hasAnyLabel({ labels }: Presence, wanted: readonly string[]): boolean {
+  return wanted.length > 0 && Object.keys(labels).some((name) => wanted.includes(`${name}=${labels[name]}`));
 }
