@@ -37,7 +37,7 @@ const pauseMsPerKey = 0.1;
 /** Errors that a second attempt would get too. */
 const refusals: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'LIMIT_EXCEEDED', 'TOO_LARGE']);
 
-const noInstances = { live: new Map(), reports: new Map(), heapBytes: 0 };
+const noInstances = { labels: [], live: new Map(), reports: new Map(), heapBytes: 0 };
 /** The instances of all documents of a release are in memory at once. About 100,000 ordinary keys fit. */
 const maxFleetsBytes = 67_108_864;
 
@@ -137,7 +137,7 @@ export class Controller implements LeaderDuty {
       for (const { key, release: record } of documents) {
         if (release.state === 'proposed') await deleteReports(client, key, options);
         const steps = policy?.rollout?.steps;
-        const fleet = steps ? await readFleet(client, key, id, { ...options, revision }, steps) : noInstances;
+        const fleet = steps ? await readFleet(client, key, id, steps, { ...options, revision }) : noInstances;
         if ((heapBytes += fleet.heapBytes) > maxFleetsBytes) throw tooManyInstances();
         this.#keysRead += fleet.live.size + fleet.reports.size;
         const sinceDepartureMs = this.#sinceDepartureMs(recordId(id, key), fleet);

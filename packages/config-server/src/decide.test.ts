@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LiveInstance } from '@conclave/config';
-import { configLimits, type Fleet, type RolloutPolicy, type Step } from '@conclave/config/internal';
+import { configLimits, type Fleet, type FleetInstance, type RolloutPolicy, type Step } from '@conclave/config/internal';
 import { decide, type Observed } from './decide.ts';
 
 const rollout: RolloutPolicy = { steps: ['5%', '25%', '100%'], bakeMs: 1_000, maxFailedPercent: 5 };
+const zones = Array.from({ length: 10 }, (_, i) => `zone=${i}`);
 
-/** Instance `i` has the bucket `first + i`, and a report if `results` has its initial: trying, passed, failed, left. */
+/**
+ * Instance `i` has the bucket `first + i` and the label `zones[i]`. It has a report if `results` has its initial:
+ * trying, passed, failed, left.
+ */
 function fleetOf(count: number, results = '', first = 0): Fleet {
-  const live = Array.from({ length: count }, (_, i): [string, LiveInstance] => [
+  const live = Array.from({ length: count }, (_, i): [string, FleetInstance] => [
     `web-${i}`,
-    { id: `web-${i}`, session: 1, revision: 1, bucket: first + i, labels: { zone: `${i}` } },
+    { id: `web-${i}`, session: 1, revision: 1, bucket: first + i, labelBits: i < zones.length ? 1 << i : 0 },
   ]);
   const names = { t: 'trying', p: 'passed', f: 'failed', l: 'left' } as const;
   const reports = Array.from(results, (letter, i) => {
@@ -18,7 +21,7 @@ function fleetOf(count: number, results = '', first = 0): Fleet {
     const reason = result === 'failed' ? { reason: 'too slow' } : {};
     return [`web-${i}`, { session: 1, result, ...reason, departures: Number(result === 'left') }] as const;
   });
-  return { live: new Map(live.filter((_, i) => results[i] !== 'l')), reports: new Map(reports) };
+  return { labels: zones, live: new Map(live.filter((_, i) => results[i] !== 'l')), reports: new Map(reports) };
 }
 
 function observed(fleet: Fleet, step?: Partial<Step>, key = 'config/a'): Observed {
@@ -95,10 +98,10 @@ test('maxFailedPercent bounds the failed instances and the latecomers, and a ste
 });
 
 test('a report counts as failed once its session has lost the live key, even after it passed', () => {
-  const { live, reports } = fleetOf(1, 'p');
+  const { labels, live, reports } = fleetOf(1, 'p');
   const restarted = new Map([...live].map(([id, instance]) => [id, { ...instance, session: 2 }]));
   for (const now of [new Map(), restarted])
-    assert.match(decide(rollout, [observed({ live: now, reports }, last)])?.outcome ?? '', /crashed/);
+    assert.match(decide(rollout, [observed({ labels, live: now, reports }, last)])?.outcome ?? '', /crashed/);
 });
 
 test('every document must pass, and one is enough to fail', () => {

@@ -1,8 +1,9 @@
-import type { LiveInstance } from '@conclave/config';
 import {
   configLimits,
   type Fleet,
+  type FleetInstance,
   lacksLabel,
+  newlySelected,
   type Progress,
   percentOf,
   progressOf,
@@ -10,7 +11,6 @@ import {
   type RolloutPolicy,
   rolledBack,
   type Step,
-  selects,
   shareOf,
   untried,
   vacanciesOf,
@@ -64,7 +64,7 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
     // The instances at the cutoff have stopped before they tried the candidate, or there were none yet.
     const steps = stepsAt(index);
     const finds = (item: Assessed, i: number): boolean =>
-      isEmpty(item) && untried(item.fleet).some((instance) => selects(steps[i] as Step, instance, unwritten));
+      isEmpty(item) && newlySelected(item.fleet, steps[i] as Step, unwritten).length > 0;
     return assessed.some(finds) ? { steps } : null;
   }
   // Only latecomers and vacancies may be left behind, because a fleet that keeps changing would never be done.
@@ -111,7 +111,7 @@ function stepAt(index: number, { bakeMs, steps }: RolloutPolicy, { fleet, step: 
   // A cutoff among replacements would select far too many of the whole fleet.
   const inherited = previous === undefined || previous.joinedAfter !== undefined ? -1 : previous.cutoff;
   const step = { index, labels, cutoff: Math.max(own, inherited), size: previous?.size ?? 0, bakeMs, spreadMs: 0 };
-  const added = untried(fleet).filter((instance) => selects(step, instance, unwritten));
+  const added = newlySelected(fleet, step, unwritten);
   const size = Math.max(step.size, progressOf(fleet, step, unwritten).selected);
   return { ...step, size, spreadMs: spreadMsPerInstance * added.length };
 }
@@ -129,6 +129,6 @@ function fillVacancies({ fleet, isOverdue, started, step, vacancies }: Assessed)
 }
 
 /** Returns the lowest cutoff that selects `rank` of the instances. */
-function bucketAt(instances: Iterable<LiveInstance>, rank: number): number {
+function bucketAt(instances: Iterable<FleetInstance>, rank: number): number {
   return Uint32Array.from(instances, ({ bucket }) => bucket).toSorted()[rank - 1] ?? -1;
 }

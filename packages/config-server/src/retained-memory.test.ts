@@ -32,15 +32,14 @@ test('the policies of a waiting review take less memory than their text', () => 
   assert.deepEqual(policies[0]?.schema, schema);
 });
 
-test('a rollout keeps only the labels that select an instance first, and one example of each other step', async () => {
+test('a rollout keeps no labels, but only which of its steps an instance matches', async () => {
   await using cluster = await ConfigCluster.start();
   const client = await cluster.connect();
   const lease = await grantLease(client, { ttlMs: 60_000 });
   const presence = JSON.stringify({ bucket: 0, labels: { zone: 'a', tier: 'canary', junk: 'x' } });
-  for (const id of ['one', 'two']) await client.put(`${livePrefix('config/a')}${id}`, presence, { lease });
-  const { live } = await readFleet(client, 'config/a', 0, {}, ['zone=b', 'tier=canary', 'zone=a', '100%']);
-  assert.deepEqual(live.get('one')?.labels, { tier: 'canary', zone: 'a' });
-  assert.deepEqual(live.get('two')?.labels, { tier: 'canary' });
+  const { revision } = await client.put(`${livePrefix('config/a')}one`, presence, { lease });
+  const { live } = await readFleet(client, 'config/a', 0, ['zone=b', 'tier=canary', 'zone=a', '100%'], {});
+  assert.deepEqual(live.get('one'), { id: 'one', session: lease, revision, bucket: 0, labelBits: 0b0110 });
 });
 
 /** One character beyond Latin-1 doubles the memory of such a key as a string. */

@@ -3,8 +3,8 @@ import { type CallOptions, type Client, ConclaveError, type Entry, type Revision
 import { unwrap } from '@conclave/client/internal';
 import {
   configLimits,
-  hasAnyLabel,
   instancesPrefix,
+  labelBitsOf,
   livePrefix,
   type Presence,
   percentOf,
@@ -24,9 +24,17 @@ export interface LiveInstance extends Presence {
   readonly revision: Revision;
 }
 
+/** The leader decides on all instances in one step, so an instance must not choose the shape of this. */
+export interface FleetInstance extends Pick<LiveInstance, 'bucket' | 'id' | 'revision' | 'session'> {
+  /** Bit `i` is set if it has `Fleet.labels[i]`. */
+  readonly labelBits: number;
+}
+
 /** The instances of one document at one revision, and their reports on one release, by ID. */
 export interface Fleet {
-  readonly live: ReadonlyMap<string, LiveInstance>;
+  /** The steps of the rollout. Instances are known to have or lack only these labels. */
+  readonly labels: readonly string[];
+  readonly live: ReadonlyMap<string, FleetInstance>;
   readonly reports: ReadonlyMap<string, Report>;
 }
 
@@ -57,48 +65,63 @@ const departuresPerInstance = 2;
 
 /** Returns the running instances of a document, in the order of their IDs. */
 export async function listInstances(client: Client, name: string, options: CallOptions = {}): Promise<LiveInstance[]> {
-  const { live } = await readFleet(unwrap(client).root, keyOf(client, name), 0, options);
-  return [...live.values()];
+  const key = keyOf(client, name);
+  const instances: LiveInstance[] = [];
+  for await (const { entry, id } of readEntries(unwrap(client).root, key, [livePrefix(key)], options)) {
+    const instance = parseLive(id, entry);
+    if (instance !== null) instances.push(instance);
+  }
+  return instances;
 }
 
-/**
- * Throws LIMIT_EXCEEDED if the document has too many instance keys. If `steps` is given, instances keep only the labels
- * that matter to a rollout, because labels take ten times as much memory as their text. The result then takes about
- * `heapBytes`.
- */
+/** Throws LIMIT_EXCEEDED if the document has too many instance keys. The result takes about `heapBytes`. */
 export async function readFleet(
   root: Client,
   key: string,
   release: number,
+  labels: Fleet['labels'],
   options: ReadAt,
-  steps?: readonly string[],
 ): Promise<Fleet & { readonly heapBytes: number }> {
-  const { maxInstanceBytes, maxInstanceKeys } = configLimits;
-  const [liveKeys, reportKeys] = [livePrefix(key), reportsPrefix(key, release)];
-  const fleet = { live: new Map<string, LiveInstance>(), reports: new Map<string, Report>() };
-  const unseen = new Set(steps);
-  let [count, bytes] = [0, 0];
-  for (const prefix of [liveKeys, reportKeys]) {
-    for await (const entry of root.list(prefix, options)) {
-      bytes += entry.keyBytes.length + entry.value.length;
-      if (++count > maxInstanceKeys || bytes > maxInstanceBytes) {
-        const limit = `${maxInstanceKeys} keys or ${maxInstanceBytes} bytes`;
-        throw new ConclaveError('LIMIT_EXCEEDED', `the instances of ${key} take more than ${limit}`);
-      }
-      const id = entry.key.slice(prefix.length);
-      if (prefix === reportKeys) fleet.reports.set(id, parseReport(entry));
-      else {
-        const instance = parseLive(id, entry);
-        if (instance !== null) fleet.live.set(id, steps === undefined ? instance : withLabels(instance, steps, unseen));
-      }
+  const prefixes = [livePrefix(key), reportsPrefix(key, release)];
+  const [live, reports] = [new Map<string, FleetInstance>(), new Map<string, Report>()];
+  let heapBytes = 0;
+  for await (const { entry, id, prefix } of readEntries(root, key, prefixes, options)) {
+    // One character beyond Latin-1 doubles the size of a string.
+    heapBytes += 2 * sizeOf(entry) + entryOverheadBytes;
+    if (prefix !== prefixes[0]) reports.set(id, parseReport(entry));
+    else {
+      const instance = parseLive(id, entry);
+      if (instance === null) continue;
+      const { bucket, revision, session } = instance;
+      live.set(id, { id, session, revision, bucket, labelBits: labelBitsOf(instance, labels) });
     }
   }
   // An instance reports that it has left before it closes its session.
-  for (const [id, { result, session }] of fleet.reports)
-    if (result === 'left' && fleet.live.get(id)?.session === session) fleet.live.delete(id);
-  // One character beyond Latin-1 doubles the size of a string.
-  return { ...fleet, heapBytes: 2 * bytes + count * entryOverheadBytes };
+  for (const [id, { result, session }] of reports)
+    if (result === 'left' && live.get(id)?.session === session) live.delete(id);
+  return { labels, live, reports, heapBytes };
 }
+
+async function* readEntries(
+  root: Client,
+  key: string,
+  prefixes: readonly string[],
+  options: ReadAt,
+): AsyncGenerator<{ readonly prefix: string; readonly id: string; readonly entry: Entry }> {
+  const { maxInstanceBytes, maxInstanceKeys } = configLimits;
+  let [count, bytes] = [0, 0];
+  for (const prefix of prefixes) {
+    for await (const entry of root.list(prefix, options)) {
+      if (++count > maxInstanceKeys || (bytes += sizeOf(entry)) > maxInstanceBytes) {
+        const limit = `${maxInstanceKeys} keys or ${maxInstanceBytes} bytes`;
+        throw new ConclaveError('LIMIT_EXCEEDED', `the instances of ${key} take more than ${limit}`);
+      }
+      yield { prefix, id: entry.key.slice(prefix.length), entry };
+    }
+  }
+}
+
+const sizeOf = ({ keyBytes, value }: Entry): number => keyBytes.length + value.length;
 
 function parseLive(id: string, entry: Entry): LiveInstance | null {
   const { bucket, error, labels } = fieldsOf(entry);
@@ -114,16 +137,6 @@ function parseLive(id: string, entry: Entry): LiveInstance | null {
     ...presence,
     ...(typeof error === 'string' && { error }),
   };
-}
-
-/** Keeps the label of the first step that selects the instance, and those that no earlier instance has. */
-function withLabels(instance: LiveInstance, steps: readonly string[], unseen: Set<string>): LiveInstance {
-  const { labels } = instance;
-  const nameOf = new Map(Object.keys(labels).map((name) => [`${name}=${labels[name]}`, name]));
-  const kept = steps.filter((step) => nameOf.has(step)).filter((step, rank) => unseen.delete(step) || rank === 0);
-  const names = kept.map((step) => nameOf.get(step) as string);
-  // Any other way to copy `{"1000":"a"}` takes 12 KB.
-  return { ...instance, labels: JSON.parse(JSON.stringify(labels, names)) as Presence['labels'] };
 }
 
 export function parseReport(entry: Entry): Report {
@@ -158,15 +171,25 @@ export function progressOf(fleet: Fleet, step: Step, began: Revision): Progress 
     else if (result === 'passed') passed++;
     else pending.push(id);
   }
-  for (const instance of untried(fleet)) if (selects(step, instance, began)) pending.push(instance.id);
+  for (const { id } of newlySelected(fleet, step, began)) pending.push(id);
   const selected = passed + pending.length + failed.length;
   const maxDepartures = departuresPerInstance * Math.max(1, step.size, selected);
   return { live: live.size, selected, passed, pending, failed, departures, maxDepartures };
 }
 
 /** Returns the running instances that may still try the candidate. */
-export function untried({ live, reports }: Fleet): LiveInstance[] {
+export function untried({ live, reports }: Fleet): FleetInstance[] {
   return [...live.values()].filter(({ id }) => (reports.get(id)?.result ?? 'left') === 'left');
+}
+
+/** Returns the untried instances that a step selects. */
+export function newlySelected(fleet: Fleet, step: Step, began: Revision): FleetInstance[] {
+  const mask = maskOf(fleet, step.labels);
+  return untried(fleet).filter((instance) => selects(step, instance, began, (instance.labelBits & mask) !== 0));
+}
+
+function maskOf({ labels }: Fleet, wanted: readonly string[]): number {
+  return labels.reduce((bits, label, i) => (wanted.includes(label) ? bits | (1 << i) : bits), 0);
 }
 
 /** Returns how many instances a step of a policy, such as `5%`, asks for. That is 0 for a label. */
@@ -182,8 +205,9 @@ export function vacanciesOf(fleet: Fleet, step: string, { selected }: Progress):
 }
 
 /** Returns whether a step of a policy names a label that no running instance has. */
-export function lacksLabel({ live }: Fleet, step: string): boolean {
-  return percentOf(step) === null && ![...live.values()].some((instance) => hasAnyLabel(instance, [step]));
+export function lacksLabel(fleet: Fleet, step: string): boolean {
+  const mask = maskOf(fleet, [step]);
+  return percentOf(step) === null && ![...fleet.live.values()].some(({ labelBits }) => (labelBits & mask) !== 0);
 }
 
 /** Deletes the reports on all releases of a document. Release IDs are digits, which sort between `0` and `:`. */

@@ -153,12 +153,18 @@ export function percentOf(step: string): number | null {
  * `revision` is that of the instance's live key, and `began` that of the step. A share leaves out an instance that has
  * joined since then, because its cutoff was chosen for a fleet that may have been much smaller.
  */
-export function selects(step: Step, instance: Presence & { readonly revision: Revision }, began: Revision): boolean {
-  const { cutoff, joinedAfter = 0, labels } = step;
-  const isInShare = instance.bucket <= cutoff && instance.revision > joinedAfter && instance.revision <= began;
-  return cutoff === configLimits.maxBucket || isInShare || hasAnyLabel(instance, labels);
+export function selects(
+  { cutoff, joinedAfter = 0 }: Step,
+  { bucket, revision }: { readonly bucket: number; readonly revision: Revision },
+  began: Revision,
+  hasLabel: boolean,
+): boolean {
+  const isInShare = bucket <= cutoff && revision > joinedAfter && revision <= began;
+  return hasLabel || isInShare || cutoff === configLimits.maxBucket;
 }
 
-export function hasAnyLabel({ labels }: Presence, wanted: readonly string[]): boolean {
-  return wanted.length > 0 && Object.keys(labels).some((name) => wanted.includes(`${name}=${labels[name]}`));
+/** Returns a number whose bit `i` is set if the instance has `wanted[i]`, such as `tier=canary`. */
+export function labelBitsOf({ labels }: Presence, wanted: readonly string[]): number {
+  const texts = Object.keys(labels).map((name) => `${name}=${labels[name]}`);
+  return wanted.reduce((bits, label, i) => (texts.includes(label) ? bits | (1 << i) : bits), 0);
 }

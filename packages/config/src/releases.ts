@@ -157,12 +157,12 @@ interface Described {
 }
 
 async function describeDocument(root: Client, stored: StoredDocument, options: CallOptions): Promise<Described> {
-  const { key, revision, revisions } = stored;
+  const { key, policy, revision, revisions } = stored;
   const { id, state, step, text } = stored.release as ReleaseRecord;
   const [base, candidate] = state === 'completed' ? [text, stored.text ?? ''] : [stored.text ?? '', text];
   if (id === undefined || step === undefined)
     return { document: { key, base, candidate, progress: null }, fleet: null };
-  const fleet = await readFleet(root, key, id, { ...options, revision });
+  const fleet = await readFleet(root, key, id, policy?.rollout?.steps ?? step.labels, { ...options, revision });
   return { document: { key, base, candidate, progress: progressOf(fleet, step, revisions.release) }, fleet };
 }
 

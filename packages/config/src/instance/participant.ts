@@ -11,7 +11,15 @@ import {
   waitFor,
 } from '@conclave/client/internal';
 import { limits } from '@conclave/protocol';
-import { livePrefix, type Presence, type ReleaseRecord, releaseKey, type Step, selects } from '../records.ts';
+import {
+  labelBitsOf,
+  livePrefix,
+  type Presence,
+  type ReleaseRecord,
+  releaseKey,
+  type Step,
+  selects,
+} from '../records.ts';
 import { toReason } from '../transition.ts';
 import type { FollowedConfig } from './followed-config.ts';
 import { type Identity, type Rolling, Trial } from './trial.ts';
@@ -235,7 +243,8 @@ export class Participant {
       const step = release.step as Step;
       // An instance that one document selects tries the candidates of all.
       const revision = view.get(this.#liveKey(key))?.modRevision ?? Number.POSITIVE_INFINITY;
-      if (!isLeaving && selects(step, { ...this.#identity, revision }, entry.modRevision)) selected.add(name);
+      const hasLabel = labelBitsOf(this.#identity, step.labels) !== 0;
+      if (!isLeaving && selects(step, { ...this.#identity, revision }, entry.modRevision, hasLabel)) selected.add(name);
       const texts = new Map([...(rolling.get(name)?.texts ?? []), [key, release.text]]);
       rolling.set(name, { name, id, step, release, texts, revision: entry.modRevision });
     }
