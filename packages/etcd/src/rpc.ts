@@ -285,6 +285,9 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     const isRefusal = this.#method.kind === 'authenticate' && status === errors.invalidToken;
     this.#call?.close('aborted');
     this.#finish(isUnknown ? errors.timedOut : isRefusal ? errors.authenticationFailed : status);
+    // An eviction makes room in the pool at once, so the memory must not wait for the client to read.
+    const isEvicted = status === errors.tooManyRequests && this.login?.client.isClosed === true;
+    if (isEvicted && this.#outputBytes > etcdLimits.maxPieceBytes) this.#wire.reset();
     this.settled();
   }
 

@@ -464,6 +464,16 @@ test('copies of unread responses count as output, and a stuck connection closes 
   await until(() => socket.resume().destroyed);
 });
 
+test('an evicted login loses its unread responses at once, because its eviction has made room for more', async (t) => {
+  const open = t.mock.method(cluster.member(1).member.service, 'open');
+  using client = dial(token, { initialWindowSize: 0 });
+  const call = client.start(paths.range);
+  call.stream.end(grpcMessage(protobuf({ 1: 'large/0' })));
+  await until(() => pools.output.used >= mebibyte);
+  open.mock.calls[0]!.result!.end(new ProtocolError('OVERLOADED', 'slow client'), null);
+  await until(() => call.stream.closed);
+});
+
 test('a stream fails once 4 MiB of its requests are waiting', async () => {
   const requests = repeat(grpcMessage(protobuf({ 1: 1 })), 800_000);
   using client = dial(token, { initialWindowSize: 0 });
