@@ -165,6 +165,6 @@ export function selects(
 
 /** Returns a number whose bit `i` is set if the instance has `wanted[i]`, such as `tier=canary`. */
 export function labelBitsOf({ labels }: Presence, wanted: readonly string[]): number {
-  const texts = Object.keys(labels).map((name) => `${name}=${labels[name]}`);
-  return wanted.reduce((bits, label, i) => (texts.includes(label) ? bits | (1 << i) : bits), 0);
+  const texts = new Set(Object.keys(labels).map((name) => `${name}=${labels[name]}`));
+  return wanted.reduce((bits, label, i) => (texts.has(label) ? bits | (1 << i) : bits), 0);
 }
