@@ -1,5 +1,6 @@
 // The I/O of replication without its logic: no elections, checksums, keys or limits. A write crosses TLS to the leader
-// and from there to both followers. Each member syncs it to LevelDB, and later appends it to a file.
+// and from there to both followers. Each member syncs it to LevelDB, and later appends it to a file. A read waits for
+// one round trip between the leader and a follower, which is the least that makes it linearizable without clocks.
 import { EventEmitter, once } from 'node:events';
 import { open } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
@@ -8,7 +9,7 @@ import { connect, createServer, type TLSSocket } from 'node:tls';
 import { ClassicLevel } from 'classic-level';
 import { frame, readFrames, send, split } from './frames.ts';
 
-const kinds = { forward: 0, append: 1, appended: 2, commit: 3, readIndex: 4 } as const;
+const kinds = { forward: 0, append: 1, appended: 2, commit: 3, question: 4, answer: 5 } as const;
 const tlsOptions = { ciphers: 'TLS_AES_128_GCM_SHA256', minVersion: 'TLSv1.3' } as const;
 const psk = Buffer.alloc(32, 1);
 /** As in a real member. */
@@ -28,6 +29,9 @@ export abstract class Replica extends EventEmitter<{ applied: [request: Buffer] 
   #dirty: Buffer[] = [];
   /** The callbacks of this member's own writes, which are applied in order. */
   readonly #writers: Done[] = [];
+  /** The reads that wait for the question in flight, and those that wait for the next one. */
+  #asking: Done[] = [];
+  readonly #readers: Done[] = [];
 
   constructor(id: number, directory: string) {
     super();
@@ -42,7 +46,27 @@ export abstract class Replica extends EventEmitter<{ applied: [request: Buffer] 
   }
 
   /** Calls `done` once a linearizable read may be served. */
-  abstract read(done: Done): void;
+  read(done: Done): void {
+    if (this.#readers.push(done) === 1 && this.#asking.length === 0) setImmediate(() => this.#ask());
+  }
+
+  #ask(): void {
+    this.#asking = this.#readers.splice(0);
+    if (this.#asking.length > 0) send(this.witness, kinds.question);
+  }
+
+  /** Handles the frames that confirm reads, and passes on the others. */
+  protected readPeer(peer: TLSSocket, receive: (kind: number, payload: Buffer) => void): void {
+    readFrames(peer, (kind, payload) => {
+      if (kind === kinds.question) return send(peer, kinds.answer);
+      if (kind !== kinds.answer) return receive(kind, payload);
+      for (const done of this.#asking) done();
+      this.#ask();
+    });
+  }
+
+  /** The member that forms a quorum with this one. */
+  protected abstract get witness(): TLSSocket;
   protected abstract propose(command: readonly Buffer[]): void;
 
   protected persist(batch: Buffer): Promise<void> {
@@ -83,9 +107,8 @@ export class Leader extends Replica {
     const server = createServer({ ...tlsOptions, noDelay: true, pskCallback: () => psk }, (socket) => {
       let appended = 0;
       this.#followers.push(socket);
-      readFrames(socket, (kind, payload) => {
+      this.readPeer(socket, (kind, payload) => {
         if (kind === kinds.forward) this.propose([payload]);
-        else if (kind === kinds.readIndex) send(socket, kinds.readIndex);
         else if (++appended === this.#batches) this.#onQuorum();
       });
     });
@@ -93,9 +116,8 @@ export class Leader extends Replica {
     return (server.address() as AddressInfo).port;
   }
 
-  /** The leader has a lease. */
-  read(done: Done): void {
-    done();
+  protected get witness(): TLSSocket {
+    return this.#followers[0]!;
   }
 
   protected propose(command: readonly Buffer[]): void {
@@ -118,40 +140,26 @@ export class Leader extends Replica {
   }
 }
 
-/** Has one question for the leader's commit index in flight. */
 export class Follower extends Replica {
   #leader!: TLSSocket;
   readonly #uncommitted: Buffer[] = [];
-  #asking: Done[] = [];
-  readonly #readers: Done[] = [];
 
   async follow(port: number): Promise<void> {
     const identity = { pskCallback: () => ({ psk, identity: 'floor' }), checkServerIdentity: () => undefined };
     this.#leader = connect({ ...tlsOptions, ...identity, host: '127.0.0.1', port }).setNoDelay();
-    readFrames(this.#leader, (kind, payload) => {
+    this.readPeer(this.#leader, (kind, payload) => {
       if (kind === kinds.commit) return this.apply(this.#uncommitted.shift()!);
-      if (kind === kinds.readIndex) return this.#answered();
       this.#uncommitted.push(payload);
       void this.persist(payload).then(() => send(this.#leader, kinds.appended));
     });
     await once(this.#leader, 'secureConnect');
   }
 
-  read(done: Done): void {
-    if (this.#readers.push(done) === 1 && this.#asking.length === 0) setImmediate(() => this.#ask());
+  protected get witness(): TLSSocket {
+    return this.#leader;
   }
 
   protected propose(command: readonly Buffer[]): void {
     send(this.#leader, kinds.forward, ...command);
-  }
-
-  #ask(): void {
-    this.#asking = this.#readers.splice(0);
-    if (this.#asking.length > 0) send(this.#leader, kinds.readIndex);
-  }
-
-  #answered(): void {
-    for (const done of this.#asking) done();
-    this.#ask();
   }
 }
