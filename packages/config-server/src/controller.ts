@@ -37,7 +37,7 @@ const pauseMsPerKey = 0.1;
 /** Errors that a second attempt would get too. */
 const refusals: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'LIMIT_EXCEEDED', 'TOO_LARGE']);
 
-const noInstances = { labels: [], live: new Map(), reports: new Map(), heapBytes: 0 };
+const noInstances = { labels: [], live: new Map(), reports: new Map() };
 /** The instances of all documents of a release are in memory at once. About 100,000 ordinary keys fit. */
 const maxFleetsBytes = 67_108_864;
 
@@ -134,11 +134,13 @@ export class Controller implements LeaderDuty {
     try {
       const observed: Observed[] = [];
       let heapBytes = 0;
+      const reserve = (bytes: number): void => {
+        if ((heapBytes += bytes) > maxFleetsBytes) throw tooManyInstances();
+      };
       for (const { key, release: record } of documents) {
         if (release.state === 'proposed') await deleteReports(client, key, options);
         const steps = policy?.rollout?.steps;
-        const fleet = steps ? await readFleet(client, key, id, steps, { ...options, revision }) : noInstances;
-        if ((heapBytes += fleet.heapBytes) > maxFleetsBytes) throw tooManyInstances();
+        const fleet = steps ? await readFleet(client, key, id, steps, { ...options, revision }, reserve) : noInstances;
         this.#keysRead += fleet.live.size + fleet.reports.size;
         const sinceDepartureMs = this.#sinceDepartureMs(recordId(id, key), fleet);
         observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });

@@ -74,20 +74,23 @@ export async function listInstances(client: Client, name: string, options: CallO
   return instances;
 }
 
-/** Throws LIMIT_EXCEEDED if the document has too many instance keys. The result takes about `heapBytes`. */
+/**
+ * Throws LIMIT_EXCEEDED if the document has too many instance keys. Calls `reserve`, which may throw, with about the
+ * memory that each key adds to the result.
+ */
 export async function readFleet(
   root: Client,
   key: string,
   release: number,
   labels: Fleet['labels'],
   options: ReadAt,
-): Promise<Fleet & { readonly heapBytes: number }> {
+  reserve: (heapBytes: number) => void = () => {},
+): Promise<Fleet> {
   const prefixes = [livePrefix(key), reportsPrefix(key, release)];
   const [live, reports] = [new Map<string, FleetInstance>(), new Map<string, Report>()];
-  let heapBytes = 0;
   for await (const { entry, id, prefix } of readEntries(root, key, prefixes, options)) {
     // One character beyond Latin-1 doubles the size of a string.
-    heapBytes += 2 * sizeOf(entry) + entryOverheadBytes;
+    reserve(2 * sizeOf(entry) + entryOverheadBytes);
     if (prefix !== prefixes[0]) reports.set(id, parseReport(entry));
     else {
       const instance = parseLive(id, entry);
@@ -99,7 +102,7 @@ export async function readFleet(
   // An instance reports that it has left before it closes its session.
   for (const [id, { result, session }] of reports)
     if (result === 'left' && live.get(id)?.session === session) live.delete(id);
-  return { labels, live, reports, heapBytes };
+  return { labels, live, reports };
 }
 
 async function* readEntries(
