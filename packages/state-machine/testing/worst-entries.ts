@@ -47,6 +47,8 @@ class Sessions {
     this.#next.set(id, sequence + 1);
     const applied = this.member.do(operation, session(id, sequence, Math.max(1, sequence - 500)));
     if (applied.response?.type === 'error') throw new Error(`${operation.type}: ${applied.response.message}`);
+    if (applied.response?.type === 'lockRelease' && applied.response.outcome === 'ended')
+      throw new Error('the release has missed its hold, and so would measure nothing');
     return applied;
   }
 }
@@ -76,6 +78,8 @@ function measure(name: string, prepare: () => () => ReturnType<MachineMember['do
 /** Few enough requests that no client uses up its share. */
 const perSession = 20;
 const longest = 9_500;
+/** An empty state is at revision 1. */
+const firstFence = 2;
 
 for (const count of [1_000, longest]) {
   measure(`release with ${count} shared waiters`, () => {
@@ -83,9 +87,20 @@ for (const count of [1_000, longest]) {
     const first = all.open(1 + Math.ceil(count / perSession));
     all.do(first, acquire(lock('a')));
     for (let i = 0; i < count; i++) all.do(first + 1 + Math.floor(i / perSession), share(lock('a')));
-    return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
+    return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
   });
 }
+
+measure('release with 3,060 waiters for 64 shared locks, ahead of one that stays blocked', () => {
+  const all = new Sessions();
+  const first = all.open(2 + Math.ceil(4_091 / perSession));
+  const claims = Array.from({ length: 64 }, (_, i) => share(lock(`${i}`)).claims[0]!);
+  const blocked = [...claims.slice(0, -1), ...acquire(lock('63')).claims];
+  all.do(first, acquire(lock('0')));
+  for (let i = 0; i < 4_091; i++)
+    all.do(first + 1 + Math.floor(i / perSession), acquireAll(i === 3_060 ? blocked : claims));
+  return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
+});
 
 measure('acquire behind 9,500 waiters', () => {
   const all = new Sessions();
@@ -100,8 +115,8 @@ measure('revoke 9,500 shared holds', () => {
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
   for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), share(lock('a')));
-  all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
-  return () => all.do(first, { type: 'lockRevoke', name: lock('a'), fence: 2, holder: null, now: false });
+  all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
+  return () => all.do(first, { type: 'lockRevoke', name: lock('a'), fence: firstFence + 1, holder: null, now: false });
 });
 
 for (const [locks, waiters] of [
@@ -146,7 +161,7 @@ measure('release of a semaphore with 9,500 waiters', () => {
   const limit = limits.maxPermits;
   all.do(first, permits(semaphore('a'), limit, limit));
   for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), permits(semaphore('a'), 1, limit));
-  return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
+  return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
 });
 
 measure('1,024 compares on a lock with 9,500 holders', () => {

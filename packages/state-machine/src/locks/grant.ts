@@ -53,22 +53,29 @@ export function grant(state: State, context: ApplyContext, request: LockRequest)
  */
 export function grantWaiting(state: State, context: ApplyContext, locks: readonly Lock[]): void {
   const granted: LockRequest[] = [];
-  const pending = [...new Set(locks)];
-  for (let lock = pending.pop(); lock !== undefined; lock = pending.pop()) {
+  // A lock that is added again moves to the end, where the loop reaches it again.
+  const pending = new Set(locks);
+  // A request with many claims is first in many queues, and need not be checked for each.
+  let blocked: LockRequest | null = null;
+  for (const lock of pending) {
+    pending.delete(lock);
     const { holders, upgrading } = lock;
     if (upgrading !== null) {
       if (holders.size > 1) continue;
       stopUpgrading(state, upgrading);
       convert(state, context, upgrading, 'exclusive');
       granted.push(upgrading);
+      blocked = null;
       continue;
     }
     const next = lock.queue.first;
-    if (next === null || !canGrantWaiter(next)) continue;
+    if (next === null || next === blocked) continue;
+    blocked = canGrantWaiter(next) ? null : next;
+    if (blocked !== null) continue;
     dequeue(state, next);
     grant(state, context, next);
     granted.push(next);
-    for (const claim of next.claims) pending.push(claim.lock);
+    for (const claim of next.claims) pending.add(claim.lock);
   }
   for (const request of granted.toSorted(byGrantOrder)) notifyGranted(context, request);
   for (const lock of locks) if (lock.holders.size === 0 && lock.queue.size === 0) state.locks.delete(lock.key);

@@ -14,7 +14,7 @@ export class WaitQueue<Request extends Prioritized> {
   }
 
   get first(): Request | null {
-    return this.#levels[0]?.first ?? null;
+    return this.#levels[0]?.first?.request ?? null;
   }
 
   /** Returns whether a new request with this priority would be at the head of the queue. */
@@ -53,14 +53,14 @@ export class WaitQueue<Request extends Prioritized> {
   /** Returns how many requests are ahead of `request`, which must be in the queue. */
   countBefore(request: Request): number {
     let count = 0;
-    for (const { newest, priority, requests } of this.#levels) {
+    for (const { last, priority, requests } of this.#levels) {
       if (priority > request.priority) {
         count += requests.size;
         continue;
       }
       // Fast path for a request that was just added.
-      if (newest === request) return count + requests.size - 1;
-      for (const queued of requests) {
+      if (last?.request === request) return count + requests.size - 1;
+      for (const queued of requests.keys()) {
         if (queued === request) return count;
         count += 1;
       }
@@ -69,7 +69,7 @@ export class WaitQueue<Request extends Prioritized> {
   }
 
   *[Symbol.iterator](): Generator<Request, undefined, void> {
-    for (const { requests } of this.#levels) yield* requests;
+    for (const { requests } of this.#levels) yield* requests.keys();
     return undefined;
   }
 
@@ -78,33 +78,45 @@ export class WaitQueue<Request extends Prioritized> {
   }
 }
 
-/** FIFO queue of the requests with one priority. */
+interface Link<Request> {
+  readonly request: Request;
+  previous: Link<Request> | null;
+  next: Link<Request> | null;
+}
+
+/**
+ * FIFO queue of the requests with one priority. Canceled requests leave from the middle.
+ *
+ * A `Set` is not enough: a new iterator skips everything that was deleted from its front, and a kept one retains it.
+ */
 class PriorityLevel<Request extends Prioritized> {
   readonly priority: number;
-  /** A set, because canceled requests leave from the middle. */
-  readonly requests: Set<Request>;
-  /** The most recently added request, or `null` if it has been removed. */
-  newest: Request | null;
+  readonly requests = new Map<Request, Link<Request>>();
+  first: Link<Request> | null = null;
+  last: Link<Request> | null = null;
 
   constructor(request: Request) {
     this.priority = request.priority;
-    this.requests = new Set([request]);
-    this.newest = request;
-  }
-
-  /** Do not keep the iterator to save time. While it rests, V8 keeps everything that is deleted from the set. */
-  get first(): Request | undefined {
-    return this.requests.values().next().value;
+    this.add(request);
   }
 
   add(request: Request): void {
-    this.requests.add(request);
-    this.newest = request;
+    const link = { request, previous: this.last, next: null };
+    if (this.last === null) this.first = link;
+    else this.last.next = link;
+    this.last = link;
+    this.requests.set(request, link);
   }
 
   /** Returns whether the request was present. A level that becomes empty must be discarded. */
   delete(request: Request): boolean {
-    if (request === this.newest) this.newest = null;
+    const link = this.requests.get(request);
+    if (link === undefined) return false;
+    const { next, previous } = link;
+    if (previous === null) this.first = next;
+    else previous.next = next;
+    if (next === null) this.last = previous;
+    else next.previous = previous;
     return this.requests.delete(request);
   }
 }
