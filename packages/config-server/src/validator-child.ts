@@ -13,12 +13,16 @@ const watchdog = `setInterval(() => {
 }, 50)`;
 new Worker(watchdog, { eval: true, execArgv: [] }).unref();
 
-async function answer(question: Question): Promise<Answer> {
-  if ('validation' in question) return { result: await validate(question.validation) };
+async function answer(question: Question): Promise<Answer['result']> {
+  if ('validation' in question) return validate(question.validation);
   const { after, before } = question.comparison;
-  return { result: summarizeChanges(describeChanges(before, after)) };
+  return summarizeChanges(describeChanges(before, after));
 }
 
-process.on('message', (question: Question) => void answer(question).then((message) => process.send?.(message)));
+function send(result: Answer['result']): void {
+  process.send?.({ result, residentBytes: process.memoryUsage.rss() } satisfies Answer);
+}
+
+process.on('message', (question: Question) => void answer(question).then(send));
 // The time limit of the first validation starts with this message.
-process.send?.({ result: null } satisfies Answer);
+send(null);
