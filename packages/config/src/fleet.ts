@@ -1,6 +1,7 @@
 // The instances of one document. Instances write these keys without a review, so nothing in them is trusted.
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
 import { unwrap } from '@conclave/client/internal';
+import { TextMap } from '@conclave/protocol';
 import {
   configLimits,
   instancesPrefix,
@@ -30,12 +31,15 @@ export interface FleetInstance extends Pick<LiveInstance, 'bucket' | 'id' | 'rev
   readonly labelBits: number;
 }
 
+type ById<Value> = Iterable<readonly [string, Value]> &
+  Pick<TextMap<Value>, 'get' | 'size'> & { values(): Iterable<Value> };
+
 /** The instances of one document at one revision, and their reports on one release, by ID. */
 export interface Fleet {
   /** The steps of the rollout. Instances are known to have or lack only these labels. */
   readonly labels: readonly string[];
-  readonly live: ReadonlyMap<string, FleetInstance>;
-  readonly reports: ReadonlyMap<string, Report>;
+  readonly live: ById<FleetInstance>;
+  readonly reports: ById<Report>;
 }
 
 /** How far the instances of one document are with its candidate. */
@@ -87,7 +91,7 @@ export async function readFleet(
   reserve: (heapBytes: number) => void = () => {},
 ): Promise<Fleet> {
   const prefixes = [livePrefix(key), reportsPrefix(key, release)];
-  const [live, reports] = [new Map<string, FleetInstance>(), new Map<string, Report>()];
+  const [live, reports] = [new TextMap<FleetInstance>(), new TextMap<Report>()];
   for await (const { entry, id, prefix } of readEntries(root, key, prefixes, options)) {
     // One character beyond Latin-1 doubles the size of a string.
     reserve(2 * sizeOf(entry) + entryOverheadBytes);

@@ -162,7 +162,9 @@ async function describeDocument(root: Client, stored: StoredDocument, options: C
   const [base, candidate] = state === 'completed' ? [text, stored.text ?? ''] : [stored.text ?? '', text];
   if (id === undefined || step === undefined)
     return { document: { key, base, candidate, progress: null }, fleet: null };
-  const fleet = await readFleet(root, key, id, policy?.rollout?.steps ?? step.labels, { ...options, revision });
+  // If a change of the policy has ended the release, its steps lack the labels.
+  const labels = [...step.labels, ...(policy?.rollout?.steps ?? [])];
+  const fleet = await readFleet(root, key, id, labels, { ...options, revision });
   return { document: { key, base, candidate, progress: progressOf(fleet, step, revisions.release) }, fleet };
 }
 

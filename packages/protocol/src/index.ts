@@ -81,3 +81,4 @@ export { isSimilar, suggestName } from './similar-name.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, alarmSeverities, describeAlarm, statsLimits, statsSpans } from './stats.ts';
 export * from './stats-codec.ts';
+export * from './text-map.ts';

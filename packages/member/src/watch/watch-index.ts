@@ -1,4 +1,4 @@
-import { compareBytes, type KeyRange } from '@conclave/protocol';
+import { compareBytes, type KeyRange, TextMap } from '@conclave/protocol';
 import { afterAllKeys, RangeIndex } from './range-index.ts';
 
 /** Converts a key to Latin-1, one character per byte, so that it can be compared and used as a map key. */
@@ -67,7 +67,7 @@ function laterEnd(a: KeyRange, b: KeyRange): Uint8Array | null {
  * add almost nothing to the cost of an event.
  */
 export class WatchIndex<T> {
-  readonly #keys = new Map<string, Set<T>>();
+  readonly #keys = new TextMap<Set<T>>();
   readonly #ranges = new RangeIndex<Set<T>>();
 
   add(range: KeyRange, item: T): void {
