@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { measureFanOut } from '../benchmarks/fan-out.ts';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber } from '../harness/format.ts';
-import { fillKeys, jitSeconds, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
+import { fillKeys, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
 import { trackUsage } from '../harness/process-usage.ts';
 import { sum } from '../harness/statistics.ts';
@@ -22,6 +22,8 @@ type Api = (typeof apis)[number];
 const floorKinds = { put: 'write', cas: 'write', get: 'read', list: 'read', watch: 'watch' } as const;
 /** Each run needs only to connect, because all systems are warmed up once. */
 const warmupSeconds = 0.5;
+/** At these rates, V8 keeps optimizing for this long. After ten seconds, the etcd API still takes a third more time. */
+const steadySeconds = 25;
 /** The floor has little code for V8 to optimize. */
 const floorJitSeconds = 2;
 
@@ -109,7 +111,7 @@ async function compare(selected: Workload, options: SizesOptions): Promise<Loads
   const floors = apis.map((api) => `${api} floor` as const);
   const readUsage = trackUsage(ours.pids);
   const firstRevision = await ours.revision();
-  for (const api of apis) await systems[api]({ ...size, seconds: jitSeconds, warmupSeconds: 0 });
+  for (const api of apis) await systems[api]({ ...size, seconds: steadySeconds, warmupSeconds: 0 });
   for (const system of floors) await systems[system]({ ...size, seconds: floorJitSeconds, warmupSeconds: 0 });
   const order = ['etcd', ...apis, ...floors] as const;
   const runs = {} as Record<keyof typeof systems, RunResult[]>;
