@@ -5,7 +5,7 @@ import type { Call } from '../call.ts';
 import { leaseGrant, leaseKeepAlive } from './lease.ts';
 
 /** Grants a lease and renews it once. Returns both TTLs. Each request to the member takes the next of `delaysMs`. */
-async function reportedTtls(TTL: number, delaysMs: number[]): Promise<unknown[]> {
+async function reportedTtls(TTL: number, delaysMs: number[], turnMs = 0): Promise<unknown[]> {
   let [nowMs, ttlMs] = [0, 0];
   const respond = (reply: object): object => {
     nowMs += delaysMs.shift() ?? assert.fail('an unexpected request');
@@ -15,6 +15,11 @@ async function reportedTtls(TTL: number, delaysMs: number[]): Promise<unknown[]>
     cluster: { clusterId: 'test', incarnation: 1 },
     member: { clock: { nowMs: () => nowMs } },
     header: () => ({}),
+    keep: () => {},
+    inTurn: async (_: number, work: () => void) => {
+      nowMs += turnMs;
+      work();
+    },
     mutate: async (grant: { ttlMs: number }) => {
       ttlMs = grant.ttlMs;
       return respond({ lease: 1 });
@@ -36,6 +41,10 @@ test('prompt responses report the full TTL', async () => {
 
 test('a slow keepalive reports only the time that is left', async () => {
   assert.deepEqual(await reportedTtls(3, [1, 700]), [3, 2]);
+});
+
+test('a keepalive responds in the turn of its client, and that wait counts too', async () => {
+  assert.deepEqual(await reportedTtls(3, [1, 1], 700), [3, 2]);
 });
 
 test('a slow grant renews its lease before it responds', async () => {

@@ -3,8 +3,15 @@
 // etcd's TTLs are in seconds, and its Go client counts them from the moment of the response. The cluster restarts a TTL
 // some time before that, so every reported TTL is reduced by the time that its request took.
 import { entryOverheadBytes } from '@conclave/member';
-import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
-import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
+import {
+  isReservedKey,
+  type LeaseId,
+  type LeaseKeysResult,
+  limits,
+  ProtocolError,
+  wireLimits,
+} from '@conclave/protocol';
+import type { Call, Encoded, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
 import { messageType } from '../schema/codec.ts';
 import type { EchoedId } from '../schema/messages.ts';
@@ -27,6 +34,7 @@ const maxRenewals = 3;
 const idBytes = 64;
 
 const leasesResponse = messageType('etcdserverpb.LeaseLeasesResponse');
+const timeToLiveResponse = messageType('etcdserverpb.LeaseTimeToLiveResponse');
 const chosenId = new StatusError(codes.unimplemented, 'Conclave chooses lease IDs itself, so ID must be 0');
 
 const toSeconds = (ms: number): number => Math.max(0, Math.floor(ms / 1_000));
@@ -38,18 +46,18 @@ export const leaseGrant: UnaryHandler<LeaseRequest & { TTL: number }, object> = 
   const { clock } = call.member;
   const startedMs = clock.nowMs();
   const { lease } = await call.mutate({ type: 'leaseGrant', ttlMs });
-  const tookMs = clock.nowMs() - startedMs;
-  const [seconds] = tookMs <= marginMs ? [toSeconds(ttlMs - tookMs)] : await renew(call, [lease]);
-  return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: seconds };
+  const [endMs = 0] = clock.nowMs() - startedMs <= marginMs ? [startedMs + ttlMs] : await renew(call, [lease]);
+  return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: toSeconds(endMs - clock.nowMs()) };
 };
 
-/** Renews the leases, and returns for how many seconds from now each is sure to last. 0 tells a client to give up. */
+/** Renews the leases, and returns the monotonic time until which each is sure to last. */
 async function renew(call: Call, leases: readonly LeaseId[]): Promise<number[]> {
   for (let attempt = 1; ; attempt++) {
     const { reply, tookMs } = await withRetries(call, () => call.control('keepalive', { leases, holds: [] }));
     const ttlsMs = new Map(reply.leases.map(({ lease, ttlMs }) => [lease, ttlMs]));
     const wasTooSlow = reply.leases.some(({ ttlMs }) => ttlMs !== null && toSeconds(ttlMs - tookMs) === 0);
-    if (!wasTooSlow || attempt === maxRenewals) return leases.map((id) => toSeconds((ttlsMs.get(id) ?? 0) - tookMs));
+    const startedMs = call.member.clock.nowMs() - tookMs;
+    if (!wasTooSlow || attempt === maxRenewals) return leases.map((id) => startedMs + (ttlsMs.get(id) ?? 0));
   }
 }
 
@@ -68,27 +76,31 @@ export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, obj
   if (id === null) return missing();
   const { lease } = await call.query({ type: 'lease', lease: id }, { consistency: 'linearizable' });
   if (lease === null) return missing();
-  const keys = request.keys ? await listKeys(call, id) : [];
+  const keys = request.keys ? await encodeKeys(call, id) : [];
   // This comes last. If the lease still exists, it did not end while its keys were read.
   const { reply, tookMs } = await withRetries(call, () => call.control('leaseTimes', { leases: [id] }));
   const remainingMs = reply.leases[0]?.remainingMs ?? null;
   if (remainingMs === null) return missing();
   const TTL = toSeconds(remainingMs - Math.max(tookMs, marginMs));
-  return { header: call.header(), ID, TTL, grantedTTL: toSeconds(lease.ttlMs), keys };
+  return [timeToLiveResponse.encode({ header: call.header(), ID, TTL, grantedTTL: toSeconds(lease.ttlMs) }), ...keys];
 };
 
-async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
-  const keys: Uint8Array[] = [];
+async function encodeKeys(call: Call, lease: LeaseId): Promise<Encoded> {
+  const pieces: Uint8Array[] = [];
+  let after: Uint8Array | null = null;
   for (let more = true; more; ) {
-    const page = await call.query(
-      { type: 'leaseKeys', lease, after: keys.at(-1) ?? null, limit: 0 },
+    const page: LeaseKeysResult = await call.query(
+      { type: 'leaseKeys', lease, after, limit: 0 },
       { consistency: 'local' },
     );
-    call.reserve(page.keys.reduce((bytes, key) => bytes + key.length + entryOverheadBytes, 0));
-    keys.push(...page.keys);
+    const keys = page.keys.filter((key) => !isReservedKey(key));
+    const bytes = keys.reduce((sum, key) => sum + key.length + entryOverheadBytes, 0);
+    call.reserve(bytes);
+    pieces.push(await call.inTurn(bytes, () => timeToLiveResponse.encode({ keys })));
+    after = page.keys.at(-1) ?? after;
     more = page.more;
   }
-  return keys.filter((key) => !isReservedKey(key));
+  return pieces;
 }
 
 export const leaseLeases: UnaryHandler<object, object> = async (call) => {
@@ -127,6 +139,7 @@ class KeepAliveStream implements Requests<LeaseRequest> {
   }
 
   receive({ ID }: LeaseRequest): Promise<void> | void {
+    this.#call.keep(idBytes);
     if (this.#waiting.push(ID) === 1) {
       const respond = (): Promise<void> => this.#respond(this.#waiting.splice(0));
       this.#renewing = this.#renewing.then(respond).catch((error: unknown) => this.#responses.end(error));
@@ -139,13 +152,19 @@ class KeepAliveStream implements Requests<LeaseRequest> {
   }
 
   async #respond(ids: readonly EchoedId[]): Promise<void> {
-    const { cluster } = this.#call;
+    const { cluster, member } = this.#call;
     // Taken before the renewal, so that no response claims a revision at which its lease was already revoked.
     const header = this.#call.header();
     const leases = ids.flatMap((id) => fromEtcdLease(cluster, id) ?? []);
-    const seconds = leases.length === 0 ? [] : await renew(this.#call, leases);
-    const ttls = new Map<EchoedId, number | undefined>(leases.map((id, i) => [toEtcdLease(cluster, id), seconds[i]]));
-    for (const ID of ids) this.#responses.send({ header, ID, TTL: ttls.get(ID) ?? 0 });
+    const endsMs = leases.length === 0 ? [] : await renew(this.#call, leases);
+    // One election can hold up the renewals of thousands of streams, which must not all respond in one step.
+    await this.#call.inTurn(ids.length * idBytes, () => {
+      const ends = new Map<EchoedId, number | undefined>(leases.map((id, i) => [toEtcdLease(cluster, id), endsMs[i]]));
+      const nowMs = member.clock.nowMs();
+      // 0 tells a client to give up.
+      for (const ID of ids) this.#responses.send({ header, ID, TTL: toSeconds((ends.get(ID) ?? nowMs) - nowMs) });
+      this.#call.keep(-ids.length * idBytes);
+    });
   }
 }
 

@@ -112,12 +112,15 @@ class WatchStream implements Requests<WatchRequest> {
     while (this.#watches.has(this.#nextId)) this.#nextId++;
     const isAutomatic = request.watch_id === automaticId;
     const created = new Watch(isAutomatic ? this.#nextId : request.watch_id, request.fragment);
+    // Looking it up for each notice would be slow, because a client can choose IDs that collide.
+    let isCreated = false;
     let decided: () => void;
     const decision = new Promise<void>((resolve) => (decided = resolve));
     // No closure here may use `request`. The watch would keep it in memory, with up to 2 MiB that no pool counts.
     const onNotice = (notice: WatchNotice): void => {
-      if (this.#watches.get(created.id) === created) return this.#notified(created, notice);
+      if (isCreated) return this.#notified(created, notice);
       if (notice.type === 'watchCreated') {
+        isCreated = true;
         if (isAutomatic) this.#nextId++;
         this.#watches.set(created.id, created);
         this.#send({ header: this.#call.header(notice.revision), watch_id: created.id, created: true });

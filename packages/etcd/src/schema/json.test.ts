@@ -3,11 +3,20 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { messageType } from './codec.ts';
-import { fromJson } from './json.ts';
+import { fromJson, toJson } from './json.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 const watchRequest = messageType('etcdserverpb.WatchRequest');
+
+test('a long list of keys is rendered one key at a time', () => {
+  const type = messageType('etcdserverpb.LeaseTimeToLiveResponse');
+  const keys = Array.from({ length: 40 }, (_, i) => Buffer.alloc(4_096, i));
+  const pieces = [{ TTL: 5 }, { keys: keys.slice(0, 20) }, { keys: keys.slice(20) }].map((part) => type.encode(part));
+  const parts = [...toJson(type, pieces)];
+  assert.deepEqual(JSON.parse(parts.join('')), { TTL: '5', keys: keys.map((key) => key.toString('base64')) });
+  assert.ok(parts.every(({ length }) => length < 6_000));
+});
 
 test('a body has any number of requests, and an empty body has one', () => {
   const count = (body: string): number => [...fromJson(watchRequest, Buffer.from(body))].length;

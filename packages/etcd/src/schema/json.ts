@@ -110,7 +110,7 @@ export function* toJson(type: MessageType, pieces: readonly Uint8Array[]): Gener
   const whole = (parts: readonly Uint8Array[]): string =>
     JSON.stringify(writeMessage(type.definition, type.decode(Buffer.concat(parts))));
   if (pieces.reduce((bytes, { length }) => bytes + length, 0) <= maxWholeMessageBytes) return yield whole(pieces);
-  // No response has more than one list of messages or one oneof. That field comes first, and the others follow.
+  // No response has more than one list of messages or keys, or one oneof. That field comes first, and the others follow.
   let first: protobuf.Field | null = null;
   const others: Uint8Array[] = [];
   for (let next = 0; next < pieces.length; ) {
@@ -119,7 +119,8 @@ export function* toJson(type: MessageType, pieces: readonly Uint8Array[]): Gener
       const start = reader.pos;
       const tag = reader.tag();
       const field = type.definition.fieldsById[tag >>> 3]!;
-      if (!(field.resolvedType instanceof protobuf.Type) || !(field.repeated || field.partOf !== null)) {
+      const { resolvedType } = field;
+      if (!(field.bytes || resolvedType instanceof protobuf.Type) || !(field.repeated || field.partOf !== null)) {
         others.push(bytes.subarray(start, reader.skipType(tag & 7).pos));
         continue;
       }
@@ -128,7 +129,8 @@ export function* toJson(type: MessageType, pieces: readonly Uint8Array[]): Gener
       for (let missing = reader.pos - reader.len; missing > 0; missing -= pieces[next++]!.length)
         parts.push(pieces[next]!);
       yield first === null ? `{"${field.name}":${field.repeated ? '[' : ''}` : ',';
-      yield* toJson(messageType(field.resolvedType.fullName.slice(1)), parts);
+      if (resolvedType === null) yield JSON.stringify(writeValue(field, Buffer.concat(parts)));
+      else yield* toJson(messageType(resolvedType.fullName.slice(1)), parts);
       first = field;
     }
   }
