@@ -114,8 +114,8 @@ export class Shares {
 export const unknownFlow: Flow = { client: '', connection: 0 };
 
 /** Throws LIMIT_EXCEEDED if the client has used up its share. `resource` is a plural noun for the error message. */
-export function checkShare(share: FlowShare, flow: Flow, resource: string): void {
-  if (share.hasRoom(flow)) return;
+export function checkShare(share: FlowShare, flow: Flow, resource: string, slots = 1): void {
+  if (share.hasRoom(flow, slots)) return;
   const { limit } = share;
   const message = `client ${flow.client} has used up its share of the ${limit} ${resource}`;
   throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });

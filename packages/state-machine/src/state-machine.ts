@@ -18,7 +18,7 @@ import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
 import { flush } from './checkpoint/flush.ts';
 import type { Digest } from './encoding/digest.ts';
-import { allUserKeys, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
+import { allUserKeys, fromLatin1, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
@@ -360,6 +360,12 @@ export class StateMachine {
 
   describeLease(lease: LeaseId): LeaseDescription | null {
     return queryLease(this.#state, { type: 'lease', lease }).lease;
+  }
+
+  /** Unlike `describeLease`, this does not visit the session's requests. */
+  holderOf(id: LeaseId): Pick<LeaseDescription, 'metadata' | 'owner'> | null {
+    const lease = this.#state.leases.get(id);
+    return isSession(lease) ? { metadata: fromLatin1(lease.session.metadata), owner: lease.owner } : null;
   }
 
   /** Returns the first lock of a waiting or granted request, or `null` if there is no such request. */

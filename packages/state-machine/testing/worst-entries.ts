@@ -91,14 +91,13 @@ for (const count of [1_000, longest]) {
   });
 }
 
-measure('release with 3,060 waiters for 64 shared locks, ahead of one that stays blocked', () => {
+measure('release with 600 waiters for 64 shared locks, ahead of one that stays blocked', () => {
   const all = new Sessions();
-  const first = all.open(2 + Math.ceil(4_091 / perSession));
+  const first = all.open(2 + Math.ceil(601 / 5));
   const claims = Array.from({ length: 64 }, (_, i) => share(lock(`${i}`)).claims[0]!);
   const blocked = [...claims.slice(0, -1), ...acquire(lock('63')).claims];
   all.do(first, acquire(lock('0')));
-  for (let i = 0; i < 4_091; i++)
-    all.do(first + 1 + Math.floor(i / perSession), acquireAll(i === 3_060 ? blocked : claims));
+  for (let i = 0; i <= 600; i++) all.do(first + 1 + Math.floor(i / 5), acquireAll(i === 600 ? blocked : claims));
   return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
 });
 

@@ -24,7 +24,7 @@ export class Auditor {
 
   /** Logs which process lost a lock by force. The audit record has only the lock and the fence. */
   revoked({ author, fence, session }: Extract<Notification, { type: 'revoked' }>): void {
-    const { metadata, owner: principal } = this.#context.machine.describeLease(session) ?? {};
+    const { metadata, owner: principal } = this.#context.machine.holderOf(session) ?? {};
     this.#context.log.info(
       { session, principal, metadata: metadata && decodeMetadata(metadata), fence, by: author },
       'revoked a lock',

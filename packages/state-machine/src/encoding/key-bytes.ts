@@ -50,7 +50,8 @@ export const allUserKeys: Span = { low: firstUserKey, high: afterLastKey };
 
 /** Returns the exclusive upper bound of the keys that start with `prefix`. */
 export function prefixEnd(prefix: string): string {
-  const end = prefix.replace(/\u00ff+$/, '');
+  // Without the lookbehind, a long run of these bytes would take quadratic time.
+  const end = prefix.replace(/(?<!\u00ff)\u00ff+$/, '');
   if (end === '') return afterLastKey;
   return end.slice(0, -1) + String.fromCharCode(end.charCodeAt(end.length - 1) + 1);
 }

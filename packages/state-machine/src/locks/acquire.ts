@@ -27,12 +27,12 @@ export function lockAcquire(state: State, context: ApplyContext, operation: Lock
   const request = createRequest(state, context, session, operation);
   const isImmediate = canGrantImmediately(request);
   if (!isImmediate && !operation.wait) return acquireResult(context, { state: 'refused' });
-  if (!isImmediate) checkWaiterQuota(state, session);
+  if (!isImmediate) checkWaiterQuota(state, session, request);
   checkLeaseCapacity(session, requestWeight(request.claims), requestEventBytes(request.claims));
   if (!isImmediate) enqueue(state, session, request);
   registerRequest(state, session, request);
   if (!isImmediate) {
-    addWaiter(state, session);
+    addWaiter(state, session, request);
     for (const { lock } of request.claims) if (lock.queue.size === 1) notifyContended(context, lock, request);
     return acquireResult(context, requestState(request));
   }
@@ -158,9 +158,9 @@ function upgrade(
     return convertResult(context, 'held', hold.fence);
   }
   if (!wait) return convertResult(context, 'refused', hold.fence);
-  checkWaiterQuota(state, session);
+  checkWaiterQuota(state, session, hold);
   beginUpgrading(state, session, hold, lock, heldLocks);
-  addWaiter(state, session);
+  addWaiter(state, session, hold);
   if (lock.queue.size === 0) notifyContended(context, lock, hold);
   state.tracker.markDirty(hold);
   return convertResult(context, 'queued', hold.fence);

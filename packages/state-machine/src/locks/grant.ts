@@ -99,7 +99,7 @@ export function stopUpgrading(state: State, hold: LockRequest): void {
   invariant(hold.lock.upgrading === hold, 'hold has no pending upgrade');
   hold.lock.upgrading = null;
   hold.isUpgrading = false;
-  removeWaiter(state, sessionOf(hold));
+  removeWaiter(state, sessionOf(hold), hold);
   unlinkHeldLocks(hold);
   setHeldLocks(state, hold, []);
   state.tracker.markDirty(hold);
@@ -194,7 +194,7 @@ function hasActiveHolder(lock: Lock): boolean {
 }
 
 function dequeue(state: State, request: LockRequest): void {
-  removeWaiter(state, sessionOf(request));
+  removeWaiter(state, sessionOf(request), request);
   for (const { lock } of request.claims) {
     const wasQueued = lock.queue.delete(request);
     invariant(wasQueued, 'request is missing from its queue');

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { type Flow, limits, type Operation } from '@conclave/protocol';
 import { codeOf } from '../../testing/lock-scenarios.ts';
 import { MachineMember } from '../../testing/member.ts';
-import { acquire, expire, lock, session, sessionOpen, share } from '../../testing/operations.ts';
+import { acquire, acquireAll, expire, lock, session, sessionOpen, share } from '../../testing/operations.ts';
 import type { Applied } from '../apply.ts';
 import { maxWaitingRequestsPerSession } from '../bounds.ts';
 
@@ -69,6 +69,14 @@ test('one session cannot use up the share of its client, and the error names the
   assert.equal(waiters.wait(id, 1), 0);
   waiters.send(id, { type: 'lockCancel', sequence: 7 });
   assert.equal(waiters.wait(id, 2), 1);
+});
+
+test('a request for several locks takes a slot for each', () => {
+  const [single, several] = [new Waiters(), new Waiters()];
+  const request = acquireAll(Array.from({ length: 20 }, (_, i) => ({ mode: 'shared', name: lock(`${i}`) })));
+  let accepted = 0;
+  while (codeOf(several.send(several.open(flood), request)) === null) accepted++;
+  assert.equal(accepted, Math.floor(single.floodFrom(flood) / 20));
 });
 
 test('a client with many sessions leaves quota for other connections and clients', () => {

@@ -8,23 +8,36 @@ import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import type { Lock, LockRequest, Requester } from './lock.ts';
 
-/** Throws LIMIT_EXCEEDED if the session, its owner or its client has too many waiting requests. */
-export function checkWaiterQuota(state: State, { flow, owner, session }: Requester): void {
+/**
+ * Throws LIMIT_EXCEEDED if the session, its owner or its client has too many waiting requests.
+ *
+ * In the client's share, a request counts once for each of its locks. That bounds the work of an entry that grants all
+ * waiters, and of one that revokes the fence that they then share.
+ */
+export function checkWaiterQuota(state: State, { flow, owner, session }: Requester, { claims }: LockRequest): void {
   if (session.waiting >= maxWaitingRequestsPerSession) {
     throw limitExceeded('the session has too many waiting lock requests', maxWaitingRequestsPerSession);
   }
   checkOwnerQuota(state, owner, 'waiters');
-  checkShare(state.shares.waiting, flow, 'waiting lock requests');
+  checkShare(state.shares.waiting, flow, 'waiting lock requests', claims.length);
 }
 
-export function addWaiter({ owned, shares }: State, { flow, owner, session }: Requester): void {
-  shares.waiting.take(flow);
+export function addWaiter(
+  { owned, shares }: State,
+  { flow, owner, session }: Requester,
+  { claims }: LockRequest,
+): void {
+  shares.waiting.take(flow, claims.length);
   owned.waiters.add(owner, 1);
   session.waiting += 1;
 }
 
-export function removeWaiter({ owned, shares }: State, { flow, owner, session }: Requester): void {
-  shares.waiting.release(flow);
+export function removeWaiter(
+  { owned, shares }: State,
+  { flow, owner, session }: Requester,
+  { claims }: LockRequest,
+): void {
+  shares.waiting.release(flow, claims.length);
   owned.waiters.add(owner, -1);
   session.waiting -= 1;
 }

@@ -83,7 +83,7 @@ function restoreRequest(state: State, request: LockRequest): void {
     if (endedBy !== null) state.shares.delayed.take(endedBy);
     return;
   }
-  if (request.isWaiting || request.isUpgrading) addWaiter(state, session);
+  if (request.isWaiting || request.isUpgrading) addWaiter(state, session, request);
   session.session.addRequest(request);
 }
 
