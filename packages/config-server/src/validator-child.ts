@@ -4,8 +4,9 @@ import { describeChanges, summarizeChanges } from '@conclave/config/internal';
 import { validate } from './validate.ts';
 import type { Answer, Question } from './validator.ts';
 
+const startBytes = process.memoryUsage.rss();
 /** The limit of the heap does not cover V8's compiler of regular expressions, so the whole process has one too. */
-const maxResidentBytes = process.memoryUsage.rss() + Number(process.argv[2]) * 2 ** 20;
+const maxResidentBytes = startBytes + Number(process.argv[2]) * 2 ** 20;
 // While a schema keeps this thread busy, only another one can notice that limit, or that the member was killed.
 const watchdog = `setInterval(() => {
   if (process.ppid !== ${process.ppid}) process.kill(process.pid, 'SIGKILL');
@@ -20,7 +21,7 @@ async function answer(question: Question): Promise<Answer['result']> {
 }
 
 function send(result: Answer['result']): void {
-  process.send?.({ result, residentBytes: process.memoryUsage.rss() } satisfies Answer);
+  process.send?.({ result, grownBytes: process.memoryUsage.rss() - startBytes } satisfies Answer);
 }
 
 process.on('message', (question: Question) => void answer(question).then(send));

@@ -14,9 +14,8 @@ export const validatorLimits = {
   startupMs: 30_000,
   /** The process exits after this long without work. */
   idleMs: 60_000,
-  /** The same for a process that has grown beyond `smallBytes`, because it counts toward the member's memory. */
-  largeIdleMs: 500,
-  smallBytes: 100_663_296,
+  /** One that has grown by more exits as soon as it has no work, because it counts toward the member's memory. */
+  maxIdleGrowthBytes: 50_331_648,
   /** The heap's share of the member's memory budget, and its largest size. */
   heapShare: 0.125,
   maxHeapMib: 256,
@@ -37,7 +36,8 @@ export type Question = { readonly validation: Validation } | { readonly comparis
 /** A message from the child. A validation results in its problem, and a comparison in its summary. */
 export interface Answer {
   readonly result: Problem | string | null;
-  readonly residentBytes: number;
+  /** The resident memory that it has gained since its start. */
+  readonly grownBytes: number;
 }
 
 type Asker = Pick<ReviewRequest, 'client' | 'isWanted'>;
@@ -64,7 +64,7 @@ export class Validator {
   #isBusy = false;
   /** How long the child has worked in the current turn. */
   #spentMs = 0;
-  #residentBytes = 0;
+  #grownBytes = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
   constructor(memoryBudgetBytes: number) {
@@ -98,8 +98,8 @@ export class Validator {
       await yieldToEventLoop();
     }
     this.#isBusy = false;
-    const { idleMs, largeIdleMs, smallBytes } = validatorLimits;
-    this.#idleTimer = setTimeout(() => this.stop(), this.#residentBytes > smallBytes ? largeIdleMs : idleMs).unref();
+    if (this.#grownBytes > validatorLimits.maxIdleGrowthBytes) this.stop();
+    else this.#idleTimer = setTimeout(() => this.stop(), validatorLimits.idleMs).unref();
   }
 
   #nextAfter({ client }: Job): Job | null {
@@ -147,7 +147,7 @@ export class Validator {
       child.on('message', settle).on('exit', onExit).on('error', onError);
     });
     if (typeof answer === 'string') this.stop();
-    else this.#residentBytes = answer.residentBytes;
+    else this.#grownBytes = answer.grownBytes;
     return answer;
   }
 

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { TextMap } from './text-map.ts';
 
 test('a TextMap behaves like a Map, also for keys that it escapes', () => {
-  const key = fc.string({ unit: fc.constantFrom('1', '#', 'a'), maxLength: 3 });
+  const key = fc.string({ unit: fc.constantFrom('0', '1', 'a'), maxLength: 3 });
   fc.assert(
     fc.property(fc.array(fc.tuple(key, fc.option(fc.nat()))), (changes) => {
       const [map, model] = [new TextMap<number>(), new Map<string, number>()];

@@ -30,7 +30,7 @@ export class TextMap<Value> implements Iterable<readonly [string, Value]> {
   }
 }
 
-/** Keys that start with a digit or with `#` get a `#` in front, so no two keys become equal. */
+/** Longer numbers are hashed like any text. No decoded key has a lone surrogate, so no two keys become equal. */
 function escapeDigits(key: string): string {
-  return /^[\d#]/.test(key) ? `#${key}` : key;
+  return /^\d{1,16}$/.test(key) ? `\ud800${key}` : key;
 }

@@ -7,5 +7,5 @@ const firstCurrentMajor = 26;
 export function describeMissingTlsFixes(version: string): string | null {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major >= firstCurrentMajor || minor >= (fixedMinors[major] ?? Number.POSITIVE_INFINITY)) return null;
-  return `Node.js ${version} lacks TLS security fixes: upgrade to 22.23, 24.17 or a later supported release`;
+  return `Node.js ${version} lacks security fixes: upgrade to 22.23, 24.17 or a later supported release`;
 }
