@@ -13,10 +13,10 @@ const group = fc.record({
   count: fc.constantFrom(1, 1_000),
   locks: fc.constantFrom(1, limits.maxLockClaims, limits.maxLockClaims),
   exclusive: fc.constantFrom('none', 'none', 'first', 'last'),
-  priority: fc.constantFrom(0, 0, 0, 1, 'rising'),
+  priority: fc.constantFrom<number | 'rising'>(0, 0, 0, 1, 'rising'),
   lockDelayMs: fc.constantFrom(0, 0, 1_000),
 });
-const holder = { count: 1, locks: 1, exclusive: 'all', priority: 0, lockDelayMs: 0 } as const;
+const holder = { count: 1, locks: 1, exclusive: 'first', priority: 0, lockDelayMs: 0 } as const;
 const ending = fc.record({ group: fc.nat(3), how: fc.constantFrom('close', 'close', 'revoke', 'revoke now') });
 const scenario = fc.record({
   groups: fc.array(group, { minLength: 3, maxLength: 3 }),
@@ -27,7 +27,7 @@ type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : 
 
 function claimsOf({ exclusive, locks }: ValueOf<typeof group>): LockClaim[] {
   return Array.from({ length: locks }, (_, i) => {
-    const isExclusive = { none: false, first: i === 0, last: i === locks - 1, all: true }[exclusive];
+    const isExclusive = { none: false, first: i === 0, last: i === locks - 1 }[exclusive];
     return { name: lock(`${i}`), mode: isExclusive ? 'exclusive' : 'shared' };
   });
 }

@@ -24,7 +24,7 @@ import { type RenewalCallback, Renewals } from './renewals.ts';
 
 const anonymous = { identity: { by: 'none' }, reason: null, emergency: null } as const;
 /** These calls wait decoded, and their elements then take far more than on the wire. A hold counts as a lease. */
-const decodedBytes = { lease: 64, claim: 512 } as const;
+const decodedBytes = { lease: 64, claim: 128 } as const;
 
 /** Opens sessions, resumes them, and keeps them and plain leases alive. */
 export class SessionRequests {
@@ -102,7 +102,9 @@ export class SessionRequests {
     const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: hash(secret), epoch }));
     // A claim is not idempotent, because each epoch can be used once. The client retries with a larger epoch.
     const write = { ...anonymous, flow: null, operation: encodeOperation({ type: 'sessionAttach', sessions }) };
-    return this.#writes.job(request, write, claims.length, (result) => this.#claimed(request, sessions, result));
+    // Each hash is a buffer, which takes ten times its length.
+    const kept = claims.map(({ epoch, session }) => ({ session, epoch }));
+    return this.#writes.job(request, write, claims.length, (result) => this.#claimed(request, kept, result));
   }
 
   #claimed(request: Request, claims: readonly { session: LeaseId; epoch: number }[], result: MutationResult): void {
