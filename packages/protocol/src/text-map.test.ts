@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextMap } from './text-map.ts';
 
 test('a TextMap behaves like a Map, also for keys that it escapes', () => {

@@ -2,7 +2,7 @@
 // ends that holder and some of them.
 //   node --import tsx --conditions=conclave-source packages/state-machine/testing/slow-entries.ts [scenarios] [seed]
 import { type LockClaim, limits, type Operation } from '@conclave/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MachineMember } from './member.ts';
 import { acquireAll, lock, session, sessionOpen } from './operations.ts';
 

@@ -31,7 +31,7 @@ test('a release looks at each queue only a few times for each request that it gr
   const claims = Array.from({ length: 64 }, (_, i): LockClaim => ({ mode: 'shared', name: lock(`${i}`) }));
   member.do(acquire(lock('0')), session(1, 1));
   for (let i = 1; i <= readers; i++) member.do(acquireAll(claims), session(2, i));
-  member.do(acquireAll(claims.with(-1, { mode: 'exclusive', name: lock('63') })), session(1, 2));
+  member.do(acquireAll(claims.with(63, { mode: 'exclusive', name: lock('63') })), session(1, 2));
   const looks = context.mock.getter(WaitQueue.prototype, 'first').mock;
   assert.equal(granted(member.do(release(1, 2), session(1, 3))).length, readers);
   assert.ok(looks.callCount() < 3 * claims.length * readers, `${looks.callCount()} looks`);

@@ -90,7 +90,7 @@ test('a keepalive renews plain leases and attached sessions, and is fenced for o
 test('a waiting keepalive is charged for its decoded holds, and not for their few bytes on the wire', async (context) => {
   const cluster = await setUp(context);
   const client = await clientOf(cluster, 1 as MemberId);
-  const { requests } = (cluster.member(1 as MemberId) as Member).admission.pools;
+  const { requests } = (cluster.member(1) as Member).admission.pools;
   const holds = Array.from({ length: 1_024 }, () => ({ session: 1, sequence: 1, fence: 1 }));
   const keep = context.mock.method(Request.prototype, 'keep').mock;
   client.send({ type: 'keepalive', id: 99, leases: [], holds });
