@@ -110,7 +110,7 @@ export function* toJson(type: MessageType, pieces: readonly Uint8Array[]): Gener
   const whole = (parts: readonly Uint8Array[]): string =>
     JSON.stringify(writeMessage(type.definition, type.decode(Buffer.concat(parts))));
   if (pieces.reduce((bytes, { length }) => bytes + length, 0) <= maxWholeMessageBytes) return yield whole(pieces);
-  // No response has more than one list of messages or keys, or one oneof. That field comes first, and the others follow.
+  // No response has more than one list or one oneof. That field comes first, and the others follow.
   let first: protobuf.Field | null = null;
   const others: Uint8Array[] = [];
   for (let next = 0; next < pieces.length; ) {

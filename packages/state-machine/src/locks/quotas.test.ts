@@ -76,7 +76,7 @@ test('a request for several locks takes a slot for each', () => {
   const request = acquireAll(Array.from({ length: 20 }, (_, i) => ({ mode: 'shared', name: lock(`${i}`) })));
   let accepted = 0;
   while (codeOf(several.send(several.open(flood), request)) === null) accepted++;
-  assert.equal(accepted, Math.floor(single.floodFrom(flood) / 20));
+  assert.equal(accepted, Math.ceil(single.floodFrom(flood) / 20));
 });
 
 test('a client with many sessions leaves quota for other connections and clients', () => {
