@@ -18,7 +18,7 @@ import type { ApplyContext } from '../apply-context.ts';
 import { maxComparedBytes, maxTxnResponseBytes } from '../bounds.ts';
 import { spanOf } from '../encoding/key-bytes.ts';
 import { tooLarge } from '../errors.ts';
-import { isHeld } from '../locks/queries.ts';
+import { HoldCheck } from '../locks/queries.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../steps.ts';
@@ -121,8 +121,10 @@ function planStep(plan: WritePlan, step: TxnOperation): PlannedPut | PlannedDele
 export function evaluateCompares(state: State, compares: readonly Compare[]): boolean {
   const { keys } = state;
   let comparedBytes = 0;
+  let holds: HoldCheck | undefined;
   return compares.every((compare) => {
-    if (compare.target === 'lock') return isHeld(state, compare.name, compare.fence, compare.holder);
+    if (compare.target === 'lock')
+      return (holds ??= new HoldCheck(state)).isHeld(compare.name, compare.fence, compare.holder);
     if (compare.target === 'count') return keys.count(spanOf(compare.range)) === compare.count;
     const version = keys.get(compare.key);
     if (compare.target !== 'value') {

@@ -21,6 +21,7 @@ import {
 } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
 import { maxPastLocks } from '../bounds.ts';
+import { LockRequest } from './lock.ts';
 import { WaitQueue } from './queue.ts';
 
 const [a, b, s] = [lock('a'), lock('b'), semaphore('s')];
@@ -35,6 +36,16 @@ test('a release looks at each queue only a few times for each request that it gr
   const looks = context.mock.getter(WaitQueue.prototype, 'first').mock;
   assert.equal(granted(member.do(release(1, 2), session(1, 3))).length, readers);
   assert.ok(looks.callCount() < 3 * claims.length * readers, `${looks.callCount()} looks`);
+});
+
+test('a transaction reads the holders of a lock once, however many of its compares name that lock', (context) => {
+  const member = withSessions(1);
+  for (let i = 1; i <= 10; i++) member.do(share(a), session(1, i));
+  const compare = { target: 'lock', name: a, fence: member.machine.revision, holder: null } as const;
+  const reads = context.mock.getter(LockRequest.prototype, 'isDelayed').mock;
+  const { response } = member.do(txn([], { compares: Array.from({ length: 100 }, () => compare) }));
+  assert.ok(response?.type === 'txn' && response.succeeded);
+  assert.equal(reads.callCount(), 10);
 });
 
 test('readers share, a writer waits for all of them, and a reader behind a waiting writer waits its turn', () => {

@@ -151,14 +151,30 @@ export function findHolds(state: State, name: LockName, fence: Fence, holder: Lo
   return request !== undefined && lock.holders.has(request) && matches(request) ? [request] : [];
 }
 
-/** Returns whether `findHolds` would find a hold. */
-export function isHeld(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): boolean {
-  if (holder !== null) return findHolds(state, name, fence, holder).length > 0;
-  // Avoid sorting: a transaction may have a thousand compares on a lock with thousands of holders.
-  for (const hold of state.locks.get(lockKey(name))?.holders ?? []) {
-    if (hold.fence === fence && !hold.isDelayed) return true;
+/** Tells whether `findHolds` would find a hold, while the state does not change. */
+export class HoldCheck {
+  readonly #state: State;
+  /** A transaction may have a thousand compares on a lock with thousands of holders, so each lock is read once. */
+  readonly #fences = new Map<Lock, ReadonlySet<Fence>>();
+
+  constructor(state: State) {
+    this.#state = state;
   }
-  return false;
+
+  isHeld(name: LockName, fence: Fence, holder: LockRequestId | null): boolean {
+    if (holder !== null) return findHolds(this.#state, name, fence, holder).length > 0;
+    const lock = this.#state.locks.get(lockKey(name));
+    if (lock === undefined) return false;
+    const fences = this.#fences.get(lock) ?? activeFences(lock);
+    this.#fences.set(lock, fences);
+    return fences.has(fence);
+  }
+}
+
+function activeFences({ holders }: Lock): Set<Fence> {
+  const fences = new Set<Fence>();
+  for (const { fence, isDelayed } of holders) if (!isDelayed) fences.add(fence);
+  return fences;
 }
 
 export function requestState(request: LockRequest): ActiveLockState {
