@@ -9,6 +9,7 @@ const { values: flags } = parseArgs({
     seconds: { type: 'string' },
     seed: { type: 'string', default: `${readCommitSeed()}` },
     only: { type: 'string', default: '.' },
+    genes: { type: 'string' },
     program: { type: 'string' },
   },
 });
@@ -29,6 +30,7 @@ const { findings, probes, refused, worst } = await search({
   probes: limit('probes'),
   seconds: limit('seconds'),
   only: new RegExp(flags.only),
+  genes: flags.genes?.split(',').map(Number),
   program: flags.program,
   log: (line) => console.error(`${elapsed()}, ${line}`),
 });

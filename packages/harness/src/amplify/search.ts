@@ -7,7 +7,7 @@ import { type CostResult, type Costs, probeCosts } from './cost-probe.ts';
 import { GuardProbe } from './guard-probe.ts';
 import { MeasuredMember, type MemberOptions } from './measured-member.ts';
 import { listOperations, type Shape } from './operations.ts';
-import { mutate } from './shape.ts';
+import { type Genes, mutate } from './shape.ts';
 import { listConnections } from './wire.ts';
 
 export interface SearchOptions extends MemberOptions {
@@ -17,6 +17,8 @@ export interface SearchOptions extends MemberOptions {
   readonly seconds?: number | undefined;
   /** Selects operations by name. */
   readonly only?: RegExp | undefined;
+  /** Replaces the random shapes, to repeat a finding. */
+  readonly genes?: Genes | undefined;
   /** Receives a line for each probe and finding. */
   readonly log?: (line: string) => void;
 }
@@ -69,7 +71,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     const candidates = draws.chance(connectionShare) && connections.length > 0 ? connections : operations;
     const { isAccepted, shape } = await findShape(await members.roomy(), tried, () => ({
       operation: parent?.operation ?? draws.pick(candidates),
-      genes: mutate(draws, parent?.genes, probability),
+      genes: options.genes ?? mutate(draws, parent?.genes, probability),
     }));
     if (shape === null) continue;
     const { operation } = shape;
@@ -144,7 +146,8 @@ async function probe(
   log: (line: string) => void,
 ): Promise<Record<Measure, number>> {
   const { name } = shape.operation;
-  const report = (kind: string, problem: string | null, cause = `\n  ${describeShape(shape)}`): void => {
+  const replay = `\n  Repeat it with --only '^${name}$' --genes ${shape.genes.join(',')}`;
+  const report = (kind: string, problem: string | null, cause = `\n  ${describeShape(shape)}${replay}`): void => {
     if (problem === null || findings.has(kind)) return;
     findings.set(kind, `${kind}: ${problem}${cause}`);
     log(`FOUND ${findings.get(kind)}`);
