@@ -239,6 +239,7 @@ async function run(
   const residentWatch = watchResidentMemory(availableMemory(), (isUrgent) =>
     isUrgent ? member.shedClients() : member.shrinkPools(),
   );
+  member.admission.scheduler.onWait = residentWatch.catchUp;
   const scavenger = scavengeBuffers();
   const close = async (): Promise<void> => {
     scavenger[Symbol.dispose]();

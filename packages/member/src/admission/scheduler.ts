@@ -51,6 +51,8 @@ interface WorkClass {
  * Within a class, clients take turns, and so do the tasks of each client. See docs/internals/overload.md.
  */
 export class Scheduler {
+  /** Called when a task has to wait. Unlike a timer, this happens during a turn that reads thousands of sockets. */
+  onWait: (() => void) | null = null;
   /** @internal */
   readonly throttle: Throttle;
   readonly #clock: Clock;
@@ -122,6 +124,7 @@ export class Scheduler {
     task.queue = (this.#classes.get(name) as WorkClass).tasks;
     task.queuedFor = task.flow.client;
     task.queue.add(task.queuedFor, task);
+    this.onWait?.();
     this.#schedule();
   }
 

@@ -88,3 +88,19 @@ test('resident memory is measured more often when little is free', (context) => 
   assert.deepEqual([reliefsWith(0, 100), reliefsWith(50_000, 5)], [0, 0]);
   assert.deepEqual([reliefsWith(50_000, 95), reliefsWith(60_000, 5)], [1, 2]);
 });
+
+test('resident memory is measured within a turn that keeps the timer from firing', async (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const now = context.mock.method(performance, 'now', () => 0).mock;
+  const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
+  context.after(() => rmSync(cgroup, { recursive: true }));
+  writeFileSync(join(cgroup, 'memory.stat'), `sock ${40_000 * mib}\n`);
+  const reliefs: number[] = [];
+  using watch = watchResidentMemory(100_000 * mib, () => reliefs.push(performance.now()), cgroup);
+  for (const nowMs of [99, 100]) {
+    now.mockImplementation(() => nowMs);
+    watch.catchUp();
+    await Promise.resolve();
+  }
+  assert.deepEqual(reliefs, [100]);
+});

@@ -25,6 +25,11 @@ const fastestBytesPerMs = 2 ** 20;
 /** Socket buffers can grow by tens of megabytes between two samples, so they need a larger margin. */
 const socketWeight = 2;
 
+export interface ResidentWatch extends Disposable {
+  /** Measures soon if that is overdue. No timer fires while one turn of the event loop reads every socket. */
+  readonly catchUp: () => void;
+}
+
 /**
  * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
  * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident. Urgent
@@ -36,9 +41,11 @@ export function watchResidentMemory(
   availableBytes: number,
   relieve: (isUrgent: boolean) => void,
   cgroup: string | null = findOwnCgroup(),
-): Disposable {
+): ResidentWatch {
   const urgentShare = Math.min(residentShares.urgent, 1 - minFreeBytes / availableBytes);
   let toleratedShare = residentShares.high;
+  let timer: NodeJS.Timeout;
+  let dueMs: number;
   const collect = collectAfterEachCall();
   const respondTo = (share: number): void => {
     const { high, step } = residentShares;
@@ -51,13 +58,28 @@ export function watchResidentMemory(
     collect();
   };
   const sample = (): void => {
+    cancel();
     const bytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(cgroup);
     respondTo(bytes / availableBytes);
     const safeMs = (availableBytes - bytes) / 2 / fastestBytesPerMs;
-    timer = setTimeout(sample, Math.min(Math.max(safeMs, residentSampleMs.min), residentSampleMs.max)).unref();
+    sampleAfter(Math.min(Math.max(safeMs, residentSampleMs.min), residentSampleMs.max));
   };
-  let timer = setTimeout(sample, residentSampleMs.max).unref();
-  return { [Symbol.dispose]: () => clearTimeout(timer) };
+  const sampleAfter = (delayMs: number): void => {
+    dueMs = performance.now() + delayMs;
+    timer = setTimeout(sample, delayMs).unref();
+  };
+  const cancel = (): void => {
+    dueMs = Number.POSITIVE_INFINITY;
+    clearTimeout(timer);
+  };
+  const catchUp = (): void => {
+    if (performance.now() < dueMs) return;
+    cancel();
+    // Relief closes connections, which the caller may be working on.
+    queueMicrotask(sample);
+  };
+  sampleAfter(residentSampleMs.max);
+  return { catchUp, [Symbol.dispose]: cancel };
 }
 
 /** Returns a function that has a collection begin soon. One that is running would miss what has just been dropped. */
