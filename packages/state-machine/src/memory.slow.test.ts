@@ -1,5 +1,5 @@
-// What a structure takes must follow from its content, and not from its history. Churn that leaves a few items behind
-// finds the pages, buckets and chunks that one survivor keeps alive.
+// The memory of the state must depend on its content, and not on its history. These tests add many items and delete
+// all but a few, which reveals any page, bucket or chunk that one remaining item keeps alive.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';

@@ -137,7 +137,7 @@ export class ConnectionTable {
     ]);
     // Even one connection can hold thousands of calls, so the floor of the limit protects none.
     const excess = ranked
-      .toSorted((a, b) => this.#hoardOf(a.socket) - this.#hoardOf(b.socket) || a.rank - b.rank)
+      .toSorted((a, b) => this.#backlogOf(a.socket) - this.#backlogOf(b.socket) || a.rank - b.rank)
       .slice(Math.floor(wanted));
     for (const { client, socket } of excess) {
       this.#remove(client, socket);
@@ -146,8 +146,8 @@ export class ConnectionTable {
     return excess.length;
   }
 
-  /** Returns the unsent bytes of a connection, if they are more than a client that reads leaves behind. */
-  #hoardOf(socket: Socket): number {
+  /** Returns the unsent bytes of a connection, or 0 if they are few. */
+  #backlogOf(socket: Socket): number {
     const { writableLength } = this.#transports.get(socket) ?? socket;
     return writableLength > bounds.maxUnreservedBytes ? writableLength : 0;
   }

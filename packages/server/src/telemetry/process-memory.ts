@@ -82,7 +82,7 @@ export function watchResidentMemory(
   return { catchUp, [Symbol.dispose]: cancel };
 }
 
-/** Returns a function that has a collection begin soon. One that is running would miss what has just been dropped. */
+/** Returns a function that schedules a new collection, because a running one would miss what was just dropped. */
 function collectAfterEachCall(): () => void {
   let last = Promise.resolve();
   let isQueued = false;
