@@ -217,3 +217,19 @@ test('the value at the compaction point can be restored, but no older one', asyn
   await rollbackConfig(client, 'compacted');
   assert.equal(await stored('compacted'), '2');
 });
+
+test('a rollback to the stable value succeeds at every moment of a release, although the leader advances it', async () => {
+  await using local = await ConfigCluster.start({ members: 3 });
+  const ann = await local.connect();
+  for (let delayMs = 0; delayMs < 200; delayMs += 10) {
+    const name = `moment-${delayMs}`;
+    const { revision } = await ann.put(`config/${name}`, '"good"');
+    await updatePolicy(ann, name, () => ({ rollout: { ...rollout, steps: ['50%', '100%'] } }));
+    await using _config = await local.follow(ann, { id: name }, name);
+    await setConfigs(ann, [{ name, text: '"bad"' }]);
+    await local.sleep(delayMs);
+    assert.equal((await rollbackConfig(ann, name, { to: revision })).ok, true, `after ${delayMs} ms`);
+    assert.equal((await local.ended(ann, name)).release.state, 'rolled-back');
+    assert.equal((await ann.get(`config/${name}`))?.text(), '"good"');
+  }
+});

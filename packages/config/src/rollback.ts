@@ -12,6 +12,7 @@ import {
   writeRules,
 } from '@conclave/client/internal';
 import { compareBytes } from '@conclave/protocol';
+import { untilCommitted } from './conflicts.ts';
 import { readChanges } from './document-history.ts';
 import { replaceDocument, type SetOptions } from './documents.ts';
 import { describeFlagChanges } from './flags/flag-changes.ts';
@@ -91,8 +92,14 @@ export async function rollbackConfig(
   options: RollbackOptions = {},
 ): Promise<RollbackResult> {
   checkOptions(options, rollbackRules);
+  if (options.force && options.to === undefined)
+    throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
+  return untilCommitted(client, options, async (attempt) => tryRollback(client, name, attempt));
+}
+
+/** Returns `null` if the release to stop has changed meanwhile. The leader advances it without any other writer. */
+async function tryRollback(client: Client, name: string, options: RollbackOptions): Promise<RollbackResult | null> {
   const { force = false, ifRevision, to, ...call } = options;
-  if (force && to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
   const key = keyOf(client, name);
   const stored = await readIfAllowed(client, key, call);
   const undo = async (revision: Revision | undefined): Promise<RollbackResult> => {
@@ -122,8 +129,10 @@ export async function rollbackConfig(
   const restoration = { documents: [key], restored: old.modRevision, keptOff, ended: [], previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
-    if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text)
-      return undo(stored.revisions.release);
+    if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text) {
+      const result = await undo(stored.revisions.release);
+      return result.ok ? result : null;
+    }
     return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
   }
   const live = force || !requiresRelease(stored?.policy ?? null) ? null : await findLiveRelease(client, name, call);
