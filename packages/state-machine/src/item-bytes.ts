@@ -14,4 +14,6 @@ export const itemBytes = {
   responseSlot: 8,
   /** A cached response of a session, or an idempotency key. */
   response: 512,
+  /** An encoded record or deletion that waits for a checkpoint. */
+  change: 256,
 } as const;

@@ -21,6 +21,7 @@ import type { Digest } from './encoding/digest.ts';
 import { allUserKeys, fromLatin1, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
+import { itemBytes } from './item-bytes.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { documentsFrom, isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
@@ -79,6 +80,9 @@ export interface Deadlines {
 /** After this many attempts are interrupted by compactions or snapshots, an incremental read runs in one step. */
 const maxAttempts = 4;
 
+/** An entry that leaves more changed records encodes them, so that no digest or checkpoint has a long step to do. */
+const maxUnencodedRecords = 2_048;
+
 export interface LoadedState {
   readonly state: State;
   readonly applied: AppliedPosition;
@@ -91,8 +95,9 @@ export interface LoadedState {
 export class StateMachine {
   #state: State;
   #applied: AppliedPosition;
-  /** Changes that `digest` has already encoded and that the next checkpoint must include. */
+  /** Changes that are already encoded and that the next checkpoint must include. */
   #encoded: Change[] = [];
+  #encodedBytes = 0;
   #stampedAtMs = 0;
   #failed = false;
   /** Some commands of an entry are applied, so the state matches no log index. */
@@ -136,6 +141,11 @@ export class StateMachine {
     return this.#stampedAtMs;
   }
 
+  /** About how much memory the encoded records take that wait for the next checkpoint. History is not included. */
+  get encodedBytes(): number {
+    return this.#encodedBytes;
+  }
+
   /** The cluster level. Nothing of a higher level may be proposed or stored. */
   get level(): number {
     return this.#state.level.current;
@@ -168,7 +178,7 @@ export class StateMachine {
     loaded.#assertHealthy();
     this.#state = loaded.#state;
     this.#applied = loaded.#applied;
-    this.#encoded = [];
+    this.#takeEncoded();
   }
 
   /**
@@ -207,6 +217,7 @@ export class StateMachine {
       if (!this.#isMidEntry) this.#applied = { index, term };
       onApplied?.(result, position);
     }
+    if (this.#state.tracker.size > maxUnencodedRecords) this.#flush();
   }
 
   /** Runs a query or read-only transaction against the current state. */
@@ -436,8 +447,7 @@ export class StateMachine {
   takeCheckpoint(): Checkpoint {
     this.#flush();
     const history = this.#state.blocks.takeChanges();
-    const changes = this.#encoded.concat(history.changes);
-    this.#encoded = [];
+    const changes = this.#takeEncoded().concat(history.changes);
     return {
       applied: this.#applied,
       digest: this.#state.tracker.digest,
@@ -465,9 +475,17 @@ export class StateMachine {
     this.#assertBetweenEntries();
     const { counters, tracker } = this.#state;
     tracker.markDirty(counters);
-    const changes = flush(tracker);
-    if (this.#encoded.length === 0) this.#encoded = changes;
-    else for (const change of changes) this.#encoded.push(change);
+    for (const change of flush(tracker)) {
+      this.#encoded.push(change);
+      this.#encodedBytes += itemBytes.change + (change.value?.length ?? 0);
+    }
+  }
+
+  #takeEncoded(): Change[] {
+    const changes = this.#encoded;
+    this.#encoded = [];
+    this.#encodedBytes = 0;
+    return changes;
   }
 }
 

@@ -134,6 +134,24 @@ test('a message without an ID needs no room, but does not overtake a request tha
   assert.deepEqual([connection.handled, connection.requests.used], [['watchCancel', 1, 'watchCancel'], 0]);
 });
 
+test('a hello waits for room for its decoded sessions, although its bytes are within the guarantee', () => {
+  const world = new AdmissionWorld();
+  const pool = world.admission.pools.requests;
+  const others = pool.open(world.flow());
+  others.add(pool.limits.total);
+  const connection = new Connection(world);
+  const sessions = ids(256).map((session) => ({ session, secret: new Uint8Array(16), epoch: 1 }));
+  const anonymous = { author: null, clusterId: null, credentials: null };
+  const hello = encodeClientFrame([{ type: 'hello', minVersion: 1, maxVersion: 1, sessions, ...anonymous }]);
+  assert.ok(hello.length + requestOverheadBytes < pool.limits.guaranteed);
+  connection.inbox.receive(hello);
+  world.settle();
+  assert.deepEqual(connection.handled, []);
+  others.close();
+  world.settle();
+  assert.deepEqual(connection.handled, ['hello']);
+});
+
 test('the frames of a throttled client wait for its quota, and their deadlines count from their arrival', () => {
   const world = new AdmissionWorld();
   const connection = new Connection(world);

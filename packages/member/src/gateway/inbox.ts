@@ -83,9 +83,10 @@ export class Inbox {
     // A small message keeps its frame in memory, and a large one must not hide among small ones.
     const bytes = Math.max(this.#averageBytes, reader.lastMessageBytes);
     const neededBytes = bytes + admissionLimits.requestOverheadBytes;
+    // The other messages cancel watches and grant credit, which frees memory.
+    const needsRoom = 'id' in message || message.type === 'hello';
     if (this.#room === 'granted') requests.add(-neededBytes);
-    // Messages without an ID need no room. They cancel watches and grant credit, which frees memory.
-    else if ('id' in message && !requests.hasRoom(neededBytes)) return this.#waitForRoom(reader, neededBytes);
+    else if (needsRoom && !requests.hasRoom(neededBytes)) return this.#waitForRoom(reader, neededBytes);
     this.#room = null;
     handle(message, bytes, this.#pausedAtMs);
   }

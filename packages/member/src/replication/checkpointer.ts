@@ -47,7 +47,7 @@ export class Checkpointer {
   readonly #driver: RaftInbox;
   readonly #disk: DiskMonitor;
   readonly #sweeper: HistorySweeper;
-  #dirtyBytes = 0;
+  #appliedBytes = 0;
   #dirtyEntries = 0;
   #timer: Cancel | null = null;
   #running: Promise<void> | null = null;
@@ -64,6 +64,11 @@ export class Checkpointer {
       this.markDirty(versions * removalBytes);
       this.schedule();
     });
+  }
+
+  /** A small entry can change many records, so those count besides the entries. */
+  get #dirtyBytes(): number {
+    return this.#appliedBytes + this.#context.machine.encodedBytes;
   }
 
   /** True if too many unsaved changes are in memory. Applying must then wait for the checkpoint in progress. */
@@ -85,7 +90,7 @@ export class Checkpointer {
   }
 
   markDirty(bytes: number): void {
-    this.#dirtyBytes += bytes;
+    this.#appliedBytes += bytes;
     this.#dirtyEntries++;
   }
 
@@ -132,7 +137,7 @@ export class Checkpointer {
     this.#sweeper.stop();
     this.#timer?.();
     this.#timer = null;
-    this.#dirtyBytes = 0;
+    this.#appliedBytes = 0;
     this.#dirtyEntries = 0;
     this.#rejectWaiters();
     await this.#running;
@@ -155,7 +160,7 @@ export class Checkpointer {
   #begin(): void {
     this.#timer?.();
     this.#timer = null;
-    this.#dirtyBytes = 0;
+    this.#appliedBytes = 0;
     this.#dirtyEntries = 0;
     const configuration = this.#context.raft.configurationAt(this.#context.machine.applied.index as Index);
     if (configuration === null) return;

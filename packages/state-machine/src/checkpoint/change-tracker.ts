@@ -16,6 +16,11 @@ export class ChangeTracker {
     return this.#digest.value;
   }
 
+  /** Number of records that the next flush must encode or delete. */
+  get size(): number {
+    return this.#dirty.size + this.#deleted.length;
+  }
+
   markDirty(record: StoredRecord): void {
     this.#dirty.add(record);
   }

@@ -156,9 +156,21 @@ test('a checkpoint encodes each changed record once and skips short-lived record
   }
   assert.equal(fence, 1_001);
   const { changes } = member.checkpoint();
-  // The counters, the session, the lock's past holds, and the last two cached responses.
+  // The counters, the lock's past holds, the session's ring, and the last two cached responses.
   const found = changes.map(({ key }) => key[0]!).toSorted((a, b) => a - b);
-  assert.deepEqual(found, [0x01, 0x02, 0x05, 0x06, 0x06]);
+  assert.deepEqual(found, [0x01, 0x05, 0x06, 0x10, 0x10]);
+});
+
+test('entries encode the records that they change in batches, and count them until the next checkpoint', () => {
+  const member = new MachineMember();
+  for (let i = 0; i < 10_000; i++) member.do({ type: 'leaseGrant', ttlMs: 10_000 });
+  const encodedByEntries = member.machine.encodedBytes;
+  member.machine.digest();
+  assert.ok(encodedByEntries > 0.8 * member.machine.encodedBytes);
+  member.checkpoint();
+  assert.equal(member.machine.encodedBytes, 0);
+  member.restart();
+  assert.equal(member.machine.counts.leases, 10_000);
 });
 
 test('values stay in memory until a durable checkpoint holds them', () => {

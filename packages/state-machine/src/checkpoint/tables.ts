@@ -10,7 +10,7 @@ import { prefixQuotasTable } from '../quotas/prefix-quotas.ts';
 import { principalQuotasTable } from '../quotas/principal-quotas.ts';
 import { repairTable } from '../repair.ts';
 import { idempotencyTable } from '../sessions/idempotency-keys.ts';
-import { leasesTable, responsesTable } from '../sessions/tables.ts';
+import { leasesTable, responsesTable, ringsTable } from '../sessions/tables.ts';
 import type { State } from '../state.ts';
 import type { Table } from './table.ts';
 
@@ -21,7 +21,7 @@ export const tables: readonly Table<State>[] = [
   leasesTable,
   requestsTable,
   pastHoldsTable,
-  responsesTable,
+  ringsTable,
   idempotencyTable,
   clusterTable,
   membersTable,
@@ -31,4 +31,5 @@ export const tables: readonly Table<State>[] = [
   principalQuotasTable,
   clusterQuotasTable,
   repairTable,
+  responsesTable,
 ];

@@ -93,7 +93,7 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
   if (sequence === unnumbered || state.leases.get(lease.id) !== lease) return;
   if (response.type === 'put' && response.previous === null) {
     addToRing(state, lease, sequence, response.revision);
-    state.tracker.markDirty(lease);
+    state.tracker.markDirty(lease.session.responses);
     return;
   }
   const budgetBytes = maxCachedBytesPerSession - lease.session.cachedBytes;
@@ -126,7 +126,13 @@ export function addResponse(
   return record;
 }
 
-function addToRing({ shares }: State, { flow, session }: SessionLease, sequence: number, entry: RingEntry): void {
+/** Caches an entry, and charges the client if the ring has to grow. */
+export function addToRing(
+  { shares }: State,
+  { flow, session }: SessionLease,
+  sequence: number,
+  entry: RingEntry,
+): void {
   const { capacity } = session.responses;
   session.responses.set(sequence, entry);
   const addedSlots = session.responses.capacity - capacity;
@@ -145,14 +151,14 @@ function acknowledge(state: State, lease: SessionLease, below: number): void {
   const { responses } = lease.session;
   if (below <= responses.start) return;
   responses.advance(below, (record) => releaseResponse(state, lease, record));
-  state.tracker.markDirty(lease);
+  state.tracker.markDirty(responses);
 }
 
 /** Deletes the cached responses of a session that has ended. */
 export function releaseResponses(state: State, lease: SessionLease): void {
-  for (const entry of lease.session.responses.toArray()) {
-    if (typeof entry === 'object') releaseResponse(state, lease, entry);
-  }
+  const { responses } = lease.session;
+  for (const entry of responses.toArray()) if (typeof entry === 'object') releaseResponse(state, lease, entry);
+  state.tracker.markDeleted(responses);
 }
 
 function releaseResponse(state: State, { flow, session }: SessionLease, record: ResponseRecord): void {

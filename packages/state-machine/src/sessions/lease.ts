@@ -30,15 +30,21 @@ export class Lease implements StoredRecord {
   /** Total size of the events that deleting `keys` would produce. */
   keyEventBytes = 0;
 
-  constructor(lease: Omit<Lease, keyof StoredRecord | 'keys' | 'keyEventBytes'>) {
+  constructor(lease: LeaseFields) {
     this.id = lease.id;
     this.ttlMs = lease.ttlMs;
     this.remainingMs = lease.remainingMs;
     this.flow = lease.flow;
     this.owner = lease.owner;
-    this.session = lease.session;
+    this.session = lease.session === null ? null : new Session(lease.id, lease.session);
   }
 }
+
+interface LeaseFields extends Omit<Lease, keyof StoredRecord | 'session' | 'keys' | 'keyEventBytes'> {
+  readonly session: SessionFields | null;
+}
+
+export type SessionFields = Pick<Session, 'secretHash' | 'metadata' | 'epoch'>;
 
 export class Session extends SessionLocks {
   readonly secretHash: Uint8Array;
@@ -49,23 +55,17 @@ export class Session extends SessionLocks {
   readonly responses: ResponseRing;
   cachedBytes = 0;
 
-  constructor(secretHash: Uint8Array, metadata: string, acknowledgedBelow: number, epoch: number) {
+  constructor(id: LeaseId, { epoch, metadata, secretHash }: SessionFields) {
     super();
     this.secretHash = secretHash;
     this.metadata = metadata;
-    this.responses = new ResponseRing(acknowledgedBelow);
+    this.responses = new ResponseRing(id);
     this.epoch = epoch;
   }
 
   /** The client will not retry lower sequence numbers, so their responses are no longer cached. */
   get acknowledgedBelow(): number {
     return this.responses.start;
-  }
-
-  /** The revision of each put from `acknowledgedBelow` up to the last one, with 0 for other sequence numbers. */
-  get putRevisions(): number[] {
-    const revisions = this.responses.toArray().map((entry) => (typeof entry === 'number' ? entry : 0));
-    return revisions.slice(0, revisions.findLastIndex((revision) => revision > 0) + 1);
   }
 }
 

@@ -29,9 +29,8 @@ import { publishedKey } from '../locks/lock.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
-import { bytesOfLease, isSession, Lease, Session } from './lease.ts';
+import { bytesOfLease, isSession, Lease, type SessionFields } from './lease.ts';
 
-const firstSequence = 1;
 /** Epoch of the connection that opens a session. */
 const firstEpoch = 0;
 const noMetadata = encodeMetadata({});
@@ -54,7 +53,11 @@ export function sessionOpen(state: State, context: ApplyContext, operation: Sess
 }
 
 function createSession(state: State, context: ApplyContext, operation: SessionOpen): Lease {
-  const session = new Session(operation.secretHash.slice(), toLatin1(operation.metadata), firstSequence, firstEpoch);
+  const session = {
+    secretHash: operation.secretHash.slice(),
+    metadata: toLatin1(operation.metadata),
+    epoch: firstEpoch,
+  };
   return createLease(state, context, operation.ttlMs, session);
 }
 
@@ -117,7 +120,7 @@ export function restoreFullTtl(state: State, lease: Lease): boolean {
   return true;
 }
 
-function createLease(state: State, context: ApplyContext, ttlMs: number, session: Session | null): Lease {
+function createLease(state: State, context: ApplyContext, ttlMs: number, session: SessionFields | null): Lease {
   const { flow, principal: owner } = context;
   // Plain leases share the session quota, because the leader runs a timer for each.
   checkOwnerQuota(state, owner, 'sessions');

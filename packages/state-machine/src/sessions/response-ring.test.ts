@@ -10,7 +10,8 @@ test('the ring matches a map while it wraps, grows and skips ahead', () => {
   const steps = fc.array(fc.tuple(fc.constantFrom('put', 'record', 'advance'), offset), { maxLength: 60, size: 'max' });
   fc.assert(
     fc.property(fc.constantFrom(1, 2 ** 32 - 5, 2 ** 52), steps, (first, plan) => {
-      const ring = new ResponseRing(first);
+      const ring = new ResponseRing(1);
+      ring.advance(first, () => {});
       const model = new Map<number, RingEntry>();
       const evicted = new Set<RingEntry>();
       for (const [step, distance] of plan) {

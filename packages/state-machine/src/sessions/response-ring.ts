@@ -1,25 +1,35 @@
-import { limits, type Revision } from '@conclave/protocol';
+import { type LeaseId, limits, type Revision } from '@conclave/protocol';
+import type { StoredRecord } from '../checkpoint/table.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import { invariant } from '../errors.ts';
 import type { ResponseRecord } from './cached-response.ts';
 
 /**
- * A put's response is just its revision, and is stored in the session's own record. Any other response has a separate
+ * A put's response is just its revision, and is stored in the ring's own record. Any other response has a separate
  * record, so that a small command cannot make a checkpoint rewrite a megabyte of cached results.
  */
 export type RingEntry = Revision | ResponseRecord;
 
+const firstSequence = 1;
+
 /**
  * The responses to a session's commands that the client may still retry. They are indexed by sequence number modulo the
  * capacity, which is a power of two and grows up to `limits.maxSessionWindow`.
+ *
+ * It is stored apart from its session, because one command can resume hundreds of sessions, and must not make a
+ * checkpoint rewrite all their rings.
  */
-export class ResponseRing {
+export class ResponseRing implements StoredRecord {
+  readonly table = 'rings';
+  checksum: Hash64 | null = null;
+  readonly session: LeaseId;
   #slots: (RingEntry | undefined)[] = [undefined, undefined, undefined, undefined];
-  #start: number;
+  #start = firstSequence;
   /** Distance from `start` to just past the highest cached sequence number. */
   #length = 0;
 
-  constructor(start: number) {
-    this.#start = start;
+  constructor(session: LeaseId) {
+    this.session = session;
   }
 
   /** The lowest sequence number that the client has not acknowledged. */
@@ -29,6 +39,12 @@ export class ResponseRing {
 
   get capacity(): number {
     return this.#slots.length;
+  }
+
+  /** The revision of each put from `start` up to the last one, with 0 for other sequence numbers. */
+  get putRevisions(): readonly Revision[] {
+    const revisions = this.toArray().map((entry) => (typeof entry === 'number' ? entry : 0));
+    return revisions.slice(0, revisions.findLastIndex((revision) => revision > 0) + 1);
   }
 
   isInWindow(sequence: number): boolean {

@@ -139,21 +139,29 @@ test('acknowledged responses are evicted, and their sequence numbers become stal
   assert.deepEqual([response.code, response.outcome], ['STALE_SEQUENCE', 'unknown']);
   const { changes } = member.checkpoint();
   assert.deepEqual(
-    changes.filter(({ key }) => key[0] === 0x06).map(({ key }) => key.at(-1)),
+    changes.filter(({ key }) => key[0] === 0x10).map(({ key }) => key.at(-1)),
     [5, 6],
   );
 });
 
-test("a window of put responses is stored in the session's record and survives a restart", () => {
+test('a window of put responses is stored in one record and survives a restart', () => {
   const member = withSession();
   member.checkpoint();
   const sendAll = (): unknown[] =>
     Array.from({ length: limits.maxSessionWindow }, (_, i) => member.do(put('a', '1'), session(1, i + 1)).response);
   const responses = sendAll();
   member.checkpoint();
-  assert.equal(member.store.comparable().length, 3, 'the counters, the session and the history digest');
+  assert.equal(member.store.comparable().length, 4, 'the counters, the session, its ring and the history digest');
   member.restart();
   assert.deepEqual(sendAll(), responses);
+});
+
+test('resuming a session does not make the next checkpoint rewrite its window', () => {
+  const member = withSession();
+  member.do(put('a', '1'), session(1, limits.maxSessionWindow));
+  member.checkpoint();
+  member.do(sessionAttach({ session: 1, epoch: 1 }));
+  for (const { value } of member.checkpoint().changes) assert.ok(value!.length < 256, `${value!.length} bytes`);
 });
 
 test('a sequence number beyond the window is rejected until the window advances', () => {

@@ -1,24 +1,14 @@
 import { defineTable, type Table } from '../checkpoint/table.ts';
-import { bytes, converted, flow, latin1, list, nullable, struct, text, uint } from '../encoding/fields.ts';
+import { bytes, flow, latin1, list, nullable, struct, text, uint } from '../encoding/fields.ts';
 import { checkIntact } from '../errors.ts';
 import { attachToLease } from '../keys/write.ts';
 import type { State } from '../state.ts';
 import { cachedResponse } from './cached-response.ts';
-import { addResponse } from './deduplication.ts';
-import { isSession, Lease, Session } from './lease.ts';
+import { addResponse, addToRing } from './deduplication.ts';
+import { isSession, Lease } from './lease.ts';
 import { addLease } from './operations.ts';
 
-const session = converted(
-  struct({ secretHash: bytes, metadata: latin1, epoch: uint, acknowledgedBelow: uint, putRevisions: list(uint) }),
-  (stored: Session) => stored,
-  (row) => {
-    const loaded = new Session(row.secretHash, row.metadata, row.acknowledgedBelow, row.epoch);
-    for (const [offset, revision] of row.putRevisions.entries()) {
-      if (revision > 0) loaded.responses.set(row.acknowledgedBelow + offset, revision);
-    }
-    return loaded;
-  },
-);
+const session = struct({ secretHash: bytes, metadata: latin1, epoch: uint });
 
 export const leasesTable: Table<State> = defineTable({
   name: 'leases',
@@ -42,9 +32,25 @@ export const leasesTable: Table<State> = defineTable({
   },
 });
 
+export const ringsTable: Table<State> = defineTable({
+  name: 'rings',
+  prefix: 0x06,
+  fields: struct({ session: uint, start: uint, putRevisions: list(uint) }),
+  key: (row) => [row.session],
+  load: (state, { putRevisions, session: id, start }) => {
+    const lease = state.leases.get(id);
+    checkIntact(isSession(lease), 'the session of a response ring is missing');
+    lease.session.responses.advance(start, () => {});
+    for (const [offset, revision] of putRevisions.entries()) {
+      if (revision > 0) addToRing(state, lease, start + offset, revision);
+    }
+    return lease.session.responses;
+  },
+});
+
 export const responsesTable: Table<State> = defineTable({
   name: 'responses',
-  prefix: 0x06,
+  prefix: 0x10,
   fields: struct({ session: uint, sequence: uint, bytes: uint, cached: cachedResponse }),
   key: (row) => [row.session, row.sequence],
   load: (state, row) => {

@@ -38,7 +38,7 @@ export class AsyncClient {
   }
 
   submit(call: Call, respond: (reply: Reply) => void = () => {}): void {
-    this.member.service.submit(this.client, call, { bytes: 'operation' in call ? call.operation.length : 0, respond });
+    this.member.service.submit(this.client, call, { bytes: sizeOfCall(call), respond });
   }
 
   /** Returns the ID for a new watch. Throws at the limit of watches, beyond which the member would end the client. */
@@ -69,4 +69,12 @@ export class AsyncClient {
     }
     this.#isNotifying = wasNotifying;
   }
+}
+
+/** Memory for one lease of a keepalive, in the request and in what its handler keeps. */
+const leaseBytes = 64;
+
+function sizeOfCall(call: Call): number {
+  if ('operation' in call) return call.operation.length;
+  return 'leases' in call ? call.leases.length * leaseBytes : 0;
 }

@@ -4,7 +4,6 @@ import type { Member, MemberId } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/in-memory';
 import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient, someSecret } from '../../../testing/raw-client.ts';
-import { Request } from '../request.ts';
 
 async function setUp(context: TestContext): Promise<MemberCluster> {
   const cluster = await startMembers();
@@ -85,18 +84,6 @@ test('a keepalive renews plain leases and attached sessions, and is fenced for o
   const fenced = b.received.find(({ type }) => type === 'sessionEnded');
   assert.ok(fenced?.type === 'sessionEnded' && fenced.session === session && fenced.cause === 'fenced');
   assert.ok(!a.received.some(({ type }) => type === 'sessionEnded'));
-});
-
-test('a waiting keepalive is charged for its decoded holds, and not for their few bytes on the wire', async (context) => {
-  const cluster = await setUp(context);
-  const client = await clientOf(cluster, 1 as MemberId);
-  const { requests } = (cluster.member(1) as Member).admission.pools;
-  const holds = Array.from({ length: 1_024 }, () => ({ session: 1, sequence: 1, fence: 1 }));
-  const keep = context.mock.method(Request.prototype, 'keep').mock;
-  client.send({ type: 'keepalive', id: 99, leases: [], holds });
-  await client.wait('keepaliveResponse');
-  assert.ok(keep.calls[0]!.arguments[0] >= 56 * holds.length);
-  assert.equal(requests.used, 0);
 });
 
 test('a repeated open on another connection does not take over a resumed session', async (context) => {

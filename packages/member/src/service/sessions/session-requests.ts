@@ -23,8 +23,6 @@ import { Keepalives } from './keepalives.ts';
 import { type RenewalCallback, Renewals } from './renewals.ts';
 
 const anonymous = { identity: { by: 'none' }, reason: null, emergency: null } as const;
-/** These calls wait decoded, and their elements then take far more than on the wire. A hold counts as a lease. */
-const decodedBytes = { lease: 64, claim: 128 } as const;
 
 /** Opens sessions, resumes them, and keeps them and plain leases alive. */
 export class SessionRequests {
@@ -97,7 +95,6 @@ export class SessionRequests {
     // Fail fast, so that the client can try another member before its sessions expire.
     if (!this.#hasLeader) throw unconfirmedError('sessions');
     request.deadlineMs = request.startedMs + this.#context.tuning.renewalTimeoutMs;
-    request.keep(claims.length * decodedBytes.claim);
     const { hash } = this.#context;
     const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: hash(secret), epoch }));
     // A claim is not idempotent, because each epoch can be used once. The client retries with a larger epoch.
@@ -129,7 +126,6 @@ export class SessionRequests {
   keepalive(request: Request, { holds, id, leases }: Keepalive): Job {
     const { client } = request;
     client.charge((leases.length + holds.length) * costMs.lease);
-    request.keep((leases.length + holds.length) * decodedBytes.lease);
     // A client that has lost a session must not renew it, or the session could outlive its new owner.
     const isForeign = (lease: LeaseId): boolean =>
       !client.sessions.has(lease) && this.#context.machine.session(lease) !== null;
@@ -156,7 +152,6 @@ export class SessionRequests {
 
   leaseTimes(request: Request, { id, leases }: LeaseTimes): Job {
     request.client.charge(costMs.read + leases.length * costMs.lease);
-    request.keep(leases.length * decodedBytes.lease);
     const done = (remainingMs: readonly (number | null)[] | null): void => {
       if (remainingMs === null) return request.fail(unconfirmedError('read'));
       const times = leases.map((lease, i) => ({ lease, remainingMs: remainingMs[i] ?? null }));

@@ -21,8 +21,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/sessions/tables.ts',
-        find: '    if (revision > 0) loaded.responses.set(',
-        replace: '    if (revision < 0) loaded.responses.set(',
+        find: '      if (revision > 0) addToRing(',
+        replace: '      if (revision < 0) addToRing(',
       },
       {
         file: 'state-machine/src/sessions/tables.ts',
