@@ -1,4 +1,4 @@
-import { type Account, costMs } from '@conclave/member';
+import { type Account, costMs, type Task } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Encoded, Requests, Responses, UnaryHandler } from './call.ts';
 import { CallContext, type CallOwner, responseHeader } from './call-context.ts';
@@ -61,6 +61,8 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
   readonly #metadata: Metadata;
   readonly #wire: Wire;
   #call: CallContext | null = null;
+  /** Reads the request of `Authenticate`, which has no login to schedule it. */
+  #signInTask: Task | null = null;
   /** The handler of a stream, once it runs. */
   #requests: Requests<object> | null = null;
   /** `idle` means that the next request can be handled, but has not arrived or has no room for its response. */
@@ -104,6 +106,10 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     this.#reservedBytes = bytes + etcdLimits.callOverheadBytes;
     if (requiresLeader && connection.host.member.service.cluster.leaderId === null) return this.abort(errors.noLeader);
     if (!isSignIn) return connection.attach(this, token);
+    this.#signInTask = connection.host.member.admission.scheduler.task(connection.peer.flow, 'requests', () => {
+      this.step();
+      return false;
+    });
     this.#input = 'idle';
     this.#wire.start();
   }
@@ -152,9 +158,8 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     // A client that does not read its responses must not cause more of them.
     if (this.#outputBytes > 0 && this.login?.client.output.hasRoom(0) === false) return;
     this.#input = 'queued';
-    const { host, peer } = this.#connection;
-    if (this.login !== null) this.login.schedule(this);
-    else void host.member.admission.scheduler.inTurn(peer.flow, this.backlogBytes, () => this.step());
+    this.login?.schedule(this);
+    this.#signInTask?.wake(this.backlogBytes);
   }
 
   step(): void {
@@ -295,6 +300,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     if (this.#status !== undefined) return;
     this.#status = status;
     if (this.#input === 'queued') this.login?.unschedule(this);
+    this.#signInTask?.cancel();
     this.#input = 'done';
     this.#call?.close('finished');
     if (this.#unsent.length === 0 && !this.#isClosed) this.#wire.end(status);

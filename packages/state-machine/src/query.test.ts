@@ -94,11 +94,9 @@ test('a compaction restarts an incremental query, or fails it if its revision wa
     if (compactions++ < 2) compacting();
   });
   assert.deepEqual(result, plain(member.machine.query(range(everything))));
-  // The query finishes even if every step is followed by a compaction.
-  assert.deepEqual(
-    runInSteps(member, range(everything), compacting).result,
-    plain(member.machine.query(range(everything))),
-  );
+  // Finishing in one step could block the member for a second.
+  const starved = runInSteps(member, range(everything), compacting).result;
+  assert.equal((starved as { code?: string }).code, 'UNAVAILABLE');
 });
 
 test('a large revision is read incrementally, even during a compaction', () => {

@@ -15,7 +15,7 @@ export function runQuery(state: State, query: Query | Txn): Result {
   return query.type === 'range' ? queryRange(state, query) : runToCompletion(runQueryInSteps(state, query));
 }
 
-/** Incremental `runQuery`. Entries may be applied between steps, subject to `createCompactionCheck`. */
+/** Incremental `runQuery`. Entries may be applied between steps, so use `readInSteps`. */
 export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result> {
   switch (query.type) {
     case 'range':
@@ -50,16 +50,4 @@ export function oldestRead({ counters }: State, query: Query | Txn): Revision {
   // A history query may read every retained version.
   if (query.type === 'history') return 0;
   return (query.type === 'range' ? query.revision : null) ?? counters.revision;
-}
-
-/** Returns a function that reports whether a later compaction may have removed versions from `oldest` on. */
-export function createCompactionCheck({ counters, retention }: State, oldest: Revision): () => boolean {
-  const { compacted } = counters;
-  const { extendedFrom, prefixes } = retention;
-  const hasPassedOldest = (floor: Revision, initialFloor: Revision): boolean =>
-    floor !== initialFloor && floor > oldest;
-  return () =>
-    hasPassedOldest(counters.compacted, compacted) ||
-    hasPassedOldest(retention.extendedFrom, extendedFrom) ||
-    retention.prefixes !== prefixes;
 }

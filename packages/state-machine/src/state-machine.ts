@@ -21,6 +21,7 @@ import type { Digest } from './encoding/digest.ts';
 import { allUserKeys, fromLatin1, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
+import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { documentsFrom, isRetentionDue } from './keys/retention.ts';
@@ -30,7 +31,7 @@ import { describeHold, findRequest, type HoldDescription } from './locks/queries
 import { describeMembership, type Membership } from './members.ts';
 import type { MemoryCounts } from './memory.ts';
 import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
-import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
+import { oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import type { QuotaGauge } from './quotas/gauge.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { describeRepair, type Repair } from './repair.ts';
@@ -39,7 +40,7 @@ import { reincarnate } from './restore.ts';
 import { isSession } from './sessions/lease.ts';
 import { queryLease } from './sessions/operations.ts';
 import { emptyState, type State } from './state.ts';
-import { runToCompletion, type Steps } from './steps.ts';
+import type { Steps } from './steps.ts';
 
 /** Position of the last applied entry. */
 export interface AppliedPosition {
@@ -76,9 +77,6 @@ export interface Deadlines {
   readonly leases: readonly LeaseDeadline[];
   readonly delays: readonly { readonly session: LeaseId; readonly sequence: number; readonly delayMs: number }[];
 }
-
-/** After this many attempts are interrupted by compactions or snapshots, an incremental read runs in one step. */
-const maxAttempts = 4;
 
 /** An entry that leaves more changed records encodes them, so that no digest or checkpoint has a long step to do. */
 const maxUnencodedRecords = 2_048;
@@ -237,7 +235,7 @@ export class StateMachine {
   *queryInSteps(query: Query | Txn): Steps<Result | ErrorResponse> {
     try {
       const begin = (state: State): Steps<Result> => runQueryInSteps(state, query);
-      return yield* this.#inSteps(begin, (state) => oldestRead(state, query));
+      return yield* readInSteps(this.#currentState, begin, (state) => oldestRead(state, query), giveUp);
     } catch (error) {
       return catchProtocolError(error);
     }
@@ -280,23 +278,10 @@ export class StateMachine {
     return this.#state.keys.count({ low: prefix, high: prefixEnd(prefix) }) > 0;
   }
 
-  /** Runs an incremental read, and restarts it if the versions it needs may have been removed. */
-  *#inSteps<T>(begin: (state: State) => Steps<T>, oldest: (state: State) => Revision): Steps<T> {
-    for (let attempt = 1; ; attempt++) {
-      this.#assertHealthy();
-      const state = this.#state;
-      if (attempt > maxAttempts) return runToCompletion(begin(state));
-      const wasCompacted = createCompactionCheck(state, oldest(state));
-      const steps = begin(state);
-      // A compaction removes old versions, and a snapshot replaces the state.
-      while (state === this.#state && !wasCompacted()) {
-        const { done, value } = steps.next();
-        if (done === true) return value;
-        yield;
-        this.#assertHealthy();
-      }
-    }
-  }
+  readonly #currentState = (): State => {
+    this.#assertHealthy();
+    return this.#state;
+  };
 
   /** Reads past events for a watch that is catching up. Throws `ProtocolError` COMPACTED below `compacted`. */
   history(from: Revision, maxBytes: number): HistoryPage {
@@ -307,7 +292,8 @@ export class StateMachine {
   /** Incremental `history`, since one revision may have 10,000 changes. Entries may be applied between steps. */
   *historyInSteps(from: Revision, maxBytes: number): Steps<HistoryPage> {
     // Restart after any compaction, because it may remove the previous entries that events read lazily.
-    return yield* this.#inSteps(
+    return yield* readInSteps(
+      this.#currentState,
       (state) => historyPageInSteps(state, from, maxBytes),
       () => 0,
     );
@@ -319,7 +305,8 @@ export class StateMachine {
     ranges: readonly KeyRange[],
     encode: (part: RevisionEvents) => Uint8Array | null,
   ): Steps<Uint8Array[]> {
-    return yield* this.#inSteps(
+    return yield* readInSteps(
+      this.#currentState,
       (state) => encodeRevisionInSteps(state, revision, ranges, encode),
       () => revision - 1,
     );

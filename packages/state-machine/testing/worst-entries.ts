@@ -206,6 +206,19 @@ for (const [count, keyBytes] of [
   });
 }
 
+measure(`transaction that deletes ${deleteKeys.initial} keys, beside 64 namespaces with quotas`, () => {
+  const { member } = new Sessions();
+  const quota = (i: number) => ({ prefix: bytes(`team${i}/`), resource: 'keys', limit: deleteKeys.max }) as const;
+  member.do({
+    type: 'quotaSet',
+    prefixes: Array.from({ length: 64 }, (_, i) => quota(i)),
+    principals: [],
+    cluster: [],
+  });
+  for (let i = 0; i < deleteKeys.initial; i++) member.do(put(`team63/${i}`.padEnd(40, 'k'), 'v'));
+  return () => member.do(txn([remove(everything)]));
+});
+
 for (const type of ['put', 'range'] as const) {
   measure(`transaction with ${2 * txnOps.max} operations of type ${type}, beside 300,000 keys`, () => {
     const { member } = new Sessions();

@@ -136,12 +136,11 @@ export class AccessControl implements CallerServices {
 
   /** Calls `done(true)` once the state contains every acknowledged change, or `done(false)` if that takes too long. */
   catchUp(done: (isCurrent: boolean) => void): void {
-    let isDone = false;
+    // The barrier keeps `finish` for as long as this member lags. After the timeout, that must not keep the request.
+    const pending = [done];
     const finish = (isCurrent: boolean): void => {
-      if (isDone) return;
-      isDone = true;
       cancelTimeout();
-      done(isCurrent);
+      pending.pop()?.(isCurrent);
     };
     const cancelTimeout = this.context.timers.after(bounds.accessCatchUpMs, () => finish(false));
     this.#barrier.wait(finish);

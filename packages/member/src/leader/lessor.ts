@@ -133,14 +133,15 @@ export class Lessor {
       // The response waits for the outcome of an expiry, but the other leases must not expire meanwhile.
       const ttlsMs = leases.map((lease) => (this.#expiring.has(lease) ? null : this.#renewOne(lease, arrivedMs)));
       const expiring = leases.map((lease) => this.#expiring.get(lease)).find((waiters) => waiters !== undefined);
-      // The barrier spreads the renewals that have waited for an expiry over several turns.
-      if (expiring !== undefined) return void expiring.push(() => (this.#isRunning ? confirm() : done(null)));
+      if (expiring !== undefined) return void expiring.push(retry);
       // A checkpoint would let the next leader grant less than this renewal promises, so clear it first.
       const checkpointed = leases.filter((lease) => this.#checkpoints.has(lease));
       if (checkpointed.length === 0) done(ttlsMs);
-      else this.#checkpoints.clear(checkpointed, settle);
+      else this.#checkpoints.clear(checkpointed, retry);
     };
     const confirm = (): void => this.#barrier.wait((confirmed) => (confirmed ? settle() : done(null)));
+    // One entry can end the wait of thousands of renewals. The barrier spreads them over several turns.
+    const retry = (): void => (this.#isRunning ? confirm() : done(null));
     confirm();
   }
 

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { ProtocolError } from '@conclave/protocol';
 import { AdmissionWorld } from '../../testing/event-loop.ts';
 import { stub, stubContext } from '../../testing/stubs.ts';
@@ -9,6 +12,9 @@ import { Authorizer } from './authorizer.ts';
 import type { Call } from './calls.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
 
 /** Denies every call but `watchCancel`. `onDecided` gets the request's number. */
 function setUp(onDecided: (id: number, call: Call) => void) {
@@ -33,8 +39,8 @@ function setUp(onDecided: (id: number, call: Call) => void) {
   };
   const authorizer = new Authorizer(access, world.admission.scheduler, serve);
   const submit = (id: number, call: Call = { type: 'statusRequest', id }): void =>
-    serve(stub<Request>({ id, client }), call);
-  return { barriers, submit, world };
+    serve(stub<Request>({ id, client, fail: () => {} }), call);
+  return { barriers, close: () => authorizer.clientClosed(client), submit, world };
 }
 
 test('a call that is submitted from the reply to a parked call gets a read barrier of its own', () => {
@@ -47,6 +53,20 @@ test('a call that is submitted from the reply to a parked call gets a read barri
   assert.deepEqual(denied, [1]);
   barriers.shift()?.(true);
   assert.deepEqual([denied, barriers], [[1, 2], []]);
+});
+
+test('the barrier of a lagging member does not keep the parked calls of a closed client', async () => {
+  const { barriers, close, submit } = setUp(() => {});
+  const park = (): WeakRef<Uint8Array> => {
+    const operation = new Uint8Array(1_000);
+    submit(1, { type: 'query', id: 1, consistency: 'local', minRevision: 0, deadlineMs: null, operation });
+    return new WeakRef(operation);
+  };
+  const parked = park();
+  close();
+  await nextTurn();
+  collect();
+  assert.deepEqual([parked.deref(), barriers.length], [undefined, 1]);
 });
 
 test("parked calls are retried in their client's turns, and later ones without an ID stay behind them", () => {

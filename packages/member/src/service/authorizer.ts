@@ -20,7 +20,8 @@ interface Backlog {
   readonly due: Parked[];
   /** Parking a call is cheap, so its work is done in the client's turn. */
   readonly task: Task;
-  isCatchingUp: boolean;
+  /** The calls that the pending barrier decides, or `null` if none is pending. */
+  covered: readonly Parked[] | null;
 }
 
 /**
@@ -71,6 +72,7 @@ export class Authorizer {
     const backlog = this.#backlogs.get(client);
     if (backlog === undefined) return;
     backlog.task.cancel();
+    backlog.covered = null;
     this.#backlogs.delete(client);
     for (const { request } of [...backlog.due.splice(0), ...backlog.waiting.splice(0)]) request.fail(closedError);
   }
@@ -92,18 +94,17 @@ export class Authorizer {
 
   #createBacklog(client: ServiceClient): Backlog {
     const task = this.#scheduler.task(client.flow, 'input', () => this.#replayNext(client, backlog));
-    const backlog: Backlog = { waiting: [], due: [], task, isCatchingUp: false };
+    const backlog: Backlog = { waiting: [], due: [], task, covered: null };
     if (!client.isClosed) this.#backlogs.set(client, backlog);
     return backlog;
   }
 
   #catchUp(client: ServiceClient, backlog: Backlog): void {
-    if (backlog.isCatchingUp) return;
-    backlog.isCatchingUp = true;
-    const covered = [...backlog.waiting];
+    if (backlog.covered !== null) return;
+    backlog.covered = [...backlog.waiting];
     this.#access.catchUp((isCurrent) => {
-      backlog.isCatchingUp = false;
-      release(backlog, covered, isCurrent);
+      release(backlog, backlog.covered ?? [], isCurrent);
+      backlog.covered = null;
       if (!client.isClosed) backlog.task.run(client.requests.used);
     });
   }
@@ -120,7 +121,7 @@ export class Authorizer {
     if (client.isClosed) return false;
     if (backlog.due.length > 0) return true;
     if (backlog.waiting.length > 0) this.#catchUp(client, backlog);
-    else if (!backlog.isCatchingUp && this.#backlogs.get(client) === backlog) this.#backlogs.delete(client);
+    else if (backlog.covered === null && this.#backlogs.get(client) === backlog) this.#backlogs.delete(client);
     return backlog.due.length > 0;
   }
 }

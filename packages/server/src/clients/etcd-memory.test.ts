@@ -115,3 +115,28 @@ test('an etcd call that is canceled while it waits for room does not keep its re
   session.destroy();
   assert.ok(keptBytes < 3 * message.length, `${keptBytes} bytes are kept`);
 });
+
+test('a sign-in that is canceled before its turn does not keep its input', async (context) => {
+  const running = await start(context);
+  const session = connect(`http://127.0.0.1:${running.clientPort}`);
+  const { pools, throttle } = running.member.admission;
+  // A mock would keep its callers in memory.
+  throttle.spares = () => false;
+  throttle.heldClient = (kind) => (kind === 'requests' ? '127.0.0.1' : null);
+  // An empty message, and then a backlog.
+  const input = Buffer.alloc(1_000_000);
+  const headers = { ':method': 'POST', ':path': '/etcdserverpb.Auth/Authenticate', 'content-type': 'application/grpc' };
+
+  const before = bufferBytes();
+  for (let i = 0; i < 6; i++) {
+    const stream = session.request(headers);
+    await new Promise((resolve) => stream.write(input, resolve));
+    await until(() => pools.calls.used >= input.length);
+    stream.resume().close(constants.NGHTTP2_CANCEL);
+    await once(stream, 'close');
+    await until(() => pools.calls.used === 0);
+  }
+  const keptBytes = bufferBytes() - before;
+  session.destroy();
+  assert.ok(keptBytes < 3 * input.length, `${keptBytes} bytes are kept`);
+});

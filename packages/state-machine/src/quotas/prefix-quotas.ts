@@ -18,6 +18,7 @@ import type { Hash64 } from '../encoding/hash.ts';
 import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
+import { type SortedMap, sortedMap } from '../sorted-map.ts';
 import type { QuotaGauge } from './gauge.ts';
 
 const resources: readonly PrefixResource[] = ['keys', 'bytes'];
@@ -80,12 +81,31 @@ export class PrefixQuotas implements StoredRecord {
   checksum: Hash64 | null = null;
   readonly #store: VersionStore;
   readonly #tracker: ChangeTracker;
-  /** Sorted by prefix. */
-  quotas: readonly PrefixQuota[] = [];
+  #quotas: readonly PrefixQuota[] = [];
+  /** The quotas that cover the keys from each bound of a span up to the next. One delete can have 200,000 keys. */
+  readonly #byBound: SortedMap<string, readonly PrefixQuota[]> = sortedMap();
 
   constructor(store: VersionStore, tracker: ChangeTracker) {
     this.#store = store;
     this.#tracker = tracker;
+  }
+
+  /** Sorted by prefix. */
+  get quotas(): readonly PrefixQuota[] {
+    return this.#quotas;
+  }
+
+  set quotas(quotas: readonly PrefixQuota[]) {
+    this.#quotas = quotas;
+    this.#byBound.clear();
+    for (const bound of quotas.flatMap(({ spans }) => spans.flatMap(({ high, low }) => [low, high]))) {
+      const covering = quotas.filter((quota) => quota.covers(bound));
+      this.#byBound.set(bound, covering);
+    }
+  }
+
+  #covering(key: string): readonly PrefixQuota[] {
+    return this.#byBound.getPairOrNextLower(key)?.[1] ?? [];
   }
 
   get isEmpty(): boolean {
@@ -148,24 +168,23 @@ export class PrefixQuotas implements StoredRecord {
    * `overdrafts` times `emergencyOverdraft`.
    */
   check(writes: readonly KeyGrowth[], overdrafts: number): void {
-    for (const quota of this.quotas) {
-      let keys = 0;
-      let bytes = 0;
-      for (const write of writes) {
-        if (!quota.covers(write.key)) continue;
-        keys += write.keys;
-        bytes += write.bytes;
+    const growths = new Map<PrefixQuota, Record<PrefixResource, number>>();
+    for (const { bytes, key, keys } of writes) {
+      for (const quota of this.#covering(key)) {
+        const sum = growths.get(quota) ?? { keys: 0, bytes: 0 };
+        growths.set(quota, { keys: sum.keys + keys, bytes: sum.bytes + bytes });
       }
-      if (keys > 0) quota.check('keys', keys, overdrafts);
-      if (bytes > 0) quota.check('bytes', bytes, overdrafts);
+    }
+    for (const [quota, growth] of growths) {
+      for (const name of resources) if (growth[name] > 0) quota.check(name, growth[name], overdrafts);
     }
   }
 
   /** Adds a completed write to the usage. */
   record({ bytes, key, keys }: KeyGrowth): void {
     if (keys === 0 && bytes === 0) return;
-    for (const quota of this.quotas) {
-      if (!quota.covers(key) || (quota.cursor !== null && key >= quota.cursor)) continue;
+    for (const quota of this.#covering(key)) {
+      if (quota.cursor !== null && key >= quota.cursor) continue;
       quota.used.keys += keys;
       quota.used.bytes += bytes;
       for (const name of resources) quota.baseline[name] = Math.min(quota.baseline[name], quota.used[name]);

@@ -287,7 +287,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
-        find: '      if (checkpointed.length === 0) done(ttlsMs);\n      else this.#checkpoints.clear(checkpointed, settle);\n',
+        find: '      if (checkpointed.length === 0) done(ttlsMs);\n      else this.#checkpoints.clear(checkpointed, retry);\n',
         replace: '      this.#checkpoints.clear(checkpointed, () => {});\n      done(ttlsMs);\n',
       },
     ],
