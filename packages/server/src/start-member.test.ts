@@ -66,6 +66,7 @@ class UnresponsiveClient {
 
   /** Sends the second half, and resolves on a response or a close. */
   async upgrade(): Promise<void> {
+    if (this.socket.closed) return;
     const isOver = new Promise<void>((resolve) => {
       this.socket.once('data', () => resolve());
       this.socket.once('close', () => resolve());
@@ -75,7 +76,7 @@ class UnresponsiveClient {
   }
 
   async closed(): Promise<void> {
-    if (!this.socket.closed) await once(this.socket, 'close');
+    if (!this.socket.closed) await new Promise((resolve) => this.socket.once('close', resolve));
   }
 }
 
