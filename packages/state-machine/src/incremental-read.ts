@@ -30,7 +30,7 @@ export function* readInSteps<T>(
 
 /** The last resort for a query, which may scan every key and so must not run in one step. */
 export function giveUp(): never {
-  throw new ProtocolError('UNAVAILABLE', `compactions have interrupted this read ${maxAttempts} times`, 'not-applied');
+  throw new ProtocolError('OVERLOADED', `compactions have interrupted this read ${maxAttempts} times`, 'not-applied');
 }
 
 /** Returns a function that reports whether a later compaction may have removed versions from `oldest` on. */

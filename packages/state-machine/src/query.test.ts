@@ -96,7 +96,7 @@ test('a compaction restarts an incremental query, or fails it if its revision wa
   assert.deepEqual(result, plain(member.machine.query(range(everything))));
   // Finishing in one step could block the member for a second.
   const starved = runInSteps(member, range(everything), compacting).result;
-  assert.equal((starved as { code?: string }).code, 'UNAVAILABLE');
+  assert.equal((starved as { code?: string }).code, 'OVERLOADED');
 });
 
 test('a large revision is read incrementally, even during a compaction', () => {

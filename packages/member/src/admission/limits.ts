@@ -110,7 +110,7 @@ export type PoolName =
   /** TLS handshakes that are about to start. They are few, so that the running ones finish in time. */
   | 'clientHandshakes'
   | 'peerHandshakes'
-  /** JWTs that wait for a check of their signature. A member works through them in less than a second. */
+  /** JWTs that wait for their issuer's keys, or for a check. A member checks them all in less than a second. */
   | 'jwts'
   /** Signature checks in the thread pool, which also syncs the log. */
   | 'signatures';

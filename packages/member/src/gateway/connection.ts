@@ -42,6 +42,8 @@ export class ClientConnection {
   readonly #cancelHelloTimer: Cancel;
   /** Notices that are held back during the handshake, because the welcome must be the first message. */
   readonly #deferred: Notice[] = [];
+  /** The sessions of the hello, while its credentials are verified. That can outlast the connection. */
+  #claims: Hello['sessions'] = [];
   /** The latest trace context. It applies to the next request if the IDs match. */
   #traced: Traced | null = null;
   #state: 'new' | 'handshake' | 'open' | 'closed' = 'new';
@@ -91,6 +93,7 @@ export class ClientConnection {
   closed(): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
+    this.#claims = [];
     this.#cancelHelloTimer();
     for (const part of [this.#inbox, this.outbox, this.client]) part.close();
     this.#services.onClosed(this);
@@ -121,9 +124,12 @@ export class ClientConnection {
       if (reply.type === 'sessionsResumed') this.#welcome(version, reply.sessions);
       else this.client.end(this.#unavailable('no leader confirmed the sessions'), leaderlessRetryMs);
     };
-    service.authenticate(this.client, hello, () =>
-      service.submit(this.client, { type: 'sessionResume', id: 1, sessions: hello.sessions }, { bytes, respond }),
-    );
+    this.#claims = hello.sessions;
+    service.authenticate(this.client, hello, () => {
+      const sessions = this.#claims;
+      this.#claims = [];
+      service.submit(this.client, { type: 'sessionResume', id: 1, sessions }, { bytes, respond });
+    });
   }
 
   #welcome(version: number, sessions: readonly SessionTtl[]): void {
@@ -153,6 +159,8 @@ export class ClientConnection {
 
   #handshakeTimedOut(): void {
     const { client } = this;
+    if (this.#state === 'new' && this.#inbox.isWaiting)
+      return client.abort(new ProtocolError('OVERLOADED', 'the member had no room for the hello in time'));
     if (this.#state === 'new')
       return client.abort(new ProtocolError('PROTOCOL', `no hello within ${bounds.helloTimeoutMs} ms`));
     const message = `the ${client.state === 'new' ? 'credentials' : 'sessions'} could not be confirmed in time`;

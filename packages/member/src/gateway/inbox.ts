@@ -54,6 +54,11 @@ export class Inbox {
     this.#options.socket.pause();
   }
 
+  /** True while messages have arrived that could not be handled yet. */
+  get isWaiting(): boolean {
+    return this.#pausedAtMs !== null;
+  }
+
   get #isEmpty(): boolean {
     return this.#reader === null && this.#frames.length === 0;
   }

@@ -188,7 +188,7 @@ test('known keys outlast an outage of the provider and a change of the claim rul
 });
 
 test('a slow fetch outlasts the clients that wait for it, and serves their retries', async ({ mock }) => {
-  const { verify, world } = setUp();
+  const { pools, verify, world } = setUp();
   const jwt = await sign();
   let respond = (_keys: string): void => {};
   world.published = new Promise((resolve) => {
@@ -197,6 +197,7 @@ test('a slow fetch outlasts the clients that wait for it, and serves their retri
   mock.timers.enable({ apis: ['setTimeout'] });
   const waiting = verify(jwt);
   await setImmediate();
+  assert.equal(pools.jwts.used, 1, 'a JWT counts while it waits for keys');
   mock.timers.tick(3_000);
   await assert.rejects(waiting, { code: 'UNAVAILABLE', reason: /has not responded/ });
   world.nowMs = 6_000;

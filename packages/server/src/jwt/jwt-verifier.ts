@@ -36,6 +36,16 @@ export class JwtVerifier {
 
   /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the JWT cannot be checked right now. */
   async verify(jwt: string, issuers: readonly Issuer[], client: string): Promise<VerifiedJwt> {
+    const { jwts } = this.#pools();
+    const waiting = jwts.open({ client, connection: noConnection });
+    if (!waiting.take(1)) {
+      const message = `client ${client} has used up its share of the ${jwts.limits.total} JWT checks`;
+      throw new ProtocolError('UNAVAILABLE', message);
+    }
+    return this.#findSigner(jwt, issuers, client).finally(() => waiting.close());
+  }
+
+  async #findSigner(jwt: string, issuers: readonly Issuer[], client: string): Promise<VerifiedJwt> {
     const { alg, kid, selected } = selectFor(jwt, issuers);
     const candidates = selected.map((issuer) => this.#keysOf(issuer, issuers));
     const tried = new Set<KeyObject>();
@@ -68,20 +78,14 @@ export class JwtVerifier {
     if (problem !== null) throw new Error(problem);
   }
 
-  /** Rejects with UNAVAILABLE if the client has used up its share of the waiting checks. */
   async #checkInTurn(client: string, jwt: string, key: KeyObject): Promise<boolean> {
-    const { jwts, signatures } = this.#pools();
-    const flow = { client, connection: noConnection };
-    const [waiting, running] = [jwts.open(flow), signatures.open(flow)];
+    const running = this.#pools().signatures.open({ client, connection: noConnection });
     try {
-      const message = `client ${client} has used up its share of the ${jwts.limits.total} JWT checks`;
-      if (!waiting.take(1)) throw new ProtocolError('UNAVAILABLE', message);
       await running.acquire(1);
       // A malformed JWT fails without waiting for the thread pool, so a thousand of them would share one turn.
       await yieldToEventLoop();
       return await this.#check(jwt, key);
     } finally {
-      waiting.close();
       running.close();
     }
   }
