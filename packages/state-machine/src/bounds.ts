@@ -23,8 +23,11 @@ export const maxTxnResponseBytes = 2_031_616;
 /** Upper bound on the encoded size of a deletion event, excluding its key and the previous entry. */
 export const deletionOverheadBytes = 8;
 
-/** Events of a revision, with their previous entries, that a member handles in one step. More are read in parts. */
-export const maxWholeRevisionBytes = 16_777_216;
+/**
+ * Events of a revision, with their previous entries, that a member handles in one step. More are read in parts. That
+ * step makes about seven copies, and no measurement of memory can interrupt it.
+ */
+export const maxWholeRevisionBytes = 4_194_304;
 
 /** Maximum value bytes that one transaction's compares may read. Reading 1 MiB takes a few milliseconds. */
 export const maxComparedBytes: number = limits.maxRaisedValueBytes;

@@ -10,13 +10,15 @@ const requestsPerSession = 20;
 const reported = 5;
 
 const group = fc.record({
-  count: fc.constantFrom(1, 1_000),
-  locks: fc.constantFrom(1, limits.maxLockClaims, limits.maxLockClaims),
+  count: fc.constantFrom(1, 1_000, 5_000),
+  locks: fc.constantFrom(1, 2, limits.maxLockClaims, limits.maxLockClaims),
   exclusive: fc.constantFrom('none', 'none', 'first', 'last'),
   priority: fc.constantFrom<number | 'rising'>(0, 0, 0, 1, 'rising'),
   lockDelayMs: fc.constantFrom(0, 0, 1_000),
+  /** Whether each request comes from a client of its own, and has further locks that no other request names. */
+  isPrivate: fc.boolean(),
 });
-const holder = { count: 1, locks: 1, exclusive: 'first', priority: 0, lockDelayMs: 0 } as const;
+const holder = { count: 1, locks: 1, exclusive: 'first', priority: 0, lockDelayMs: 0, isPrivate: false } as const;
 const ending = fc.record({ group: fc.nat(3), how: fc.constantFrom('close', 'close', 'revoke', 'revoke now') });
 const scenario = fc.record({
   groups: fc.array(group, { minLength: 3, maxLength: 3 }),
@@ -25,10 +27,10 @@ const scenario = fc.record({
 
 type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : never;
 
-function claimsOf({ exclusive, locks }: ValueOf<typeof group>): LockClaim[] {
+function claimsOf({ exclusive, isPrivate, locks }: ValueOf<typeof group>, session: number): LockClaim[] {
   return Array.from({ length: locks }, (_, i) => {
     const isExclusive = { none: false, first: i === 0, last: i === locks - 1 }[exclusive];
-    return { name: lock(`${i}`), mode: isExclusive ? 'exclusive' : 'shared' };
+    return { name: lock(isPrivate && i > 0 ? `${session}/${i}` : `${i}`), mode: isExclusive ? 'exclusive' : 'shared' };
   });
 }
 
@@ -50,10 +52,11 @@ function run({ endings, groups }: ValueOf<typeof scenario>): number {
   const firstSessions = [holder, ...groups].map((each) => {
     const first = sessions + 1;
     for (let i = 0; i < each.count; i++) {
-      if (i % requestsPerSession === 0) open();
+      const sequence = each.isPrivate ? 1 : (i % requestsPerSession) + 1;
+      if (sequence === 1) open();
       const priority = each.priority === 'rising' ? i % (limits.maxLockPriority + 1) : each.priority;
-      const request = acquireAll(claimsOf(each), { priority, lockDelayMs: each.lockDelayMs });
-      apply(request, session(sessions, (i % requestsPerSession) + 1));
+      const request = acquireAll(claimsOf(each, sessions), { priority, lockDelayMs: each.lockDelayMs });
+      apply(request, session(sessions, sequence));
     }
     return first;
   });

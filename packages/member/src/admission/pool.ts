@@ -25,6 +25,8 @@ interface Holding {
 
 /** Shares of the total above which amounts that could not wait are evicted: for all clients, and for one. */
 const overdraft = { pool: 1 + reservedFraction, client: 1 - reservedFraction / 2 };
+/** An eviction closes a connection, which can take half a millisecond. A pool that shrinks may evict thousands. */
+const maxEvictionsPerTurn = 64;
 
 /**
  * Bounds one resource, and divides it fairly among clients and among the connections of each client.
@@ -136,13 +138,15 @@ export class Pool {
   }
 
   #evict(): void {
-    for (;;) {
-      const holding = largest([...this.#holdings.values()].filter(({ accounts }) => accounts.size > 0));
+    const holdings = [...this.#holdings.values()];
+    for (let evicted = 0; evicted < maxEvictionsPerTurn; evicted++) {
+      const holding = largest(holdings.filter(({ accounts }) => accounts.size > 0));
       const victim = holding !== null && this.#isOverdrawn(holding) ? largest(holding.accounts) : null;
       if (victim === null) return;
       victim.close();
       victim.evict?.();
     }
+    this.schedule();
   }
 }
 

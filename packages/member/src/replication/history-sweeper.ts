@@ -1,12 +1,16 @@
 import type { StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
-import type { Timers } from '../environment.ts';
+import type { Clock, Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import type { Tuning } from '../tuning.ts';
+
+/** Ends a turn early. One large delete raises its budget so far that it would take a second. */
+const maxTurnMs = 50;
 
 /** Deletes the records of compacted history in small batches. Reads already treat them as deleted. */
 export class HistorySweeper {
   readonly #machine: StateMachine;
+  readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #tuning: Tuning;
   readonly #onRemoved: (versions: number) => void;
@@ -17,8 +21,9 @@ export class HistorySweeper {
   #isScheduled = false;
   #isStopped = false;
 
-  constructor({ machine, timers, tuning }: MemberContext, onRemoved: (versions: number) => void) {
+  constructor({ clock, machine, timers, tuning }: MemberContext, onRemoved: (versions: number) => void) {
     this.#machine = machine;
+    this.#clock = clock;
     this.#timers = timers;
     this.#tuning = tuning;
     this.#onRemoved = onRemoved;
@@ -59,11 +64,18 @@ export class HistorySweeper {
   }
 
   #sweep(maxVersions: number): void {
-    const { done, removed } = this.#machine.sweep(maxVersions);
+    const { sweptPerTurn } = this.#tuning;
+    const untilMs = this.#clock.nowMs() + maxTurnMs;
+    let [removed, isDone] = [0, false];
+    for (let left = maxVersions; left > 0 && !isDone && this.#clock.nowMs() < untilMs; left -= sweptPerTurn) {
+      const sweep = this.#machine.sweep(Math.min(left, sweptPerTurn));
+      removed += sweep.removed;
+      isDone = sweep.done;
+    }
     if (removed > 0) {
       this.#removedSinceCheckpoint += removed;
       this.#onRemoved(removed);
     }
-    if (!done) this.#schedule();
+    if (!isDone) this.#schedule();
   }
 }

@@ -29,8 +29,8 @@ export class PastHolds implements StoredRecord {
 
 /** LRU table of past holds. Each client has a share, so a client that uses many locks evicts only its own records. */
 export class PastLocks {
+  /** This map and each set of the next are ordered from least to most recently used. */
   readonly #byLock = new Map<string, PastHolds>();
-  /** Each set is ordered from least to most recently used. */
   readonly #byClient = new Map<string, Set<PastHolds>>();
   readonly #shares = new FairShare(maxPastLocks);
 
@@ -62,10 +62,8 @@ export class PastLocks {
   /** Returns the record to evict before `client` can add one, or `null` if there is room. */
   chooseEviction(client: string): PastHolds | null {
     if (this.#shares.hasRoom(client)) return null;
-    const [oldestOfClient] = this.#byClient.get(client) ?? [];
-    if (oldestOfClient !== undefined) return oldestOfClient;
-    const oldestPerClient = [...this.#byClient.values()].flatMap(([first]) => first ?? []);
-    return oldestPerClient.toSorted(byLastUse)[0] ?? null;
+    const [oldest = null] = this.#byClient.get(client) ?? this.#byLock.values();
+    return oldest;
   }
 }
 
