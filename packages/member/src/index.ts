@@ -7,7 +7,7 @@ export { CredentialsError, quote } from './access/credentials-error.ts';
 export { type Admission, createAdmission } from './admission/admission.ts';
 export { costMs } from './admission/cost.ts';
 export { FairQueue } from './admission/fair-queue.ts';
-export { admissionLimits, connectionsWithin, memoryBudgets } from './admission/limits.ts';
+export { admissionLimits, baselineBytes, connectionsWithin, memoryBudgets } from './admission/limits.ts';
 export type { Account, Pool } from './admission/pool.ts';
 export type { Task, TaskKind } from './admission/scheduler.ts';
 export {

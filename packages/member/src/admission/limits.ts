@@ -50,12 +50,12 @@ export const memoryBudgets = { min: 536_870_912, default: 2_147_483_648, max: 4_
 
 /** Memory to plan for one connection: its socket, its TLS state and a few small requests. */
 export const connectionBytes = 102_400;
-/** The part of a budget that idle connections must leave to Node.js, LevelDB and the state: 256 MiB. */
-const baseBytes = 268_435_456;
+/** Memory for Node.js, LevelDB, the caches and their garbage, whatever the state and the connections take: 384 MiB. */
+export const baselineBytes = 402_653_184;
 
 /** Returns how many client connections fit into a memory budget. */
 export function connectionsWithin(budgetBytes: number): number {
-  return Math.floor((budgetBytes - baseBytes) / connectionBytes);
+  return Math.floor((budgetBytes - baselineBytes) / connectionBytes);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { memoryBudgets } from '@conclave/member';
+import { baselineBytes, memoryBudgets } from '@conclave/member';
 import { type MemberOptions, OptionError } from './options.ts';
 
 const bytesPerMib = 2 ** 20;
@@ -17,9 +17,7 @@ interface Memory {
   readonly containerBytes: number | undefined;
 }
 
-/** Memory for Node.js, LevelDB, the caches and their garbage, whatever the size of the state. */
-const baselineBytes = 384 * bytesPerMib;
-/** The state's share of the remaining memory. The pools and garbage take the rest. */
+/** The state's share of the memory beyond the baseline. The pools and garbage take the rest. */
 const stateShare = 3 / 8;
 /** The state's share of V8's heap limit, which is half of a container's limit and at most about 4 GiB by default. */
 const stateHeapShare = 0.6;
