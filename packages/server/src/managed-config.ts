@@ -42,7 +42,8 @@ export class ManagedConfig {
 
   readonly summarize: Summarize = async (comparison, signal) => this.#ordinary.summarize(comparison, signal);
 
-  close(): void {
+  /** Frees their memory. A review in progress fails with UNAVAILABLE, and the next one starts a new process. */
+  stopValidators(): void {
     this.#ordinary.stop();
     this.#emergency.stop();
   }

@@ -236,9 +236,11 @@ async function run(
   const clients: ClientPorts = new ClientPorts(member, identity, options, log, network);
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
-  const residentWatch = watchResidentMemory(availableMemory(), (isUrgent) =>
-    isUrgent ? member.shedClients() : member.shrinkPools(),
-  );
+  const residentWatch = watchResidentMemory(availableMemory(), (isUrgent) => {
+    if (!isUrgent) return member.shrinkPools();
+    member.shedClients();
+    managedConfig.stopValidators();
+  });
   member.admission.scheduler.onWait = residentWatch.catchUp;
   const scavenger = scavengeBuffers();
   const close = async (): Promise<void> => {
@@ -246,7 +248,7 @@ async function run(
     residentWatch[Symbol.dispose]();
     await etcd?.drain();
     await member.stop();
-    managedConfig.close();
+    managedConfig.stopValidators();
     await fatalHandling;
     await rosterWriter.flush();
     await etcd?.close();

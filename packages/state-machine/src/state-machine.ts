@@ -139,9 +139,9 @@ export class StateMachine {
     return this.#stampedAtMs;
   }
 
-  /** About how much memory the encoded records take that wait for the next checkpoint. History is not included. */
+  /** About how much memory the history and the encoded records take that wait for the next checkpoint. */
   get encodedBytes(): number {
-    return this.#encodedBytes;
+    return this.#encodedBytes + this.#state.blocks.appendedBytes;
   }
 
   /** The cluster level. Nothing of a higher level may be proposed or stored. */

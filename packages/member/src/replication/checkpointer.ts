@@ -66,9 +66,9 @@ export class Checkpointer {
     });
   }
 
-  /** A small entry can change many records, so those count besides the entries. */
+  /** A small entry, such as a delete, can leave a checkpoint far more than its own size. */
   get #dirtyBytes(): number {
-    return this.#appliedBytes + this.#context.machine.encodedBytes;
+    return Math.max(this.#appliedBytes, this.#context.machine.encodedBytes);
   }
 
   /** True if too many unsaved changes are in memory. Applying must then wait for the checkpoint in progress. */

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import type { HostMemory } from '@conclave/member';
-import { wireLimits } from '@conclave/protocol';
 import type { MemoryLimits } from '../config/memory-budget.ts';
 
 /** Memory of Node.js itself, its young generation, its sockets and LevelDB under load, which no statistic covers. */
@@ -17,8 +16,11 @@ const closeMs = 5;
 
 /** From the share `high` of the available memory on, each further step of growth calls for relief. */
 const residentShares = { high: 0.75, urgent: 0.9, step: 0.01 };
-/** Relief is also urgent with less than this. One step can copy the largest revision, and cannot be interrupted. */
-const minFreeBytes = 2 * wireLimits.maxRevisionBytes;
+/**
+ * Relief is also urgent with less than this, because a step cannot be interrupted. Half is for the dead buffers that V8
+ * lets pile up meanwhile, and half for what the step keeps, such as a copy of the largest revision.
+ */
+const minFreeBytes = 128 * 2 ** 20;
 /** The next sample comes before the fastest growth, which is that of copying, could use half of the free memory. */
 const residentSampleMs = { min: 5, max: 100 };
 const fastestBytesPerMs = 2 ** 20;

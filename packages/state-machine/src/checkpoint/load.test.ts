@@ -173,6 +173,14 @@ test('entries encode the records that they change in batches, and count them unt
   assert.equal(member.machine.counts.leases, 10_000);
 });
 
+test('the deletions of a small entry count until the next checkpoint', () => {
+  const member = new MachineMember();
+  for (let i = 0; i < 100; i++) member.do(put(`${i}`.padEnd(1_000, 'k'), ''));
+  member.checkpoint();
+  member.do(remove(everything));
+  assert.ok(member.machine.encodedBytes > 100_000);
+});
+
 test('values stay in memory until a durable checkpoint holds them', () => {
   const member = new MachineMember();
   member.do(put('a', '1'));

@@ -62,6 +62,7 @@ export class BlockStore {
   #lastRead: { readonly block: Block; readonly record: Uint8Array } | null = null;
   /** Block writes and deletions for the next checkpoint. */
   #changes: Change[] = [];
+  #appendedBytes = 0;
 
   readonly #removedSlots = new RemovedSlots();
   /** Blocks that are at least half garbage, in the order in which they became so. */
@@ -77,8 +78,14 @@ export class BlockStore {
     this.#source = source;
   }
 
+  /** Size of the versions that were appended since the last `takeChanges`. */
+  get appendedBytes(): number {
+    return this.#appendedBytes;
+  }
+
   append(origin: Origin, fields: VersionFields): Location {
     const bytes = sizeOf(fields);
+    this.#appendedBytes += bytes;
     if (this.#nextSlot === slotsPerBlock || this.#blockWriter.length + bytes > maxBlockBytes) this.#close();
     const block = this.#open ?? this.#begin();
     const slot = this.#nextSlot++;
@@ -130,6 +137,7 @@ export class BlockStore {
     this.#close();
     const changes = this.#changes.concat(this.#removedSlots.takeChanges());
     this.#changes = [];
+    this.#appendedBytes = 0;
     const digest = this.#digest.value;
     if (!isSameDigest(digest, this.#storedDigest)) {
       const key = recordKey(historyTables.digest);
