@@ -105,6 +105,8 @@ export const bounds = {
   helloTimeoutMs: 5_000,
   /** Interval for checking deadlines. */
   sweepMs: 250,
+  /** A hundred thousand requests can expire together. A sweep that has taken this long leaves the rest to the next. */
+  maxSweepMs: 100,
   /** A connection is closed if its input or output makes no progress for this long. One frame can take 30 s. */
   maxClientStallMs: 60_000,
   /** Size of a frame to a client, unless it has a single message that is larger. */

@@ -146,6 +146,19 @@ test('a JWT gets the roles of its claims, and a renewal with fewer roles ends it
   assert.equal((await client.wait('goodbye')).error.code, 'UNAVAILABLE');
 });
 
+test('a JWT is matched again when its issuer changes, and not for other changes of the rules', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer });
+  const client = cluster.connect({ credentials: jwt() });
+  await client.wait('welcome');
+  await client.request(watch(scope('a')));
+  const parse = t.mock.method(JSON, 'parse').mock;
+  await cluster.user();
+  assert.ok(!parse.calls.some(({ arguments: [text] }) => text.includes('"sub"')));
+  await cluster.change({ type: 'issuerSet', issuer: { ...issuer, rules: [{ claims: { team: 'core' }, roles: [] }] } });
+  assert.equal((await client.wait('watchEnded')).error?.code, 'PERMISSION_DENIED');
+});
+
 test('a JWT is refused if no rule matches, its subject is blocked or unusable, or its verification throws', async (t) => {
   const cluster = await start(t);
   await cluster.change({ type: 'issuerSet', issuer }, { type: 'blockSet', principal: 'ci/bad', blocked: true });

@@ -20,7 +20,7 @@ import type { MemberContext } from '../component.ts';
 import type { AuditEvent } from '../environment.ts';
 import type { Auditor } from './auditor.ts';
 import { clientIdentity } from './client-identity.ts';
-import { anonymous, type Credential, identify, type Subject, unauthenticated } from './credential.ts';
+import { anonymous, type Credential, describeIssuer, identify, type Subject, unauthenticated } from './credential.ts';
 import { CredentialsError } from './credentials-error.ts';
 import type { Policy } from './policy.ts';
 
@@ -44,6 +44,8 @@ export class Caller {
   readonly #address: string | null;
   #credential: Credential = { kind: 'none' };
   #subject: Subject = anonymous;
+  /** The issuer as it was when `#subject` was derived from a JWT. */
+  #issuer: string | null = null;
   #rulesIndex: number | null = null;
   /** `#granted` has the permissions from the caller's roles. `#allowed` may have more, unless rules are enforced. */
   #allowed: Requester = this.#requester(nothing);
@@ -99,12 +101,15 @@ export class Caller {
   accept(credential: Credential): ProtocolError | null {
     const { policy } = this.#services;
     const { rules } = this.#machine;
-    const subject = identify(credential, rules);
+    const issuer = describeIssuer(credential, rules);
+    const isKnown = credential === this.#credential && issuer !== null && issuer === this.#issuer;
+    const subject = isKnown ? this.#subject : identify(credential, rules);
     if (subject instanceof ProtocolError) return subject;
     const problem = this.#findProblem(credential, subject);
     if (problem !== null) return unauthenticated(problem);
     this.#credential = credential;
     this.#subject = subject;
+    this.#issuer = issuer;
     this.#rulesIndex = subject.principal === null ? null : rules.index;
     this.#granted = this.#requester(policy.granted(subject.roles));
     this.#allowed = this.#requester(policy.allowed(this.#granted.permissions));

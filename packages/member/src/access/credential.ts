@@ -54,6 +54,20 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
   }
 }
 
+const issuerTexts = new WeakMap<Issuer, string>();
+
+/**
+ * Returns all that `identify` needs from the rules for a JWT, or `null` for other credentials. Matching a JWT again can
+ * take a millisecond, and each change of the rules rechecks every connection.
+ */
+export function describeIssuer(credential: Credential, rules: AccessRules): string | null {
+  const issuer = credential.kind === 'jwt' ? rules.issuers.get(credential.issuer.name) : undefined;
+  if (issuer === undefined) return null;
+  const text = issuerTexts.get(issuer) ?? JSON.stringify(issuer);
+  issuerTexts.set(issuer, text);
+  return text;
+}
+
 /** Each flag with the claim that it vouches for. `xms_edov` is the one of Entra ID. */
 const verificationFlags = { email_verified: 'email', xms_edov: 'email', phone_number_verified: 'phone_number' };
 

@@ -142,9 +142,10 @@ export class ServiceClients {
   }
 
   sweep(nowMs: number): void {
-    const wallMs = this.#access.context.clock.wallMs();
+    const { clock } = this.#access.context;
+    const wallMs = clock.wallMs();
     for (const client of this.all) {
-      client.sweep(nowMs);
+      if (clock.nowMs() <= nowMs + bounds.maxSweepMs) client.sweep(nowMs);
       if (client.caller.hasExpired(wallMs)) this.#expired.add(client);
     }
     if (this.#expired.size > 0) this.#endExpired.run(0);

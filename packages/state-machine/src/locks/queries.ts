@@ -146,7 +146,7 @@ export function findHolds(state: State, name: LockName, fence: Fence, holder: Lo
   const lock = state.locks.get(lockKey(name));
   if (lock === undefined) return [];
   const matches = (request: LockRequest): boolean => request.fence === fence && !request.isDelayed;
-  if (holder === null) return inGrantOrder(lock.holders).filter(matches);
+  if (holder === null) return inGrantOrder([...lock.holders].filter(matches));
   const request = findRequest(state, holder);
   return request !== undefined && lock.holders.has(request) && matches(request) ? [request] : [];
 }

@@ -103,7 +103,7 @@ function findDelayedHolds(state: State, name: LockName, fence: Fence, holder: Lo
     request.isDelayed &&
     request.fence === fence &&
     (holder === null || (request.owner === holder.session && request.sequence === holder.sequence));
-  return inGrantOrder(state.locks.get(lockKey(name))?.holders ?? []).filter(matches);
+  return inGrantOrder([...(state.locks.get(lockKey(name))?.holders ?? [])].filter(matches));
 }
 
 /** Returns `null` unless the request `id` is waiting for exactly the lock being released. */

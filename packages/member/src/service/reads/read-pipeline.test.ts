@@ -10,12 +10,15 @@ import { ReadPipeline } from './read-pipeline.ts';
 /** A pipeline with one client and the real barrier. The test plays the part of Raft. */
 class Reads {
   readonly outcomes: string[] = [];
+  nowMs = 0;
+  failureMs = 0;
   readonly barrier: ReadBarrier;
   readonly pipeline: ReadPipeline;
   readonly #client = { isClosed: false, admitReads: (jobs: Job[]) => jobs.map((job) => job.execute()) };
 
   constructor() {
-    const context = { clock: { nowMs: () => 0 }, machine: { applied: { index: 0 }, revision: 0 } } as MemberContext;
+    const clock = { nowMs: () => this.nowMs };
+    const context = { clock, machine: { applied: { index: 0 }, revision: 0 } } as MemberContext;
     this.barrier = new ReadBarrier(context, { push: () => {} });
     this.pipeline = new ReadPipeline(context, this.barrier);
     this.elect();
@@ -26,7 +29,10 @@ class Reads {
   }
 
   read(name: string, deadlineMs = 1_000): void {
-    const fail = (): void => void this.outcomes.push(`${name} failed`);
+    const fail = (): void => {
+      this.outcomes.push(`${name} failed`);
+      this.nowMs += this.failureMs;
+    };
     this.pipeline.wait(this.#client as unknown as ServiceClient, {
       request: { bytes: 0, deadlineMs, outputBytes: 0, writeUs: 0, fail },
       consistency: 'linearizable',
@@ -63,4 +69,17 @@ test('a read is answered if it arrives after an election that outlasted an earli
   reads.barrier.sealRound();
   reads.confirm(2);
   assert.deepEqual(reads.outcomes, ['old failed', 'new']);
+});
+
+test('a sweep that takes long leaves overdue reads to the next one', () => {
+  const reads = new Reads();
+  for (const name of ['a', 'b']) {
+    reads.read(name, 0);
+    reads.barrier.sealRound();
+  }
+  reads.failureMs = 1_000;
+  reads.pipeline.sweep(reads.nowMs);
+  assert.deepEqual(reads.outcomes, ['a failed']);
+  reads.pipeline.sweep(reads.nowMs);
+  assert.deepEqual(reads.outcomes, ['a failed', 'b failed']);
 });

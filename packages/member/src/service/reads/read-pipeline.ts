@@ -1,6 +1,7 @@
 import { IdMap, ProtocolError } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
+import { bounds } from '../../settings.ts';
 import type { Job } from '../job.ts';
 import { closedError, type ServiceClient } from '../service-client.ts';
 
@@ -82,6 +83,7 @@ export class ReadPipeline {
   sweep(nowMs: number): void {
     this.#latest = null;
     for (const batch of this.#pending.values()) {
+      if (this.#context.clock.nowMs() > nowMs + bounds.maxSweepMs) break;
       const { jobs, client } = batch;
       const isDue = ({ request }: Job): boolean => client.isClosed || request.deadlineMs <= nowMs;
       const due = jobs.filter(isDue);

@@ -36,7 +36,17 @@ test('each compare that orders values counts as a read of the largest value', ()
     const compares = Array.from({ length: count }, () => compare);
     const operation = encodeOperation({ type: 'txn', compares, then: [], else: [] });
     const command = stub<Command>({ identity: { by: 'none' }, operation });
-    return Math.round(worstCostOf(command, { estimateResponseBytes: () => 0 }).workMs);
+    return Math.round(worstCostOf(command, { estimateDeletions: () => 0, estimateResponseBytes: () => 0 }).workMs);
   };
   assert.deepEqual([workMs('=', 4), workMs('<', 1), workMs('>', 4)], [0, 13, 50]);
+});
+
+test('a delete counts with its keys, because one that fails can be repeated', () => {
+  const operation = encodeOperation({
+    type: 'delete',
+    range: { key: bytes('a'), end: bytes('b') },
+    returnPrevious: false,
+  });
+  const machine = { estimateDeletions: () => 100_000, estimateResponseBytes: () => 0 };
+  assert.equal(Math.round(worstCostOf(stub<Command>({ identity: { by: 'none' }, operation }), machine).workMs), 300);
 });

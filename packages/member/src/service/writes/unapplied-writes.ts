@@ -8,7 +8,7 @@ import {
   returnsEntries,
   type StateMachine,
 } from '@conclave/state-machine';
-import { costMs, stepsOf, writeCostMs } from '../../admission/cost.ts';
+import { costMs, stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
 import { decodeKnown } from '../../decode-known.ts';
 import type { Clock } from '../../environment.ts';
 
@@ -18,14 +18,15 @@ export interface Cost {
   readonly memoryBytes: number;
 }
 
-type Estimator = Pick<StateMachine, 'estimateResponseBytes'>;
+type Estimator = Pick<StateMachine, 'estimateDeletions' | 'estimateResponseBytes'>;
 
 /** Returns what a command can cost, whatever the commands ahead of it in the log do. */
 export function worstCostOf({ identity, operation }: Command, machine: Estimator): Cost {
   const decoded = operation.length === 0 ? null : decodeKnown(operation);
   if (decoded === null || !isClientOperation(decoded)) return { workMs: costMs.write, memoryBytes: 0 };
+  const steps = stepsOf(decoded) + machine.estimateDeletions(decoded) * stepsPerDeletion;
   return {
-    workMs: writeCostMs(operation.length, stepsOf(decoded)) + worstReadMs(decoded, machine),
+    workMs: writeCostMs(operation.length, steps) + worstReadMs(decoded, machine),
     memoryBytes: estimateKeyMemory(decoded) + maxInflatedResponseBytes(identity, decoded),
   };
 }

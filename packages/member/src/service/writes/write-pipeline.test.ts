@@ -17,7 +17,10 @@ const ignore = (): void => {};
 
 function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerMessage) => void): WritePipeline {
   const stamp = { clusterTimeMs: 0, wallTimeMs: 0 };
-  const context = stubContext({ clock, machine: { level: 1, estimateResponseBytes: () => 0 } });
+  const context = stubContext({
+    clock,
+    machine: { level: 1, estimateDeletions: () => 0, estimateResponseBytes: () => 0 },
+  });
   const writes = new WritePipeline(context, {
     checkpointer: { roomBytes: Number.POSITIVE_INFINITY },
     driver: { wake },
