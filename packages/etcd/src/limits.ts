@@ -24,8 +24,8 @@ export const etcdLimits = {
   maxBacklogBytes: 4_194_304,
   /** Memory of a call and its HTTP/2 stream, apart from its metadata and large messages. */
   callOverheadBytes: 6_144,
-  /** Memory of each message, list and byte string in a decoded request. */
-  objectBytes: 128,
+  /** Memory of each message, list and byte string in a decoded request, and of what it is translated to. */
+  objectBytes: 256,
   /** Memory of an unsent response, apart from its bytes. */
   responseOverheadBytes: 256,
   /** A larger response is passed to the transport in parts. */

@@ -27,10 +27,10 @@ const scenario = fc.record({
 
 type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : never;
 
-function claimsOf({ exclusive, isPrivate, locks }: ValueOf<typeof group>, session: number): LockClaim[] {
+function claimsOf({ exclusive, isPrivate, locks }: ValueOf<typeof group>, owner: number): LockClaim[] {
   return Array.from({ length: locks }, (_, i) => {
     const isExclusive = { none: false, first: i === 0, last: i === locks - 1 }[exclusive];
-    return { name: lock(isPrivate && i > 0 ? `${session}/${i}` : `${i}`), mode: isExclusive ? 'exclusive' : 'shared' };
+    return { name: lock(isPrivate && i > 0 ? `${owner}/${i}` : `${i}`), mode: isExclusive ? 'exclusive' : 'shared' };
   });
 }
 

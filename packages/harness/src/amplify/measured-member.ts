@@ -1,7 +1,10 @@
 // A cluster of one process that reports what it really uses, and what it has charged for that.
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { connect } from '@conclave/client';
 import { createToken, setRole } from '@conclave/client/admin';
 import { memoryBudgets, poolLimits } from '@conclave/member/src/admission/limits.ts';
@@ -144,7 +147,8 @@ export class MeasuredMember implements AsyncDisposable {
   }
 
   async #setUp(): Promise<void> {
-    const isReady = async (): Promise<boolean | undefined> => (await this.get('/readyz').catch(() => null))?.ok;
+    const isReady = async (): Promise<boolean | undefined> =>
+      (await this.get('/readyz').catch(() => null)) !== null || undefined;
     await waitFor(isReady, waitTimeoutMs, () => this.child.output(), 50);
     const endpoints = [`unix:${adminSocketPath(this.#data)}`];
     await using host = await connect({ endpoints, timeoutMs: waitTimeoutMs });
@@ -174,10 +178,14 @@ export class MeasuredMember implements AsyncDisposable {
     return connectTcp({ host: '127.0.0.1', port: this.port, noDelay: true }).on('error', () => {});
   }
 
-  async get(path: string): Promise<Response> {
-    return fetch(`http://127.0.0.1:${this.port}${path}`, {
-      headers: { authorization: `Bearer ${this.tokenOf('root')}` },
-    });
+  /** Returns the body, or `null` unless the status is 200. A shape can fill the port, so this has its own address. */
+  async get(path: string): Promise<string | null> {
+    const headers = { authorization: `Bearer ${this.tokenOf('root')}` };
+    const localAddress = process.platform === 'linux' ? '127.0.0.2' : undefined;
+    const request = get({ host: '127.0.0.1', port: this.port, path, headers, localAddress });
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    const body = await text(response);
+    return response.statusCode === 200 ? body : null;
   }
 
   /** Replaces all keys with those that shapes refer to. */
@@ -208,7 +216,7 @@ export class MeasuredMember implements AsyncDisposable {
   }
 
   async charge(): Promise<Charge> {
-    const lines = (await (await this.get('/metrics')).text()).split('\n');
+    const lines = ((await this.get('/metrics')) ?? '').split('\n');
     const read = (series: string): number =>
       Number(lines.find((line) => line.startsWith(`${series} `))?.slice(series.length));
     const liveBytes = read('conclave_quota_used{resource="memory",name="state"}');

@@ -52,7 +52,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   const random = new HistoryRandom(seed);
   await using members = new Members(options);
   const first = await members.roomy();
-  const api = parseApi(await (await first.get('/v1/openapi.json')).json());
+  const api = parseApi(JSON.parse((await first.get('/v1/openapi.json')) ?? ''));
   const plain = listOperations(api, first.welcome);
   const operations = [...plain, ...listConnections(plain)].filter(({ name }) => only.test(name));
   if (operations.length === 0) throw new Error(`no operation matches ${only}`);

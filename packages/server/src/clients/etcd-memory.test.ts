@@ -10,6 +10,7 @@ import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { messageType } from '@conclave/etcd/src/schema/codec.ts';
 import { until } from '@conclave/member/testing/until.ts';
 import { startMember } from '../start-member.ts';
 
@@ -139,4 +140,30 @@ test('a sign-in that is canceled before its turn does not keep its input', async
   const keptBytes = bufferBytes() - before;
   session.destroy();
   assert.ok(keptBytes < 3 * input.length, `${keptBytes} bytes are kept`);
+});
+
+test('a transaction that waits for the log is charged for its translation', async (context) => {
+  const running = await start(context);
+  const session = connect(`http://127.0.0.1:${running.clientPort}`);
+  const { calls, requests, writes } = running.member.admission.pools;
+  writes.open({ client: 'other', connection: 1 }).add(writes.limits.total);
+  const puts = Array.from({ length: 100 }, (_, i) => ({
+    request_put: { key: Buffer.from(`${i}`), value: Buffer.of(1) },
+  }));
+  const encoded = messageType('etcdserverpb.TxnRequest').encode({ success: puts, failure: puts });
+  const message = Buffer.concat([Buffer.alloc(5), encoded]);
+  message.writeUInt32BE(encoded.length, 1);
+  const headers = { ':method': 'POST', ':path': '/etcdserverpb.KV/Txn', 'content-type': 'application/grpc' };
+
+  const usedBytes = (): number => bufferBytes() + process.memoryUsage().heapUsed;
+  const before = usedBytes();
+  for (let i = 0; i < 100; i++)
+    session
+      .request(headers)
+      .on('error', () => {})
+      .end(message);
+  await until(() => running.member.service.counts.pending === 100);
+  const ratio = (usedBytes() - before) / (calls.used + requests.used);
+  session.destroy();
+  assert.ok(ratio < 1.5, `the transactions take ${ratio.toFixed(1)} times their charge`);
 });
