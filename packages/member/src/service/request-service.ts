@@ -302,8 +302,7 @@ export class RequestService implements Component {
   /** One periodic sweep enforces all deadlines, which is cheaper than a timer per request. */
   #scheduleSweep(): void {
     this.#sweepTimer = this.#context.timers.after(bounds.sweepMs, () => {
-      const nowMs = this.#context.clock.nowMs();
-      for (const part of [this.writes, this.#reads, this.#clients]) part.sweep(nowMs);
+      for (const part of [this.writes, this.#reads, this.#clients]) part.sweep(this.#context.clock.nowMs());
       this.#scheduleSweep();
     });
   }

@@ -111,7 +111,7 @@ export class WatchHub implements Component {
 
   credit(watch: Watch, bytes: number): void {
     watch.grant(bytes, this.#machine.revision);
-    if (this.#unsynced.has(watch)) this.#unsynced.wake();
+    if (watch.phase !== 'live') this.#unsynced.wake();
   }
 
   /** Notifies the client once all events up to `revision` were sent. 0 means the current revision. */

@@ -37,7 +37,8 @@ test('resident memory calls for relief when it grows near the limit, but not whe
   context.mock.timers.enable({ apis: ['setTimeout'] });
   const residentBytes = 1_024 * Number(/RssAnon:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]);
   let reliefs = 0;
-  using _ = watchResidentMemory((residentBytes + 100 * mib) / 0.75, (isUrgent) => (reliefs += Number(!isUrgent)));
+  // Relief begins after another 100 MiB, although that is far below 75%.
+  using _ = watchResidentMemory((residentBytes + 228 * mib) / 0.85, (isUrgent) => (reliefs += Number(!isUrgent)));
   const kept: Buffer[] = [];
   const reliefsAfter = (bytes: number): number => {
     kept.push(Buffer.alloc(bytes, 1));

@@ -14,8 +14,8 @@ const ownCollectionMs = 2_000;
 const pollMs = 50;
 const closeMs = 5;
 
-/** From the share `high` of the available memory on, each further step of growth calls for relief. */
-const residentShares = { high: 0.75, urgent: 0.9, step: 0.01 };
+/** From `gentle` below the `urgent` share of the available memory on, each further step of growth calls for relief. */
+const residentShares = { urgent: 0.9, gentle: 0.15, step: 0.01 };
 /**
  * Relief is also urgent with less than this, because a step cannot be interrupted. Half is for the dead buffers that V8
  * lets pile up meanwhile, and half for what the step keeps, such as a copy of the largest revision.
@@ -45,12 +45,13 @@ export function watchResidentMemory(
   cgroup: string | null = findOwnCgroup(),
 ): ResidentWatch {
   const urgentShare = Math.min(residentShares.urgent, 1 - minFreeBytes / availableBytes);
-  let toleratedShare = residentShares.high;
+  const high = urgentShare - residentShares.gentle;
+  let toleratedShare = high;
   let timer: NodeJS.Timeout;
   let dueMs: number;
   const collect = collectAfterEachCall();
   const respondTo = (share: number): void => {
-    const { high, step } = residentShares;
+    const { step } = residentShares;
     const before = toleratedShare;
     const nextShare = Math.max(high, share + step);
     toleratedShare = share > before ? nextShare : Math.min(before, nextShare);
