@@ -125,7 +125,7 @@ test('a shortage of memory closes pending connections, and then the newest of th
   assert.deepEqual([table.restrict(1 / 2), table.limit], [16, 16]);
   assert.deepEqual(new Set(table.sockets), new Set([...sockets.slice(0, 13), ...others]));
   for (let i = 0; i < 10; i++) table.restrict(1 / 2);
-  assert.equal(table.limit, 1);
+  assert.equal(table.limit, 4);
   assert.deepEqual([table.restrict(null), table.limit], [0, 32]);
 });
 
@@ -143,7 +143,7 @@ test('a shortage closes the connections with unsent output first, however many i
 test('a shortage closes even the last connections, but leaves room for new ones', () => {
   const table = new ConnectionTable(640);
   for (const socket of [new FakeSocket('10.0.0.1'), new FakeSocket('10.0.0.1')]) add(table, socket);
-  assert.deepEqual([table.restrict(9 / 8), table.restrict(1 / 2), table.restrict(1 / 2), table.limit], [0, 1, 1, 10]);
+  assert.deepEqual([table.restrict(9 / 8), table.restrict(1 / 2), table.restrict(1 / 2), table.limit], [0, 1, 1, 80]);
 });
 
 test('a closed connection is removed exactly once', () => {

@@ -57,7 +57,7 @@ interface ClientConnections {
 /** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
 const pendingShare = 1 / 16;
 /** A shortage leaves this share of the limit, so that holders and operators can connect again. */
-const minLimitShare = 1 / 64;
+const minLimitShare = 1 / 8;
 
 /**
  * The TCP connections of one port.
