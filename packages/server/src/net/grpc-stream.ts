@@ -6,6 +6,7 @@ import { bounds } from '../bounds.ts';
 import { AuthorityRepair } from './authority-repair.ts';
 import { flowOf, openInput } from './flow.ts';
 import { HeaderBlockMeter } from './header-block-meter.ts';
+import { remainder } from './remainder.ts';
 
 /** Memory of each byte of an unfinished header block, once `node:http2` has decompressed it. */
 const headerExpansion = 3;
@@ -81,7 +82,7 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     if (this.#received.length === 0 || this.#isVerifying || this.readableFlowing !== true || this.destroyed)
       return false;
     const piece = this.#received.subarray(0, bounds.inputPieceBytes);
-    this.#received = this.#received.subarray(piece.length);
+    this.#received = remainder(this.#received, piece.length);
     this.bytesRead += piece.length;
     this.#authority.apply(piece);
     this.#headerBlock.read(piece);

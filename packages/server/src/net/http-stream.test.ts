@@ -5,9 +5,16 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { until } from '@conclave/member/testing/until.ts';
 import { clientAdmission } from '../../testing/admission.ts';
 import { bounds } from '../bounds.ts';
 import { HttpStream } from './http-stream.ts';
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
 
 function requestWith(rawHeaders: string[]): IncomingMessage {
   return { headers: {}, rawHeaders } as IncomingMessage;
@@ -45,4 +52,18 @@ test('a response that is kept open has no time limit until its client stops read
   stream.write('unread');
   context.mock.timers.tick(bounds.requestTimeoutMs);
   assert.equal(stream.destroyed, true);
+});
+
+test('an idle connection does not keep its last read', async (context) => {
+  const transport = new Duplex({ read: () => {}, write: () => {} });
+  const stream = new HttpStream(transport as Socket, clientAdmission(), () => true);
+  context.after(() => stream.destroy());
+  let parsedBytes = 0;
+  stream.on('data', ({ length }: Buffer) => (parsedBytes += length));
+  const read = new WeakRef(new ArrayBuffer(60_000));
+  transport.push(Buffer.from(read.deref()!));
+  await until(() => parsedBytes === 60_000);
+  await nextTurn();
+  collect();
+  assert.equal(read.deref(), undefined);
 });

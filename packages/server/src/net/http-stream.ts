@@ -5,6 +5,7 @@ import type { Account, Task } from '@conclave/member';
 import { type Flow, ProtocolError } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { flowOf, openInput, type PortAdmission } from './flow.ts';
+import { remainder } from './remainder.ts';
 
 const emptyBuffer = Buffer.alloc(0);
 /** The start of the preface of HTTP/2, which no method of HTTP/1.1 shares (RFC 9113 §3.4). */
@@ -200,7 +201,7 @@ export class HttpStream extends Duplex {
     if (this.#isIdle) this.#restartTimeout(bounds.headersTimeoutMs);
     const piece = this.#received.subarray(0, Math.max(this.#bodyBytes, bounds.maxParsedBytes));
     this.#bodyBytes -= piece.length;
-    this.#received = this.#received.subarray(piece.length);
+    this.#received = remainder(this.#received, piece.length);
     if (this.#received.length < bounds.maxUnreservedBytes) this.transport.resume();
     this.#parserWantsInput = false;
     this.push(piece);

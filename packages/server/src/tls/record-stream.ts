@@ -4,9 +4,8 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { Account, Task } from '@conclave/member';
 import { flowOf, openInput, type PortAdmission } from '../net/flow.ts';
+import { remainder } from '../net/remainder.ts';
 import { type HandshakeScreen, recordEnd } from './handshake-screen.ts';
-
-const emptyBuffer = Buffer.alloc(0);
 
 /** Wraps a TCP connection and passes its input to a TLSSocket one record at a time. */
 export class RecordStream extends Duplex {
@@ -116,7 +115,7 @@ export class RecordStream extends Duplex {
       this.destroy(error as Error);
       return false;
     }
-    this.#received = end === this.#received.length ? emptyBuffer : this.#received.subarray(end);
+    this.#received = remainder(this.#received, end);
     this.#input.add(-end);
     this.#wantsInput = this.push(record);
     if (this.#nextBytes !== null) return this.#wantsInput;
