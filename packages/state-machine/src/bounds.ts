@@ -29,6 +29,9 @@ export const deletionOverheadBytes = 8;
  */
 export const maxWholeRevisionBytes = 4_194_304;
 
+/** Previous entries of such a revision. Reading one can take a whole history block from disk. */
+export const maxWholeRevisionReads = 1_024;
+
 /** Maximum value bytes that one transaction's compares may read. Reading 1 MiB takes a few milliseconds. */
 export const maxComparedBytes: number = limits.maxRaisedValueBytes;
 

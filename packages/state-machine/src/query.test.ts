@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { MachineMember } from '../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../testing/operations.ts';
 import { bytes, plain, plainEvents } from '../testing/plain.ts';
+import { maxWholeRevisionReads } from './bounds.ts';
 import { visitsPerStep } from './steps.ts';
 
 const keys = 2 * visitsPerStep + 100;
@@ -99,9 +100,16 @@ test('a compaction restarts an incremental query, or fails it if its revision wa
   assert.equal((starved as { code?: string }).code, 'OVERLOADED');
 });
 
-test('a large revision is read incrementally, even during a compaction', () => {
+test('a revision that replaces many small values is too large for one step, live and in history', () => {
   const member = populatedMember();
-  const { revision } = member.do(remove(everything)).events!;
+  const { isLarge, revision } = member.do(remove(between(keyOf(0), keyOf(maxWholeRevisionReads + 1)))).events!;
+  assert.equal(isLarge, true);
+  assert.deepEqual(member.machine.history(revision, 1e9), { revisions: [], next: revision, done: false });
+});
+
+test('a page of history is read incrementally, even during a compaction', () => {
+  const member = populatedMember();
+  const { revision } = member.do(remove(between(keyOf(0), keyOf(maxWholeRevisionReads)))).events!;
   member.checkpoint();
   const expected = plainEvents(member.machine.history(revision, 1).revisions);
   for (const compacts of [false, true]) {

@@ -11,7 +11,7 @@ import {
   type RevisionEvents,
 } from '@conclave/protocol';
 import type { WrittenVersion } from '../apply-context.ts';
-import { maxWholeRevisionBytes, overheadBytes } from '../bounds.ts';
+import { maxWholeRevisionBytes, maxWholeRevisionReads, overheadBytes } from '../bounds.ts';
 import { fromLatin1 } from '../encoding/key-bytes.ts';
 import type { Origin, Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
@@ -50,9 +50,13 @@ export class LazyEvents implements AppliedEvents {
   get isLarge(): boolean {
     const keys = this.#keys;
     if (this.#changes.length > limits.maxEventsPerPart) return true;
-    let bytes = 0;
-    for (const { version } of this.#changes) bytes += eventBytes(keys, version, keys.replaced(version));
-    return bytes > maxWholeRevisionBytes;
+    let [bytes, reads] = [0, 0];
+    for (const { version } of this.#changes) {
+      const previous = keys.replaced(version);
+      bytes += eventBytes(keys, version, previous);
+      if (previous !== null) reads++;
+    }
+    return bytes > maxWholeRevisionBytes || reads > maxWholeRevisionReads;
   }
 
   get events(): readonly KeyEvent[] {

@@ -12,7 +12,7 @@ import {
   type RevisionEvents,
   wireLimits,
 } from '@conclave/protocol';
-import { maxWholeRevisionBytes, overheadBytes } from '../bounds.ts';
+import { maxWholeRevisionBytes, maxWholeRevisionReads, overheadBytes } from '../bounds.ts';
 import { allUserKeys, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
@@ -62,7 +62,11 @@ export function* historyPageInSteps(state: State, from: Revision, maxBytes: numb
     const revision = keys.revision(timeline.at(position));
     const versions = timeline.versionsOf(revision, position, limits.maxEventsPerPart + 1);
     const revisionBytes = versions.reduce((sum, version) => sum + eventBytesOf(state, version), 0);
-    const isLarge = versions.length > limits.maxEventsPerPart || revisionBytes > maxWholeRevisionBytes;
+    const reads = versions.filter((version) => previousOf(state, version) !== null).length;
+    const isLarge =
+      versions.length > limits.maxEventsPerPart ||
+      revisionBytes > maxWholeRevisionBytes ||
+      reads > maxWholeRevisionReads;
     bytes += revisionBytes;
     if (isLarge || (bytes > maxBytes && revisions.length > 0)) return { revisions, next: revision, done: false };
     revisions.push(yield* readEvents(state, versions));
