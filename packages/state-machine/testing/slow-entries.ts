@@ -15,7 +15,7 @@ const group = fc.record({
   exclusive: fc.constantFrom('none', 'none', 'first', 'last'),
   priority: fc.constantFrom<number | 'rising'>(0, 0, 0, 1, 'rising'),
   lockDelayMs: fc.constantFrom(0, 0, 1_000),
-  /** Whether each request comes from a client of its own, and has further locks that no other request names. */
+  /** If true, each request has its own client, and shares only its first lock with other requests. */
   isPrivate: fc.boolean(),
 });
 const holder = { count: 1, locks: 1, exclusive: 'first', priority: 0, lockDelayMs: 0, isPrivate: false } as const;

@@ -57,8 +57,8 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
 const issuerTexts = new WeakMap<Issuer, string>();
 
 /**
- * Returns all that `identify` needs from the rules for a JWT, or `null` for other credentials. Matching a JWT again can
- * take a millisecond, and each change of the rules rechecks every connection.
+ * Returns a JWT's current issuer as text, or `null` if there is none. While that text stays the same, so does the
+ * result of `identify`, which is too slow to repeat for every connection whenever the rules change.
  */
 export function describeIssuer(credential: Credential, rules: AccessRules): string | null {
   const issuer = credential.kind === 'jwt' ? rules.issuers.get(credential.issuer.name) : undefined;

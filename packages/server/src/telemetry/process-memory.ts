@@ -14,11 +14,11 @@ const ownCollectionMs = 2_000;
 const pollMs = 50;
 const closeMs = 5;
 
-/** From `gentle` below the `urgent` share of the available memory on, each further step of growth calls for relief. */
+/** Shares of the available memory. Relief begins at `urgent` minus `gentle`, and repeats for each `step` of growth. */
 const residentShares = { urgent: 0.9, gentle: 0.15, step: 0.01 };
 /**
- * Relief is also urgent with less than this, because a step cannot be interrupted. Half is for the dead buffers that V8
- * lets pile up meanwhile, and half for what the step keeps, such as a copy of the largest revision.
+ * Relief is also urgent with less free memory than this, because a step cannot be interrupted. Half is for garbage
+ * that V8 has not collected yet, and half for what the step keeps, such as a copy of the largest revision.
  */
 const minFreeBytes = 128 * 2 ** 20;
 /** The next sample comes before the fastest growth, which is that of copying, could use half of the free memory. */
