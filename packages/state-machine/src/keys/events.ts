@@ -49,14 +49,8 @@ export class LazyEvents implements AppliedEvents {
 
   get isLarge(): boolean {
     const keys = this.#keys;
-    if (this.#changes.length > limits.maxEventsPerPart) return true;
-    let [bytes, reads] = [0, 0];
-    for (const { version } of this.#changes) {
-      const previous = keys.replaced(version);
-      bytes += eventBytes(keys, version, previous);
-      if (previous !== null) reads++;
-    }
-    return bytes > maxWholeRevisionBytes || reads > maxWholeRevisionReads;
+    const versions = this.#changes.slice(0, limits.maxEventsPerPart + 1).map(({ version }) => version);
+    return wholeRevisionBytes(keys, versions, (version) => keys.replaced(version)) === null;
   }
 
   get events(): readonly KeyEvent[] {
@@ -64,6 +58,22 @@ export class LazyEvents implements AppliedEvents {
     this.#events ??= this.#changes.map(({ value, version }) => keyEvent(keys, version, value, keys.replaced(version)));
     return this.#events;
   }
+}
+
+/** Returns the approximate size of a revision's events, or `null` if it is large and must be sent in parts. */
+export function wholeRevisionBytes(
+  keys: VersionStore,
+  versions: readonly Version[],
+  previousOf: (version: Version) => Version | null,
+): number | null {
+  if (versions.length > limits.maxEventsPerPart) return null;
+  let [bytes, reads] = [0, 0];
+  for (const version of versions) {
+    const previous = previousOf(version);
+    bytes += eventBytes(keys, version, previous);
+    if (previous !== null) reads++;
+  }
+  return bytes > maxWholeRevisionBytes || reads > maxWholeRevisionReads ? null : bytes;
 }
 
 /** Returns the approximate size of an event with its previous entry. */

@@ -12,12 +12,12 @@ import {
   type RevisionEvents,
   wireLimits,
 } from '@conclave/protocol';
-import { maxWholeRevisionBytes, maxWholeRevisionReads, overheadBytes } from '../bounds.ts';
+import { overheadBytes } from '../bounds.ts';
 import { allUserKeys, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
-import { eventBytes, keyEvent } from './events.ts';
+import { eventBytes, keyEvent, wholeRevisionBytes } from './events.ts';
 import { checkReadable } from './range.ts';
 import { describeRetention, matchPrefix, oldestReadable } from './retention.ts';
 
@@ -61,14 +61,10 @@ export function* historyPageInSteps(state: State, from: Revision, maxBytes: numb
   for (let position = timeline.find(first); position < timeline.end; ) {
     const revision = keys.revision(timeline.at(position));
     const versions = timeline.versionsOf(revision, position, limits.maxEventsPerPart + 1);
-    const revisionBytes = versions.reduce((sum, version) => sum + eventBytesOf(state, version), 0);
-    const reads = versions.filter((version) => previousOf(state, version) !== null).length;
-    const isLarge =
-      versions.length > limits.maxEventsPerPart ||
-      revisionBytes > maxWholeRevisionBytes ||
-      reads > maxWholeRevisionReads;
+    const revisionBytes = wholeRevisionBytes(keys, versions, (version) => previousOf(state, version));
+    if (revisionBytes === null) return { revisions, next: revision, done: false };
     bytes += revisionBytes;
-    if (isLarge || (bytes > maxBytes && revisions.length > 0)) return { revisions, next: revision, done: false };
+    if (bytes > maxBytes && revisions.length > 0) return { revisions, next: revision, done: false };
     revisions.push(yield* readEvents(state, versions));
     position += versions.length;
   }
@@ -91,7 +87,7 @@ export function* encodeRevisionInSteps(
   let encodedBytes = 0;
   for (let start = 0, end = 0; start < versions.length; start = end) {
     for (let bytes = 0; end < versions.length && end - start < eventsPerPart; end++) {
-      bytes += eventBytesOf(state, versions[end]!);
+      bytes += eventBytes(state.keys, versions[end]!, previousOf(state, versions[end]!));
       if (bytes > bytesPerPart && end > start) break;
     }
     const part = encode(yield* readEvents(state, versions.slice(start, end)));
@@ -123,10 +119,6 @@ function* findVersions({ keys }: State, revision: Revision, spans: readonly Span
     if (position % keysPerStep === 0) yield;
   }
   return versions;
-}
-
-function eventBytesOf(state: State, version: Version): number {
-  return eventBytes(state.keys, version, previousOf(state, version));
 }
 
 /** Returns `null` for a compacted version even if it has not been swept, so that all members agree. */
