@@ -51,7 +51,11 @@ export class RawClient {
   /** Frames that wait in the member's socket while this client does not read. */
   #unread: Uint8Array[] | null = null;
 
-  constructor(member: Member, { credentials = null, ...socket }: Partial<Applicant> = {}) {
+  constructor(
+    member: Member,
+    { credentials = null, ...socket }: Partial<Applicant> = {},
+    sessions: readonly SessionClaim[] = [],
+  ) {
     const unreadBytes = (): number => this.unreadBytes;
     this.#connection = member.connectClient({
       ...socket,
@@ -73,7 +77,7 @@ export class RawClient {
       author: 'test',
       clusterId: null,
       credentials,
-      sessions: [],
+      sessions,
     });
   }
 

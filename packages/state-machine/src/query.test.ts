@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { MachineMember } from '../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../testing/operations.ts';
 import { bytes, plain, plainEvents } from '../testing/plain.ts';
-import { maxWholeRevisionReads } from './bounds.ts';
+import { maxWholeRevisionBytes, maxWholeRevisionReads } from './bounds.ts';
 import { visitsPerStep } from './steps.ts';
 
 const keys = 2 * visitsPerStep + 100;
@@ -103,6 +103,14 @@ test('a compaction restarts an incremental query, or fails it if its revision wa
 test('a revision that replaces many small values is too large for one step, live and in history', () => {
   const member = populatedMember();
   const { isLarge, revision } = member.do(remove(between(keyOf(0), keyOf(maxWholeRevisionReads + 1)))).events!;
+  assert.equal(isLarge, true);
+  assert.deepEqual(member.machine.history(revision, 1e9), { revisions: [], next: revision, done: false });
+});
+
+test('previous values count toward the size of a revision, live and in history', () => {
+  const member = new MachineMember();
+  for (let i = 0; i < 4; i++) member.do(put(keyOf(i), 'x'.repeat(maxWholeRevisionBytes / 4)));
+  const { isLarge, revision } = member.do(remove(everything)).events!;
   assert.equal(isLarge, true);
   assert.deepEqual(member.machine.history(revision, 1e9), { revisions: [], next: revision, done: false });
 });
