@@ -14,6 +14,8 @@ export const itemBytes = {
   responseSlot: 8,
   /** A cached response of a session, or an idempotency key. */
   response: 512,
+  /** Any decoded object, list or field of the access rules. */
+  ruleValue: 64,
   /** An encoded record or deletion that waits for a checkpoint. */
   change: 256,
 } as const;

@@ -1,12 +1,13 @@
-// The memory of the state must depend on its content, and not on its history. These tests add many items and delete
-// all but a few, which reveals any page, bucket or chunk that one remaining item keeps alive.
+// The memory of the state must follow its estimate, whatever its history. A churn adds many items and deletes all but
+// a few, which reveals any page, bucket or chunk that one remaining item keeps alive.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Operation } from '@conclave/protocol';
+import { limits, type Operation } from '@conclave/protocol';
 import { MachineMember } from '../testing/member.ts';
 import { compact, one, put, remove } from '../testing/operations.ts';
+import { maxRulesBytes } from './bounds.ts';
 import { estimateMemory } from './memory.ts';
 import { StateMachine } from './state-machine.ts';
 
@@ -57,14 +58,30 @@ function churn(add: (typeof kinds)[string]): MachineMember {
   return member;
 }
 
-for (const [name, add] of Object.entries(kinds)) {
-  test(`the survivors of a churn of ${name} take at most 1.5 times their estimate`, () => {
-    const member = churn(add);
-    const { historyBytes, liveBytes } = estimateMemory(member.machine.memoryCounts);
-    const withMachine = usedBytes();
-    // The store stays, because it stands for the disk.
-    member.machine = new StateMachine({ values: member.store });
-    const [bytes, estimate] = [withMachine - usedBytes(), liveBytes + historyBytes];
-    assert.ok(bytes < 1.5 * estimate + slackBytes, `the state takes ${bytes} bytes, and its estimate is ${estimate}`);
-  });
+function assertEstimated(member: MachineMember): void {
+  const { historyBytes, liveBytes } = estimateMemory(member.machine.memoryCounts);
+  const withMachine = usedBytes();
+  // The store stays, because it stands for the disk.
+  member.machine = new StateMachine({ values: member.store });
+  const [bytes, estimate] = [withMachine - usedBytes(), liveBytes + historyBytes];
+  assert.ok(bytes < 1.5 * estimate + slackBytes, `the state takes ${bytes} bytes, and its estimate is ${estimate}`);
 }
+
+for (const [name, add] of Object.entries(kinds))
+  test(`the survivors of a churn of ${name} take at most 1.5 times their estimate`, () => assertEstimated(churn(add)));
+
+test('the densest access rules take at most 1.5 times their estimate', () => {
+  const grants = Array.from({ length: limits.maxGrantsPerRole }, (_, i) => ({
+    permission: 'keys read' as const,
+    range: { key: Uint8Array.of(1, i), end: Uint8Array.of(2) },
+  }));
+  const member = new MachineMember();
+  for (let batch = 0, isFull = false; !isFull; batch++) {
+    const roles = Array.from({ length: 16 }, (_, i) => ({ name: `role-${batch}-${i}`, grants }));
+    const changes = roles.map((role) => ({ type: 'roleSet' as const, role }));
+    isFull = member.do({ type: 'rulesSet', changes, ifIndex: null }).response?.type === 'error';
+  }
+  assert.ok(member.machine.rules.encodedListing.length > 0.9 * maxRulesBytes);
+  member.checkpoint();
+  assertEstimated(member);
+});

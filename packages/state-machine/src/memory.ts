@@ -1,5 +1,5 @@
 // Estimates the memory that the state takes. Unlike the size of the heap, the estimate includes no garbage, and falls
-// as soon as data is removed. It leaves out the tables that are small even when full, such as the access rules.
+// as soon as data is removed. It leaves out the tables that are small even when full, such as the quotas.
 import { type Command, type Identity, type Operation, unnumbered } from '@conclave/protocol';
 import { maxCachedResponseBytes, maxIdempotentResponseBytes, unknownFlow } from './bounds.ts';
 import { itemBytes } from './item-bytes.ts';
@@ -7,7 +7,7 @@ import { prepaidResponses } from './sessions/lease.ts';
 import type { State } from './state.ts';
 
 /** The parts of the state that the estimate reads. */
-export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'shares' | 'sweeper'>;
+export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'rules' | 'shares' | 'sweeper'>;
 
 export interface MemoryUse {
   /** Memory of everything that compaction cannot free. */
@@ -16,8 +16,9 @@ export interface MemoryUse {
   readonly historyBytes: number;
 }
 
-export function estimateMemory({ keys, shares }: MemoryCounts): MemoryUse {
-  return { liveBytes: keys.liveBytes + shares.memory.taken, historyBytes: keys.totalBytes - keys.liveBytes };
+export function estimateMemory({ keys, rules, shares }: MemoryCounts): MemoryUse {
+  const liveBytes = keys.liveBytes + shares.memory.taken + rules.current.memoryBytes;
+  return { liveBytes, historyBytes: keys.totalBytes - keys.liveBytes };
 }
 
 /** Returns the client that pays for a command, and the memory of its leases, sessions, locks and cached responses. */

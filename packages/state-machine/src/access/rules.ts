@@ -15,6 +15,7 @@ import { bytes, converted, latin1, list, struct, uint } from '../encoding/fields
 import type { Hash64 } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
+import { itemBytes } from '../item-bytes.ts';
 
 /** One version of the access rules. A change creates a new object, so comparing references detects it. */
 export class AccessRules {
@@ -34,6 +35,8 @@ export class AccessRules {
   readonly #foldedBlocked: ReadonlySet<string>;
   /** Keyed by hash, as a Latin-1 string. */
   readonly tokens: ReadonlyMap<string, TokenDescription>;
+  /** Estimated memory. Many short grants take thirty times their encoded length. */
+  readonly memoryBytes: number;
 
   /** `hashes` has one element for each token in the listing. */
   constructor(encodedListing: Uint8Array, hashes: readonly string[], revokedAt: number) {
@@ -51,6 +54,8 @@ export class AccessRules {
     this.blocked = new Set(listing.blocked);
     this.#foldedBlocked = new Set(listing.blocked.map(foldSubject));
     this.tokens = new Map(listing.tokens.map((token, i) => [hashes[i]!, token]));
+    // Each text exists encoded and as a string, which can have two bytes per character.
+    this.memoryBytes = 3 * encodedListing.length + itemBytes.ruleValue * countValues(listing);
   }
 
   isBlocked(principal: string): boolean {
@@ -61,6 +66,11 @@ export class AccessRules {
   findToken(hash: Uint8Array): TokenDescription | undefined {
     return this.tokens.get(toLatin1(hash));
   }
+}
+
+function countValues(value: unknown): number {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return 1;
+  return Object.values(value).reduce((sum: number, child) => sum + countValues(child), 1);
 }
 
 export function byName<T extends { readonly name: string }>(items: readonly T[]): Map<string, T> {
@@ -82,7 +92,7 @@ const noRules = new AccessRules(
   0,
 );
 
-/** Holds the current access rules. They are small and rarely change, so they are one record, stored on first use. */
+/** Holds the current access rules. They rarely change, so they are one record, stored on first use. */
 export class RulesRecord implements StoredRecord {
   readonly table = 'rules';
   checksum: Hash64 | null = null;
