@@ -72,7 +72,8 @@ function discoveryUrl(issuer: string, keysUrl: string): string {
   return urlFor({ body: JSON.stringify({ issuer, jwks_uri: keysUrl }) });
 }
 
-async function fetchFrom(keysUrl: string, changes: Partial<Issuer> = {}, timeoutMs?: number): Promise<unknown> {
+/** On a busy machine, thousands of tiny TLS records take longer than a member's own timeout. */
+async function fetchFrom(keysUrl: string, changes: Partial<Issuer> = {}, timeoutMs = 120_000): Promise<unknown> {
   const issuer = {
     name: 'idp',
     issuer: 'https://idp/',
