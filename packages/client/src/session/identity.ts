@@ -190,9 +190,8 @@ export class SessionIdentity implements MutationSession {
       this.liveness.lease.confirm(reply.sentMs);
       return reply;
     } catch (error) {
-      // A reader gets no session. Without one, the member names the permission that this mutation lacks.
       if (this.#id === 0 && ConclaveError.is(error, 'PERMISSION_DENIED'))
-        return await this.#exchange.mutate(mutation, options);
+        return await this.#mutateWithoutSession(mutation, options, error);
       if (!ConclaveError.is(error, 'SESSION_EXPIRED') || error.outcome === 'not-applied') throw error;
       throw new ConclaveError('OUTCOME_UNKNOWN', error.message, { outcome: 'unknown', cause: error });
     } finally {
@@ -204,6 +203,20 @@ export class SessionIdentity implements MutationSession {
       if (this.queue.length > 0) this.#exchange.scheduleFlush();
       this.#pendingMutations--;
       this.#closeIfDrained();
+    }
+  }
+
+  /** A reader gets no session. Without one, the member names the permission that the mutation lacks. */
+  async #mutateWithoutSession<T extends string>(
+    mutation: Encoded<T>,
+    options: MutateOptions,
+    denial: ConclaveError,
+  ): Promise<Reply<ResultOf<T>>> {
+    try {
+      return await this.#exchange.mutate(mutation, options);
+    } catch (error) {
+      // If the permission has arrived meanwhile, a mutation that needs a session is invalid.
+      throw ConclaveError.is(error, 'INVALID_ARGUMENT') ? denial : error;
     }
   }
 
