@@ -22,10 +22,12 @@ export class FairQueue<Item> {
     return this.#weight;
   }
 
-  add(source: Source, item: Item): void {
+  /** Adds an item at `position` among those of its source, or else after them. */
+  add(source: Source, item: Item, position?: number): void {
     const queue = this.#sources.get(source);
     if (queue === undefined) this.#sources.set(source, [item]);
-    else queue.push(item);
+    else if (position === undefined) queue.push(item);
+    else queue.splice(position, 0, item);
     this.#length++;
     this.#weight += this.#weightOf(item);
   }

@@ -87,6 +87,20 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
   assert.deepEqual(turns, [42, 42, 16]);
 });
 
+test("the leader's own commands keep their order if Raft has no room for the first ones", () => {
+  const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore);
+  const built: number[] = [];
+  for (const number of [1, 2, 3]) {
+    writes.proposeInternal(() => {
+      built.push(number);
+      return { type: 'retentionApply' };
+    });
+  }
+  for (const max of [2, 1]) for (const { id } of writes.takeProposals(max)) writes.rejected(id, 'overloaded');
+  writes.takeProposals(3);
+  assert.deepEqual(built, [1, 2, 1, 1, 2, 3]);
+});
+
 test('a leader declines what a peer forwards beyond two windows, and still accepts the writes of other peers', () => {
   const sent: PeerMessage[] = [];
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore, (message) => sent.push(message));

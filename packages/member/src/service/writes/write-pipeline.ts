@@ -284,7 +284,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     const { from } = mutation.origin;
     if (reason === 'transferring' || (reason === 'overloaded' && from === 'leader')) {
       // Do not wake the driver: an immediate retry would be rejected again.
-      this.#queue.add(mutation);
+      this.#queue.putBack(mutation);
     } else if (reason === 'overloaded') this.#reject(mutation, 'OVERLOADED');
     else if (from === 'client') this.#enqueue(mutation);
     else this.#decline(mutation, 'NOT_LEADER');

@@ -22,6 +22,8 @@ export class WriteQueue {
   /** The first lane in the map is served next. */
   readonly #lanes = new Map<Lane, FairQueue<Mutation>>();
   readonly #tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>;
+  /** The leader's own commands that were put back since the last `take`. */
+  #commandsPutBack = 0;
 
   constructor(tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>) {
     this.#tuning = tuning;
@@ -35,17 +37,27 @@ export class WriteQueue {
   }
 
   add(mutation: Mutation): void {
+    this.#insert(mutation);
+  }
+
+  /** Returns a write of the last `take`. The leader's own keep their place, because later ones may depend on them. */
+  putBack(mutation: Mutation): void {
+    this.#insert(mutation, mutation.origin.from === 'leader' ? this.#commandsPutBack++ : undefined);
+  }
+
+  #insert(mutation: Mutation, position?: number): void {
     const { origin } = mutation;
     const lane = laneOf(origin);
     const queue = this.#lanes.get(lane) ?? new FairQueue<Mutation>(({ bytes }) => bytes);
     this.#lanes.set(lane, queue);
-    queue.add(origin.from === 'client' ? origin.client : origin.from, mutation);
+    queue.add(origin.from === 'client' ? origin.client : origin.from, mutation, position);
     this.length++;
     this.bytes += mutation.bytes;
   }
 
   /** Takes up to `max` writes and `maxWeight`. The last write may exceed the weight. */
   take(max: number, maxWeight: number, weightOf: (mutation: Mutation) => number): Mutation[] {
+    this.#commandsPutBack = 0;
     const taken: Mutation[] = [];
     const share = Math.ceil(max / this.#lanes.size);
     const shareWeight = maxWeight / this.#lanes.size;
