@@ -40,7 +40,7 @@ export class WriteQueue {
     this.#insert(mutation);
   }
 
-  /** Returns a write of the last `take`. The leader's own keep their place, because later ones may depend on them. */
+  /** Returns a write of the last `take`. The leader's own go before its waiting ones, which may depend on them. */
   putBack(mutation: Mutation): void {
     this.#insert(mutation, mutation.origin.from === 'leader' ? this.#commandsPutBack++ : undefined);
   }
