@@ -215,7 +215,7 @@ export class SessionIdentity implements MutationSession {
     try {
       return await this.#exchange.mutate(mutation, options);
     } catch (error) {
-      // If the permission has arrived meanwhile, a mutation that needs a session is invalid.
+      // If the permission was granted between the two attempts, a lock request fails for lack of a session instead.
       throw ConclaveError.is(error, 'INVALID_ARGUMENT') ? denial : error;
     }
   }

@@ -35,7 +35,7 @@ export class AccessRules {
   readonly #foldedBlocked: ReadonlySet<string>;
   /** Keyed by hash, as a Latin-1 string. */
   readonly tokens: ReadonlyMap<string, TokenDescription>;
-  /** Estimated memory. Many short grants take thirty times their encoded length. */
+  /** Estimated memory. Rules made of short grants take up to thirty times their encoded length. */
   readonly memoryBytes: number;
 
   /** `hashes` has one element for each token in the listing. */

@@ -40,7 +40,7 @@ export class WriteQueue {
     this.#insert(mutation);
   }
 
-  /** Returns a write of the last `take`. The leader's own go before its waiting ones, which may depend on them. */
+  /** Requeues a write from the last `take`. The leader's commands stay in order, because later ones depend on them. */
   putBack(mutation: Mutation): void {
     this.#insert(mutation, mutation.origin.from === 'leader' ? this.#commandsPutBack++ : undefined);
   }
