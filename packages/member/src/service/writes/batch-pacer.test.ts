@@ -62,18 +62,31 @@ test('lingering times out, and the missing clients are not awaited again', () =>
   assert.equal(pacer.isDue(1, 0), true);
 });
 
-for (const [writes, holdMs, lingerMs] of [
-  [32, 32 * hold.perWriteMs, 32 * linger.perWriteMs],
-  [1_000, hold.maxMs, linger.maxMs],
+for (const [writes, holdMs] of [
+  [busy, busy * hold.perWriteMs],
+  [1_000, hold.maxMs],
 ] as const) {
-  test(`after a batch of ${writes} writes, the pacer holds for ${holdMs} ms and lingers for ${lingerMs} ms`, () => {
-    const [holding, lingering] = [proposing(writes), proposing(writes)];
-    lingering.pacer.appliedUpTo(first, 0);
-    for (const { pacer, scheduler } of [holding, lingering]) {
-      assert.equal(pacer.isDue(1, 0), false);
-      scheduler.runUntil(2 * hold.maxMs);
-    }
-    assert.deepEqual([holding.wakes, lingering.wakes], [[holdMs], [lingerMs]]);
+  test(`a batch of ${writes} writes holds back the next one for ${holdMs} ms`, () => {
+    const { pacer, scheduler, wakes } = proposing(writes);
+    assert.equal(pacer.isDue(1, 0), false);
+    scheduler.runUntil(2 * hold.maxMs);
+    assert.deepEqual(wakes, [holdMs]);
+  });
+}
+
+for (const [writes, tookMs, lingerMs] of [
+  [32, 100, 32 * linger.perWriteMs],
+  [1_000, 100, linger.maxMs],
+  [1_000, 3, 3],
+  [1_000, 0, linger.minMs],
+] as const) {
+  test(`after a batch of ${writes} writes that took ${tookMs} ms, the pacer lingers for ${lingerMs} ms`, () => {
+    const { pacer, scheduler, wakes } = proposing(writes);
+    scheduler.runUntil(tookMs);
+    pacer.appliedUpTo(first, 0);
+    assert.equal(pacer.isDue(1, 0), false);
+    scheduler.runUntil(tookMs + 2 * linger.maxMs);
+    assert.deepEqual(wakes, [tookMs + lingerMs]);
   });
 }
 

@@ -25,8 +25,9 @@ interface WaitTime {
  *          in flight               response write again
  * ```
  *
- * Both waits grow with the batch, because members and clients need longer to process it. A full batch never waits, and
- * neither does a sole client that awaits each write.
+ * Both waits grow with the batch, because members and clients need longer to process it. The linger is also limited to
+ * the time that the batch took, so it is long only where batches are expensive. A full batch never waits, and neither
+ * does a sole client that awaits each write.
  */
 export class BatchPacer {
   readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers' | 'tuning'>;
@@ -34,6 +35,7 @@ export class BatchPacer {
   /** The last entry of the batch in flight, or `null` if there is none. */
   #lastIndex: Index | null = null;
   #inFlightWrites = 0;
+  #proposedMs = 0;
   /** The current wait ends at this time, or when this many writes are queued. */
   #untilMs = Number.NEGATIVE_INFINITY;
   #awaitedWrites = 0;
@@ -63,6 +65,7 @@ export class BatchPacer {
   proposed(index: Index, writes: number): void {
     this.#lastIndex = index;
     this.#inFlightWrites += writes;
+    this.#proposedMs = this.#context.clock.nowMs();
     this.#wait(waitTimeMs(this.#context.tuning.batchHold, this.#inFlightWrites), Number.POSITIVE_INFINITY);
   }
 
@@ -70,7 +73,8 @@ export class BatchPacer {
   appliedUpTo(index: Index, queuedWrites: number): void {
     if (this.#lastIndex === null || index < this.#lastIndex) return;
     const expected = this.#inFlightWrites + queuedWrites;
-    const lingerMs = waitTimeMs(this.#context.tuning.batchLinger, this.#inFlightWrites);
+    const tookMs = this.#context.clock.nowMs() - this.#proposedMs;
+    const lingerMs = waitTimeMs(this.#context.tuning.batchLinger, this.#inFlightWrites, tookMs);
     this.reset();
     if (expected >= bounds.minLingerWrites) this.#wait(lingerMs, awaitedShare * expected);
     if (queuedWrites > 0) this.#wake();
@@ -91,6 +95,6 @@ export class BatchPacer {
   }
 }
 
-function waitTimeMs({ maxMs, minMs, perWriteMs }: WaitTime, writes: number): number {
-  return Math.min(Math.max(minMs, writes * perWriteMs), maxMs);
+function waitTimeMs({ maxMs, minMs, perWriteMs }: WaitTime, writes: number, limitMs = maxMs): number {
+  return Math.max(minMs, Math.min(writes * perWriteMs, maxMs, limitMs));
 }
