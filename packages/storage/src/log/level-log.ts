@@ -141,7 +141,9 @@ export class LevelLog implements LogStore {
     const previousMeta =
       snapshot === null || generation === null ? this.#meta : this.#metaAfterSnapshot(snapshot, generation);
     const chainAtBase =
-      base.index === previousMeta.base.index ? previousMeta.chainAtBase : await chainAt(this.#level, base);
+      base.index === previousMeta.base.index
+        ? previousMeta.chainAtBase
+        : await chainAt(this.#level, this.#records, base);
     const truncation = isAppendOnly(write, previousMeta)
       ? noTruncation(previousMeta)
       : await this.#planTruncation(write, previousMeta);

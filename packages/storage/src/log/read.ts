@@ -46,6 +46,13 @@ export async function recordAtOrBefore(level: Level, index: Index, snapshot?: Sn
   return pair === undefined ? null : decodeRecord(...pair);
 }
 
+/** Returns the record that starts with entry `first`, or `null`. Unlike a search, it reads no other record. */
+export async function readRecord(level: Level, first: Index): Promise<StoredRecord | null> {
+  const key = recordKey(first);
+  const value = await level.get(key, { fillCache: false });
+  return value === undefined ? null : decodeRecord(key, value);
+}
+
 function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
   const first = parseRecordKey(key);
   if (first === null) throw corrupt(`unexpected key ${asBuffer(key).toString('hex')}`);

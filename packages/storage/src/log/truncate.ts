@@ -2,7 +2,7 @@ import type { Index, LogPosition } from '@conclave/core';
 import type { Level } from '../leveldb/open-level.ts';
 import { StorageError } from '../storage-error.ts';
 import type { LogMeta } from './meta.ts';
-import { missingEntry, recordAtOrBefore } from './read.ts';
+import { missingEntry, readRecord, recordAtOrBefore } from './read.ts';
 import { cutRecord, type PackedRecord } from './record.ts';
 
 export interface Truncation {
@@ -36,8 +36,9 @@ export function takeRecordsPast(records: RecordIndex, base: Index): Index[] {
 }
 
 /** Reads the CRC of the entry that is about to become the base, and verifies its term. */
-export async function chainAt(level: Level, base: LogPosition): Promise<number> {
-  const record = await recordAtOrBefore(level, base.index);
+export async function chainAt(level: Level, records: RecordIndex, base: LogPosition): Promise<number> {
+  const first = records.atOrBefore(base.index);
+  const record = first === null ? null : await readRecord(level, first);
   const position = record === null ? -1 : base.index - record.first;
   const entry = record?.entries[position];
   if (record === null || entry === undefined) throw missingEntry(base.index);
