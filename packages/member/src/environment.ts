@@ -108,6 +108,7 @@ export interface PeerTransport {
 
 /** A message-oriented connection to one client. */
 export interface ClientSocket {
+  /** Other sockets can get the same frame, so nobody may modify it. */
   send(frame: Uint8Array): void;
   /** Bytes in the send buffer. */
   readonly bufferedBytes: number;

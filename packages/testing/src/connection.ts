@@ -107,7 +107,8 @@ export class MemorySocket implements Socket {
         this.#bufferedBytes += frame.length;
         this.#toClient(() => {
           this.#bufferedBytes -= frame.length;
-          this.#events.received(frame);
+          // Clients can get the same frame, and an application may change a value that is a view of it.
+          this.#events.received(frame.slice());
         }, frame);
       },
       pause: () => {

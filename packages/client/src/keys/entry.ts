@@ -21,7 +21,10 @@ export interface KeyEntry {
 
 /** A key with its value and metadata at one revision. */
 export interface Entry extends KeyEntry {
-  /** The values of a large list can share a buffer. To keep only a few of them for long, copy them with `slice()`. */
+  /**
+   * Can be a view of a larger buffer, and watches of the same key can share it. Copy it with `slice()` to modify or
+   * transfer it, or to keep only a few values of a large list for long.
+   */
   readonly value: Uint8Array;
   /** Decodes the value as UTF-8. */
   text(): string;
@@ -75,16 +78,19 @@ class EntryView implements Entry {
 
 makeLoggable(EntryView.prototype);
 
-export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {
-  return new EntryView(keyValue, space, false);
-}
+/** Below these sizes, a copy costs little. */
+const minSharedBytes = { value: 16_384, page: 262_144 };
 
-/** The values of a page with this much data make up most of their frame. */
-const minSharedBytes = 262_144;
+/** A large value that is most of its frame stays a view, because every 64 MB of copies cause a full collection. */
+export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {
+  const { value } = keyValue;
+  const isLarge = value !== null && value.length >= minSharedBytes.value;
+  return new EntryView(keyValue, space, isLarge && 2 * value.length > value.buffer.byteLength);
+}
 
 /** The values of a large page stay views of their frame, because a buffer for each would double the cost of a list. */
 export function toPage(keyValues: readonly KeyValue[], space: KeySpace): Entry[] {
-  const isShared = keyValues.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) >= minSharedBytes;
+  const isShared = keyValues.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) >= minSharedBytes.page;
   return keyValues.map((keyValue) => new EntryView(keyValue, space, isShared));
 }
 

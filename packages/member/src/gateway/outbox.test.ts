@@ -4,6 +4,7 @@ import {
   decodeMemberFrame,
   type KeepaliveResponse,
   ProtocolError,
+  type WatchEvents,
   type WatchProgress,
   wireLimits,
 } from '@conclave/protocol';
@@ -65,6 +66,29 @@ test('all messages of one turn are sent in one frame, in order', () => {
   turn();
   assert.equal(frames.length, 1);
   assert.deepEqual(decodeMemberFrame(frames[0] as Uint8Array), [progress(1), progress(2), progress(3)]);
+});
+
+test('a large event is encoded once for the clients whose watches have the same IDs', () => {
+  const world = new AdmissionWorld();
+  const { pools, throttle } = world.admission;
+  const services = { flusher: new OutboxFlusher(world.clock, world.timers), throttle };
+  const event = { type: 'watchEvents', watches: [1], more: false, bytes: new Uint8Array(50_000).fill(1) } as const;
+  const messages: readonly WatchEvents[] = [
+    event,
+    { ...event, watches: [2] },
+    { ...event, watches: [1] },
+    { ...event, more: true },
+    { ...event, bytes: new Uint8Array(50_000).fill(2) },
+  ];
+  const sockets = messages.map((message) => {
+    const socket = new Socket();
+    new Outbox(services, socket, pools.output.open(world.flow())).add(message);
+    return socket;
+  });
+  world.turn();
+  const frames = sockets.flatMap((socket) => socket.frames);
+  assert.deepEqual(frames.flatMap(decodeMemberFrame), messages);
+  assert.equal(frames[2], frames[0]);
 });
 
 test('a very large turn is split into frames within the limits, and loses no message', () => {

@@ -3,6 +3,7 @@ import {
   encodeResultMessage,
   joinFrames,
   type MemberMessage,
+  type WatchEvents,
   wireLimits,
 } from '@conclave/protocol';
 import { costMs } from '../admission/cost.ts';
@@ -19,6 +20,11 @@ const frameHeaderBytes = 3;
 
 /** Memory of the objects around each frame that waits in the socket. */
 const bufferedFrameBytes = 512;
+
+/** Smaller events are cheaper to encode again than to look up. */
+const minSharedEventBytes = 4_096;
+
+type Outgoing = Exclude<MemberMessage, { type: 'result' }> | Reply;
 
 export interface OutboxServices {
   readonly flusher: OutboxFlusher;
@@ -58,15 +64,21 @@ export class Outbox {
   }
 
   /** Encodes the message immediately, so that frame sizes are exact and an encoding error reaches the caller. */
-  add(message: Exclude<MemberMessage, { type: 'result' }> | Reply): void {
+  add(message: Outgoing): void {
     if (this.#isClosed) return;
-    const bytes = message.type === 'result' ? encodeResultMessage(message) : encodeMemberMessage(message);
+    const bytes = this.#encode(message);
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
     if (isFull || this.#bytes + bytes.length > bounds.clientFrameBytes - frameHeaderBytes) this.flush();
     if (this.#messages.push(bytes) === 1) this.#services.flusher.add(this);
     this.#bytes += bytes.length;
     this.#output.add(bytes.length);
     if (message.type !== 'watchEvents') this.#chargedBytes += bytes.length;
+  }
+
+  #encode(message: Outgoing): Uint8Array {
+    if (message.type === 'result') return encodeResultMessage(message);
+    const isShared = message.type === 'watchEvents' && message.bytes.length >= minSharedEventBytes;
+    return isShared ? this.#services.flusher.encodeOnce(message) : encodeMemberMessage(message);
   }
 
   flush(): void {
@@ -127,6 +139,8 @@ export class OutboxFlusher implements Corkable {
   #waiting: Outbox[] = [];
   /** True if a flush is scheduled or the turn will end with one. */
   #isFlushPending = false;
+  /** The events that were last encoded in this turn, and their message for each list of watches. */
+  #encoded: { readonly bytes: Uint8Array; readonly messages: Map<string, Uint8Array> } | null = null;
 
   constructor(clock: Clock, timers: Timers) {
     this.#clock = clock;
@@ -141,12 +155,23 @@ export class OutboxFlusher implements Corkable {
     this.#timers.soon(() => this.uncork());
   }
 
+  /** Returns the same bytes for all clients whose watches have the same IDs, as do the instances of an application. */
+  encodeOnce(message: WatchEvents): Uint8Array {
+    const { bytes, more, watches } = message;
+    if (this.#encoded?.bytes !== bytes) this.#encoded = { bytes, messages: new Map() };
+    const key = `${more} ${watches.join()}`;
+    const encoded = this.#encoded.messages.get(key) ?? encodeMemberMessage(message);
+    this.#encoded.messages.set(key, encoded);
+    return encoded;
+  }
+
   cork(): void {
     this.#isFlushPending = true;
   }
 
   uncork(): void {
     this.#isFlushPending = false;
+    this.#encoded = null;
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
     this.#waiting = [];
