@@ -107,7 +107,7 @@ export class ClientConnection {
       this.activity.count();
     const traced = this.#traced;
     const traceparent = traced !== null && 'id' in message && message.id === traced.id ? traced.traceparent : null;
-    const envelope = { bytes, arrivedMs, traceparent, borrowsReply: true, respond: this.#reply };
+    const envelope = { bytes, arrivedMs, traceparent, isDecoded: true, borrowsReply: true, respond: this.#reply };
     this.#services.service.submit(this.client, message, envelope);
   }
 

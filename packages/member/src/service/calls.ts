@@ -46,6 +46,8 @@ export interface Envelope {
   readonly arrivedMs?: number | null;
   /** W3C trace context. */
   readonly traceparent?: string | null;
+  /** Set this if the protocol's decoder has produced the call, which then needs no second check against the schema. */
+  readonly isDecoded?: boolean;
   /** Set this if `respond` encodes the reply at once. Its values are then not copied out of the cache. */
   readonly borrowsReply?: boolean;
   /** Receives the reply, possibly before `submit` returns. If it throws, it next gets that error. */

@@ -152,7 +152,7 @@ export class RequestService implements Component {
    * Serves one call. A call with an ID gets exactly one reply, unless the client closes first.
    *
    * The call is checked against the protocol's schema here, so no transport can pass on a value that the log or a
-   * peer would reject.
+   * peer would reject. Only a call that `isDecoded` has passed that check already.
    */
   submit(client: ServiceClient, call: Call, envelope: Envelope): void {
     if (client.state === 'new') throw new Error(`${call.type} was submitted on a client that is not authenticated`);
@@ -161,7 +161,7 @@ export class RequestService implements Component {
 
   #serve(request: Request, call: Call): void {
     try {
-      checkClientMessage(call);
+      if (request.envelope.isDecoded !== true) checkClientMessage(call);
       const operation = this.#decodeOperation(request, call);
       if (!this.#authorizer.allows(request, call, operation)) return;
       const { dispute } = this.#divergence;

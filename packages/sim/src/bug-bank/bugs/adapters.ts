@@ -57,7 +57,13 @@ const planted: readonly Bug[] = [
     name: 'http-call-not-checked',
     what: 'a reason that starts with a byte order mark reaches a codec that rejects it',
     seenIn: 'Conclave, where one HTTP write stopped every new leader',
-    edits: [{ file: 'member/src/service/request-service.ts', find: '      checkClientMessage(call);\n', replace: '' }],
+    edits: [
+      {
+        file: 'member/src/service/request-service.ts',
+        find: 'request.envelope.isDecoded !== true',
+        replace: 'request.envelope.isDecoded === false',
+      },
+    ],
   },
 ];
 
