@@ -190,15 +190,15 @@ class GrpcCall implements Wire {
   }
 }
 
-/** Removes up to `maxBytes` from `queue`, whose last element comes first, and returns a copy of them. */
-function takeBytes(queue: Uint8Array[], maxBytes: number): Buffer {
+/** Removes up to `maxBytes` from `queue`, whose last element comes first, and returns them. */
+function takeBytes(queue: Uint8Array[], maxBytes: number): Uint8Array {
   const parts: Uint8Array[] = [];
   for (let room = maxBytes; room > 0 && queue.length > 0; room -= parts.at(-1)!.length) {
     const piece = queue.pop()!;
     if (piece.length > room) queue.push(piece.subarray(room));
     parts.push(piece.length > room ? piece.subarray(0, room) : piece);
   }
-  return Buffer.concat(parts);
+  return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
 }
 
 /** HTTP/2 limits this to `maxMetadataBytes` itself, but only after the client has acknowledged that setting. */

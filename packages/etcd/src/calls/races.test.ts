@@ -32,6 +32,8 @@ function callWith(replies: object[], overrides: Partial<Call> = {}): Call {
     // The adapter empties a page once it has read it.
     return 'entries' in next ? { ...next, entries: [...(next.entries as KeyValue[])] } : next;
   };
+  const query = async (operation: ClientOperation, _: object, render = (result: object) => result): Promise<object> =>
+    render(await reply(operation));
   const inTurn = async (_: number, work: () => unknown): Promise<unknown> => work();
   const header = (at = 0): object => ({ revision: at });
   const cluster = { quotas: { txnOps: 128 } };
@@ -39,10 +41,11 @@ function callWith(replies: object[], overrides: Partial<Call> = {}): Call {
   return {
     cluster,
     revision,
-    query: reply,
+    query,
     mutate: reply,
     inTurn,
     header,
+    holdResult: () => {},
     reserve: () => {},
     keep: () => {},
     ...overrides,

@@ -1,11 +1,13 @@
 // The Range call. The member returns pages in key order, so the adapter joins, filters and sorts them.
 import { type CallOf, entryOverheadBytes, sizeOfEntries, sizeOfEntry } from '@conclave/member';
 import {
+  type Consistency,
   type KeyValue as Entry,
   limits,
   ProtocolError,
   type Range,
   type RangeResult,
+  type Revision,
   rangeQuery,
 } from '@conclave/protocol';
 import type { Call, Encoded, UnaryHandler } from '../call.ts';
@@ -14,10 +16,14 @@ import { type OperationHeader, type RangeRequest, type RangeResponse, sortOrders
 import { errors } from '../status.ts';
 import { noBytes, successor, toKeyRange, toKeyValue } from './keys.ts';
 
-/** A response with more entries waits for the client's turn to be encoded. */
-const maxImmediateEntries = 64;
-
 const responseType = messageType('etcdserverpb.RangeResponse');
+
+interface EncodedPage extends Pick<RangeResult, 'count' | 'more' | 'revision'> {
+  /** The entries, as the field `kvs` of a response. */
+  readonly piece: Uint8Array;
+  readonly entryCount: number;
+  readonly lastKey: Uint8Array | undefined;
+}
 
 type Comparator = (a: Entry, b: Entry) => number;
 
@@ -34,11 +40,18 @@ export const range: UnaryHandler<RangeRequest, RangeResponse> = async (call, req
   checkRange(request);
   const query = toRangeQuery(request);
   const consistency = request.serializable ? 'local' : 'linearizable';
-  const first = await call.query(query, { consistency, first: toFirst(request) });
-  const header = call.header(query.revision === null ? first.revision : undefined);
-  if (first.entries.length <= maxImmediateEntries && isComplete(request, first))
-    return toRangeResponse(call, header, first);
-  return encodeRange(call, request, header, query, first);
+  const headerAt = (revision: Revision): OperationHeader => call.header(query.revision === null ? revision : undefined);
+  if (needsAllEntries(request)) {
+    const page = await call.query(query, { consistency });
+    const pages = readPages(call, query, page);
+    return retriableIfCompacted(request, encodeSorted(call, request, headerAt(page.revision), pages));
+  }
+  const first = await readEncoded(call, request, query, consistency);
+  const { count, entryCount, more, piece, revision } = first;
+  const header = headerAt(revision);
+  // One page is written at once, so it counts as output and needs none of the memory for lists.
+  if (!more || entryCount === request.limit) return [responseType.encode({ header, more, count }), piece];
+  return retriableIfCompacted(request, joinPages(call, request, header, query, first));
 };
 
 export function checkRange({ key, sort_order, sort_target }: RangeRequest): void {
@@ -47,9 +60,14 @@ export function checkRange({ key, sort_order, sort_target }: RangeRequest): void
     throw errors.invalidSortOption;
 }
 
-/** Returns whether the adapter must see every key in the range before it can respond. */
+/** Returns whether every key in the range must be seen before the first one of the response is known. */
 export function needsSorting(request: RangeRequest): boolean {
   return !request.count_only && (hasFilter(request) || request.sort_target !== sortTargets.key);
+}
+
+/** Returns whether the adapter must sort the range itself. */
+function needsAllEntries(request: RangeRequest): boolean {
+  return needsSorting(request) && toFirst(request) === undefined;
 }
 
 export function hasFilter(request: RangeRequest): boolean {
@@ -94,33 +112,60 @@ export function toRangeResponse(call: Call, header: OperationHeader, result: Ran
   return { header, kvs: entries.map((entry) => toKeyValue(call, entry)), more, count };
 }
 
-/** Reads a range of any size. Without `first`, this member must have reached the revision of `query`. */
+/** Reads a range of any size. This member must have reached the revision of `query`. */
 export async function encodeRange(
   call: Call,
   request: RangeRequest,
   header: OperationHeader,
   query: Range,
-  first?: RangeResult,
 ): Promise<Encoded> {
-  try {
-    if (toFirst(request) !== undefined) {
-      const { count, entries, more } =
-        first ?? (await call.query(query, { consistency: 'local', first: toFirst(request) }));
-      return [responseType.encode({ header, more, count }), await encodeEntries(call, request, entries)];
-    }
-    if (needsSorting(request)) return await encodeSorted(call, request, header, readPages(call, query, first));
-    const pieces: Uint8Array[] = [];
-    const summary = { header, more: false, count: 0 };
-    for await (const { count, entries, more } of readPages(call, query, first, limitOf(request))) {
-      if (pieces.length === 0) summary.count = count;
-      summary.more = more;
-      pieces.push(await encodeEntries(call, request, entries));
-    }
-    return [responseType.encode(summary), ...pieces];
-  } catch (error) {
-    // The client asked for the latest revision, so another attempt can succeed.
+  const pieces = needsAllEntries(request)
+    ? encodeSorted(call, request, header, readPages(call, query))
+    : readEncoded(call, request, query, 'local').then((first) => joinPages(call, request, header, query, first));
+  return retriableIfCompacted(request, pieces);
+}
+
+/** If the client asked for the latest revision, another attempt can succeed. */
+async function retriableIfCompacted(request: RangeRequest, pieces: Promise<Encoded>): Promise<Encoded> {
+  return pieces.catch((error: unknown) => {
     throw request.revision <= 0 && isCompacted(error) ? errors.timedOut : error;
+  });
+}
+
+/** Encodes a page as it is read, so that its values need not be copied out of the cache first. */
+function readEncoded(call: Call, request: RangeRequest, query: Range, consistency: Consistency): Promise<EncodedPage> {
+  return call.query(query, { consistency, first: toFirst(request) }, ({ count, entries, more, revision }) => {
+    const piece = encodeEntries(call, request, entries);
+    call.holdResult(piece.length);
+    return { count, more, revision, piece, entryCount: entries.length, lastKey: entries.at(-1)?.key };
+  });
+}
+
+/** Reads the pages after `first`, at the same revision. */
+async function joinPages(
+  call: Call,
+  request: RangeRequest,
+  header: OperationHeader,
+  query: Range,
+  first: EncodedPage,
+): Promise<Encoded> {
+  const pieces: Uint8Array[] = [];
+  for (let page = first, left = limitOf(request); ; ) {
+    const { entryCount, lastKey, more, piece, revision } = page;
+    call.reserve(piece.length);
+    pieces.push(piece);
+    left -= entryCount;
+    if (!more || left === 0 || lastKey === undefined)
+      return [responseType.encode({ header, more, count: first.count }), ...pieces];
+    page = await readEncoded(call, request, queryAfter(query, lastKey, revision, left), 'local');
   }
+}
+
+/** Returns the query for the next `limit` entries after `lastKey`. */
+function queryAfter(query: Range, lastKey: Uint8Array, revision: Revision, limit: number): Range {
+  const { end, key } = query.range;
+  const rest = query.order === 'ascending' ? { key: successor(lastKey), end } : { key, end: lastKey };
+  return { ...query, range: rest, revision, limit: Math.min(limit, limits.maxRangeEntries) };
 }
 
 /** Empties a page. A suspended function keeps its variables, so thousands of waiting calls would each keep one. */
@@ -135,7 +180,6 @@ export async function* readPages(
   first?: RangeResult,
   limit: number = Infinity,
 ): AsyncGenerator<RangeResult> {
-  const { end, key } = query.range;
   let page = first ?? (await call.query(query, { consistency: 'local' }));
   for (let left = limit; ; ) {
     left -= page.entries.length;
@@ -143,9 +187,7 @@ export async function* readPages(
     yield page;
     discard(page);
     if (!page.more || left === 0 || last === undefined) return;
-    const rest = query.order === 'ascending' ? { key: successor(last), end } : { key, end: last };
-    const next = { ...query, range: rest, revision: page.revision, limit: Math.min(left, limits.maxRangeEntries) };
-    page = await call.query(next, { consistency: 'local' });
+    page = await call.query(queryAfter(query, last, page.revision, left), { consistency: 'local' });
   }
 }
 
@@ -191,7 +233,10 @@ export async function encodeSorted(
   const pieces = [responseType.encode({ ...summary, more: matches > limit })];
   for (let start = 0, end = 0; start < kept.length; start = end) {
     for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes; ) bytes += sizeOfEntry(kept[end++]!);
-    pieces.push(await encodeEntries(call, request, kept.slice(start, end)));
+    const entries = kept.slice(start, end);
+    const piece = await call.inTurn(sizeOfEntries(entries), () => encodeEntries(call, request, entries));
+    call.reserve(piece.length);
+    pieces.push(piece);
   }
   return pieces;
 }
@@ -200,11 +245,9 @@ export function isCompacted(error: unknown): boolean {
   return error instanceof ProtocolError && error.code === 'COMPACTED';
 }
 
-async function encodeEntries(call: Call, { keys_only }: RangeRequest, entries: readonly Entry[]): Promise<Uint8Array> {
+function encodeEntries(call: Call, { keys_only }: RangeRequest, entries: readonly Entry[]): Uint8Array {
   const translate = (entry: Entry): object => toKeyValue(call, keys_only ? { ...entry, value: null } : entry);
-  const piece = await call.inTurn(sizeOfEntries(entries), () => responseType.encode({ kvs: entries.map(translate) }));
-  call.reserve(piece.length);
-  return piece;
+  return responseType.encode({ kvs: entries.map(translate) });
 }
 
 function passesFilters(request: RangeRequest, { createRevision, modRevision }: Entry): boolean {

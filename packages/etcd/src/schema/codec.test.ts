@@ -63,6 +63,16 @@ test('a request that is truncated, too deep or has too many fields is refused', 
   );
 });
 
+test('an encoded message is independent of the next one, and of one that has failed', () => {
+  const type = messageType('etcdserverpb.RangeResponse');
+  const encode = (key: unknown): Uint8Array => type.encode({ kvs: [{ key: Buffer.from('a') }, { key }] });
+  const first = encode(Buffer.from('b'));
+  const expected = Buffer.from(first);
+  encode(Buffer.from('c'));
+  assert.throws(() => encode(Object.defineProperty({}, 'length', { get: () => assert.fail() })));
+  assert.deepEqual([first, encode(Buffer.from('b'))], [expected, expected]);
+});
+
 test('calls have the JSON paths of etcd', () => {
   assert.deepEqual(rpc('/etcdserverpb.KV/Compact').jsonPaths, ['/v3/kv/compaction']);
   assert.deepEqual(rpc('/etcdserverpb.Lease/LeaseRevoke').jsonPaths, ['/v3/lease/revoke', '/v3/kv/lease/revoke']);

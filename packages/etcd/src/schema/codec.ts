@@ -102,6 +102,20 @@ function setDefaults(type: protobuf.Type): void {
   } as unknown as protobuf.Type['ctor'];
 }
 
+/** A writer that has grown for a larger message is dropped. */
+const maxReusedBytes = 2_097_152;
+/** `null` after a large message or a failure, which leaves the writer in the middle of a field. */
+let idleWriter: protobuf.Writer | null = null;
+
+/** Reuses a writer, because a new one starts small, and copies its output each time it doubles. */
+function encode(definition: protobuf.Type, message: object): Uint8Array {
+  const writer = idleWriter ?? protobuf.Writer.create();
+  idleWriter = null;
+  const bytes = definition.encode(message, writer).finish();
+  if (bytes.length <= maxReusedBytes) idleWriter = writer.reset();
+  return bytes;
+}
+
 function createMessageType(definition: protobuf.Type): MessageType {
   setDefaults(definition);
   const defaultMaxFields = isRequest(definition) ? maxRequestFields : Infinity;
@@ -118,7 +132,7 @@ function createMessageType(definition: protobuf.Type): MessageType {
         throw new StatusError(codes.internal, `grpc: error unmarshalling request: ${(error as Error).message}`);
       }
     },
-    encode: (message) => definition.encode(message).finish(),
+    encode: (message) => encode(definition, message),
   };
 }
 

@@ -37,8 +37,8 @@ export class AsyncClient {
     return this.#lastId;
   }
 
-  submit(call: Call, respond: (reply: Reply) => void = () => {}): void {
-    this.member.service.submit(this.client, call, { bytes: sizeOfCall(call), respond });
+  submit(call: Call, respond: (reply: Reply) => void = () => {}, borrowsReply = false): void {
+    this.member.service.submit(this.client, call, { bytes: sizeOfCall(call), borrowsReply, respond });
   }
 
   /** Returns the ID for a new watch. Throws at the limit of watches, beyond which the member would end the client. */

@@ -19,7 +19,10 @@ import { sizeOfResult } from './result-size.ts';
 
 type ResultOf<Operation extends ClientOperation> = Extract<Result, { readonly type: Operation['type'] }>;
 
-/** Converts a result in the client's turn. It must count a large return value as the client's `output`. */
+/**
+ * Converts a result in the client's turn. It must count a large return value as the client's `output`, and must not
+ * keep the values of entries, which may be views of the cache.
+ */
 type Render<Operation extends ClientOperation, T> = (result: ResultOf<Operation>) => T;
 
 interface ReplyTypes {
@@ -91,8 +94,9 @@ export class RequestScope {
     { consistency, first }: Pick<QueryCall, 'consistency' | 'first'>,
     render?: Render<Query, T>,
   ): Promise<NoInfer<T>> {
-    const fields = { consistency, first, minRevision: 0, deadlineMs: this.timeoutMs(consistency) };
-    return this.#request('query', { ...fields, operation: encode(query) }, (reply) => this.#accept(reply, render));
+    const deadlineMs = this.timeoutMs(consistency);
+    const fields = { consistency, first, minRevision: 0, deadlineMs, operation: encode(query) };
+    return this.#request('query', fields, (reply) => this.#accept(reply, render), render !== undefined);
   }
 
   /** Sends a write once. Only an `identity` makes it safe for the client to send it again. */
@@ -125,32 +129,36 @@ export class RequestScope {
     type: Type,
     fields: FieldsOf<Type>,
     accept: (reply: ReplyTo<Type>) => T,
+    borrowsReply = false,
   ): Promise<T> {
     const isWrite = type === 'mutate' || type === 'sessionOpen';
     return this.unlessEnded((resolve, reject) => {
       if (isWrite) this.writes++;
-      this.#shared.submit({ ...fields, type, id: this.#shared.nextId() } as Call, (reply) => {
+      const respond = (reply: Reply): void => {
         // If `accept` throws, the service calls this function again with that error.
         if (reply.type !== 'error') return resolve(accept(reply as ReplyTo<Type>));
         if (isWrite && reply.error.outcome === 'not-applied') this.writes--;
         reject(fromErrorBody(reply.error));
-      });
+      };
+      this.#shared.submit({ ...fields, type, id: this.#shared.nextId() } as Call, respond, borrowsReply);
     });
   }
 
-  /**
-   * Without `render`, a large result counts as output until its handler has run, along with the task that it starts.
-   * Otherwise the member would see room for the results of all waiting reads, and produce them before it encodes one.
-   */
   #accept<T>({ result }: ResultReply, render: ((result: never) => T) | undefined): T {
     if (render !== undefined) return render(result as never);
-    const bytes = sizeOfResult(result);
-    if (bytes > admissionLimits.smallBytes) {
-      this.client.output.add(bytes);
-      this.#resultBytes += bytes;
-      this.member.timers.soon(() => this.#releaseResults());
-    }
+    this.holdResult(sizeOfResult(result));
     return result as T;
+  }
+
+  /**
+   * Counts a large result as output until its handler has run, along with the task that it starts. Otherwise the member
+   * would see room for the results of all waiting reads, and produce them before it sends one.
+   */
+  holdResult(bytes: number): void {
+    if (bytes <= admissionLimits.smallBytes) return;
+    this.client.output.add(bytes);
+    this.#resultBytes += bytes;
+    this.member.timers.soon(() => this.#releaseResults());
   }
 
   #releaseResults(): void {
