@@ -108,7 +108,7 @@ export interface PeerTransport {
 
 /** A message-oriented connection to one client. */
 export interface ClientSocket {
-  /** Other sockets can get the same frame, so nobody may modify it. */
+  /** Must not modify `frame`, because the member may send the same buffer to other clients. */
   send(frame: Uint8Array): void;
   /** Bytes in the send buffer. */
   readonly bufferedBytes: number;

@@ -155,7 +155,7 @@ export class OutboxFlusher implements Corkable {
     this.#timers.soon(() => this.uncork());
   }
 
-  /** Returns the same bytes for all clients whose watches have the same IDs, as do the instances of an application. */
+  /** Clients with the same watch IDs share one encoding. Instances of one application usually have the same IDs. */
   encodeOnce(message: WatchEvents): Uint8Array {
     const { bytes, more, watches } = message;
     if (this.#encoded?.bytes !== bytes) this.#encoded = { bytes, messages: new Map() };
