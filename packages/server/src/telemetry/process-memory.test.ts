@@ -42,7 +42,7 @@ test('resident memory calls for relief when it grows near the limit, but not whe
   const kept: Buffer[] = [];
   const reliefsAfter = (bytes: number): number => {
     kept.push(Buffer.alloc(bytes, 1));
-    context.mock.timers.tick(100);
+    context.mock.timers.tick(1_000);
     return reliefs;
   };
   assert.deepEqual([0, 200 * mib, 0, 100 * mib].map(reliefsAfter), [0, 1, 1, 2]);
@@ -56,7 +56,7 @@ test('resident memory calls for gentle relief first, and then for urgent relief 
   using _ = watchResidentMemory(200_000 * mib, (isUrgent) => reliefs.push(isUrgent), cgroup);
   for (const percent of [70, 80, 80, 85, 92.5]) {
     writeFileSync(join(cgroup, 'memory.stat'), `sock ${percent * 1_000 * mib}\n`);
-    context.mock.timers.tick(100);
+    context.mock.timers.tick(1_000);
   }
   assert.deepEqual(reliefs, [false, false, false, true, true, true]);
 });
@@ -69,7 +69,7 @@ test('the socket buffers of a container call for relief before they fill it', (c
   using _ = watchResidentMemory(100_000 * mib, (isUrgent) => (reliefs += Number(isUrgent)), cgroup);
   const reliefsWith = (socketBytes: number): number => {
     writeFileSync(join(cgroup, 'memory.stat'), `anon 4096\npercpu 72\nsock ${socketBytes}\nvmalloc 0\n`);
-    context.mock.timers.tick(100);
+    context.mock.timers.tick(1_000);
     return reliefs;
   };
   assert.deepEqual([mib, 45_200 * mib].map(reliefsWith), [0, 1]);
@@ -86,8 +86,8 @@ test('resident memory is measured more often when little is free', (context) => 
     context.mock.timers.tick(waitedMs);
     return reliefs;
   };
-  assert.deepEqual([reliefsWith(0, 100), reliefsWith(50_000, 5)], [0, 0]);
-  assert.deepEqual([reliefsWith(50_000, 95), reliefsWith(60_000, 5)], [1, 2]);
+  assert.deepEqual([reliefsWith(0, 5), reliefsWith(50_000, 994)], [0, 0]);
+  assert.deepEqual([reliefsWith(50_000, 6), reliefsWith(60_000, 5)], [1, 2]);
 });
 
 test('resident memory is measured within a turn that keeps the timer from firing', async (context) => {
@@ -98,10 +98,10 @@ test('resident memory is measured within a turn that keeps the timer from firing
   writeFileSync(join(cgroup, 'memory.stat'), `sock ${40_000 * mib}\n`);
   const reliefs: number[] = [];
   using watch = watchResidentMemory(100_000 * mib, () => reliefs.push(performance.now()), cgroup);
-  for (const nowMs of [99, 100]) {
+  for (const nowMs of [4, 5]) {
     now.mockImplementation(() => nowMs);
     watch.catchUp();
     await Promise.resolve();
   }
-  assert.deepEqual(reliefs, [100]);
+  assert.deepEqual(reliefs, [5]);
 });

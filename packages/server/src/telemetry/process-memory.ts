@@ -22,7 +22,7 @@ const residentShares = { urgent: 0.9, gentle: 0.15, step: 0.01 };
  */
 const minFreeBytes = 128 * 2 ** 20;
 /** The next sample comes before the fastest growth, which is that of copying, could use half of the free memory. */
-const residentSampleMs = { min: 5, max: 100 };
+const residentSampleMs = { min: 5, max: 1_000 };
 const fastestBytesPerMs = 2 ** 20;
 /** Socket buffers can grow by tens of megabytes between two samples, so they need a larger margin. */
 const socketWeight = 2;
@@ -81,7 +81,7 @@ export function watchResidentMemory(
     // Relief closes connections, which the caller may be working on.
     queueMicrotask(sample);
   };
-  sampleAfter(residentSampleMs.max);
+  sampleAfter(residentSampleMs.min);
   return { catchUp, [Symbol.dispose]: cancel };
 }
 
