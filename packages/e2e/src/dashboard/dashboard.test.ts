@@ -296,7 +296,8 @@ test('Locks: shows holders and waiters, and forces a release', options, async ()
 test('Locks: scrolls, refreshes and searches multi-page lists of locks and sessions', options, async () => {
   await using holder = await cluster.connect();
   const names = Array.from({ length: 2_200 }, (_, i) => `many/${i + 1_000}`);
-  const locks = await Promise.all(names.map(async (name) => holder.lock(name)));
+  // If a busy machine let the session expire, the waiting calls would go on in a new one, without the first locks.
+  const locks = await Promise.all(names.map(async (name) => holder.lock(name, { ttlMs: options.timeout })));
   await open('#/locks');
   const inUse = page.getByRole('table', { name: 'In use' });
   await expectText(inUse, 'many/1000');

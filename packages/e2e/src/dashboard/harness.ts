@@ -10,6 +10,7 @@ import type { Locator, Page } from 'playwright-core';
 
 const folder = join(root, 'packages/dashboard');
 const waitTimeoutMs = 120_000;
+const maxShownLength = 1_500;
 
 /** Returns the directory of the built dashboard, after rebuilding it if its sources have changed. */
 export async function buildDashboard(): Promise<string> {
@@ -57,8 +58,15 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`) });
 }
 
+/** Waits until `text` is visible. The error of a timeout says what the page shows instead. */
 export async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
-  await where.getByText(text).filter({ visible: true }).first().waitFor();
+  const expected = where.getByText(text).filter({ visible: true }).first();
+  try {
+    await expected.waitFor();
+  } catch (cause) {
+    const shown = String(await expected.page().evaluate('document.body.innerText').catch(String));
+    throw new Error(`${text} did not appear in: ${shown.replaceAll(/\s+/g, ' ').slice(0, maxShownLength)}`, { cause });
+  }
 }
 
 /** Returns the text of a CodeMirror editor whose lines are all in view. */

@@ -1,12 +1,13 @@
 // One node of a PostgreSQL cluster: Patroni and the server that it manages.
 import { spawnSync } from 'node:child_process';
-import { chownSync, readFileSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Child } from '@conclave/harness/processes/child';
 import { findBinDirectory, serverUser, spawnAs } from '@conclave/harness/processes/postgres-server';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Client } from 'pg';
 import { stringify } from 'yaml';
 
@@ -31,6 +32,7 @@ export async function startPatroni(name: string, store: object): Promise<Patroni
   const file = join(directory.path, 'patroni.yml');
   writeFileSync(file, stringify({ ...store, name, ...settings(directory.path, port, apiPort) }));
   const patroni = spawnAs(user, 'patroni', [file]);
+  const pidFile = join(directory.path, 'data/postmaster.pid');
   return {
     name,
     patroni,
@@ -47,7 +49,7 @@ export async function startPatroni(name: string, store: object): Promise<Patroni
       }
     },
     freeze() {
-      const postmaster = Number.parseInt(readFileSync(join(directory.path, 'data/postmaster.pid'), 'utf8'), 10);
+      const postmaster = Number.parseInt(readFileSync(pidFile, 'utf8'), 10);
       const signal = (signalName: string): void => {
         patroni.signal(signalName as NodeJS.Signals);
         process.kill(postmaster, signalName);
@@ -56,12 +58,16 @@ export async function startPatroni(name: string, store: object): Promise<Patroni
       signal('SIGSTOP');
       return { [Symbol.dispose]: () => signal('SIGCONT') };
     },
-    // Patroni shuts PostgreSQL down. SIGKILL would leak a shared memory segment.
+    // PostgreSQL must shut down, or it leaks a shared memory segment. Patroni can hang after that, and is killed.
     async [Symbol.asyncDispose]() {
       using _ = directory;
       await using child = patroni;
       child.signal('SIGTERM');
-      await child.waitForExit(waitTimeoutMs);
+      await waitFor(
+        () => !existsSync(pidFile),
+        waitTimeoutMs,
+        () => `PostgreSQL is still running:\n${child.output()}`,
+      );
     },
   };
 }

@@ -39,9 +39,12 @@ export function hasLowPriority(path) {
 
 /** In a soak, these fail every call to the file system in turn, or run 200 rounds. */
 const diskSweeps = /storage\/testing\/sweep\/|e2e\/src\/repair\/(?:sweep|supervised-rounds)\./;
+/** Each of these files is one long story in a browser, whose tests have limits of their own. */
+const browserFolder = 'packages/e2e/src/dashboard/';
 
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && diskSweeps.test(path)) return 5 * 3_600;
+  if (path.startsWith(browserFolder)) return 10 * 60;
   return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }
