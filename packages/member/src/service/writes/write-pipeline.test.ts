@@ -101,6 +101,22 @@ test("the leader's own commands keep their order if Raft has no room for the fir
   assert.deepEqual(built, [1, 2, 1, 1, 2, 3]);
 });
 
+test("the leader's own commands get half of the turns, however many clients write and however small a batch is", () => {
+  for (const max of [1, 10, count]) {
+    const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore);
+    for (let i = 0; i < 1_000; i++) submit(writes, operationOf(100), 1_000, ignore, `@app-${i}`);
+    let commands = 0;
+    for (let i = 0; i < count; i++) {
+      writes.proposeInternal(() => {
+        commands++;
+        return { type: 'retentionApply' };
+      });
+    }
+    for (let taken = 0; taken < count; taken += max) writes.takeProposals(max);
+    assert.equal(commands, count / 2, `in batches of ${max}`);
+  }
+});
+
 test('a leader declines what a peer forwards beyond two windows, and still accepts the writes of other peers', () => {
   const sent: PeerMessage[] = [];
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore, (message) => sent.push(message));

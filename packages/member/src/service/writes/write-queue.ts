@@ -14,7 +14,8 @@ type Lane = MemberId | Flow['client'] | null;
  * The writes that wait to be proposed or forwarded.
  *
  * Lanes take turns, so a client gains nothing from more connections. Those take turns within its lane. A peer has
- * already interleaved its own clients.
+ * already interleaved its own clients. The leader's lane gets every other turn, or else each further client would delay
+ * the expiry of leases.
  */
 export class WriteQueue {
   length = 0;
@@ -24,6 +25,8 @@ export class WriteQueue {
   readonly #tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>;
   /** The leader's own commands that were put back since the last `take`. */
   #commandsPutBack = 0;
+  /** Whether the leader's lane has waited through another lane's turn. */
+  #isLeaderNext = false;
 
   constructor(tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>) {
     this.#tuning = tuning;
@@ -62,18 +65,27 @@ export class WriteQueue {
     const share = Math.ceil(max / this.#lanes.size);
     const shareWeight = maxWeight / this.#lanes.size;
     let roomWeight = maxWeight;
-    // A lane with writes left moves to the end of the map, where the loop reaches it again.
-    for (const [lane, queue] of this.#lanes) {
+    for (const [lane, queue] of this.#turns()) {
       if (taken.length >= max || roomWeight <= 0) break;
+      this.#isLeaderNext = lane !== null && this.#lanes.has(null);
       const part = queue.take(Math.min(share, max - taken.length), Math.min(shareWeight, roomWeight), weightOf);
       for (const mutation of part) {
         taken.push(mutation);
         roomWeight -= weightOf(mutation);
       }
+      // A lane with writes left moves to the end of the map, where the loop reaches it again.
       this.#lanes.delete(lane);
       if (queue.length > 0) this.#lanes.set(lane, queue);
     }
     return this.#subtract(taken);
+  }
+
+  *#turns(): Iterable<readonly [Lane, FairQueue<Mutation>]> {
+    for (const [lane, queue] of this.#lanes) {
+      const commands = this.#lanes.get(null);
+      if (this.#isLeaderNext && commands !== undefined && lane !== null) yield [null, commands];
+      yield [lane, queue];
+    }
   }
 
   *items(): Iterable<Mutation> {
