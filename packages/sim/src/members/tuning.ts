@@ -37,8 +37,8 @@ export function randomTuning(random: Random): Tuning {
     forwardWindowBytes: [1_000, 100_000],
     forwardWindowMs: [1, 5],
     forwardWindowRequests: [1, 3],
-    // A tiny replication window passes ten writes a second. Followers that resend sooner would fill it for good.
-    forwardTimeoutMs: (raft.maxAppendBytes ?? raft.maxLogWindowBytes) === undefined ? [1, 300] : [2_000],
+    // Clients resend after each timeout. With a tiny timeout, that alone can fill a tiny replication window for good.
+    forwardTimeoutMs: (raft.maxAppendBytes ?? raft.maxLogWindowBytes) === undefined ? [1, 300] : [300],
     renewalTimeoutMs: [500],
     fullKeepaliveBatch: [1, 2],
     maxLeasesPerSecond: [1],

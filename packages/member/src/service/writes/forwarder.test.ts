@@ -24,7 +24,7 @@ const maxBufferedBytes = 16_777_216;
 const maxFrameBytes = 67_108_864;
 const [sweepMs, heartbeatMs, latencyMs] = [250, 100, 1];
 
-/** A follower's write pipeline in virtual time, with a rate-limited network to a leader that responds immediately. */
+/** A follower's write pipeline in virtual time, with a rate-limited network to the leader. */
 class World {
   nowMs = 0;
   readonly writes: WritePipeline;
@@ -38,6 +38,9 @@ class World {
   losesResponse = (_index: number): boolean => false;
   /** If true, the follower receives no entries. */
   isBehind = false;
+  /** How long each write waits for its turn in the leader's queue, after the one before it. */
+  turnMs = 0;
+  #lastTurnAtMs = 0;
   readonly #bytesPerMs: number;
   readonly #messenger: PeerMessenger;
   readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -200,7 +203,8 @@ class World {
     const index = this.log.length as Index;
     const entry: Entry = { index, term, kind: EntryKind.Command, data: new Uint8Array(0) };
     const outcome = { repeated: false, response: {}, action: null } as Applied;
-    this.#after(latencyMs, () => {
+    this.#lastTurnAtMs = Math.max(this.nowMs, this.#lastTurnAtMs) + this.turnMs;
+    this.#after(this.#lastTurnAtMs - this.nowMs + latencyMs, () => {
       if (!this.losesResponse(index))
         this.writes.handleProposed(leader, { type: 'proposed', request, index, term, position: 0 });
       if (!this.isBehind) this.writes.waiters.applied(entry, outcome, 0);
@@ -389,4 +393,13 @@ test('a write that cannot be encoded fails alone', () => {
     world.responses.map(({ error }) => error && [error.code, error.outcome]),
     [['INTERNAL', 'not-applied'], null],
   );
+});
+
+test('writes complete if the leader takes longer than the timeout for each, instead of being resent forever', () => {
+  const world = new World(100 * megabyte);
+  world.writes.leadershipChanged(leadership(leader));
+  world.turnMs = defaultTuning.forwardTimeoutMs + 1_000;
+  for (const name of ['a', 'b', 'c']) world.write(name, newClient(), 100);
+  world.run(bounds.defaultDeadlineMs);
+  assert.deepEqual({ applied: world.applied, duplicates: world.duplicates }, { applied: 3, duplicates: 3 });
 });

@@ -8,6 +8,9 @@ import { bounds } from '../../settings.ts';
 import type { Tuning } from '../../tuning.ts';
 import type { Mutation } from './mutation.ts';
 
+/** Bounds the backoff for a slow leader, to about the default deadline of a write. */
+const maxBackoff = 8;
+
 interface Forwarded {
   /** `null` once the write has been given up. */
   mutation: Mutation | null;
@@ -34,6 +37,8 @@ export class Forwarder {
   /** Time of the leader's last response, including responses to requests that counted as lost. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
+  /** Multiplies the timeout. Each late response doubles it, because a slow leader would otherwise get only copies. */
+  #backoff = 1;
 
   constructor({ clock, tuning }: MemberContext, messenger: PeerMessenger) {
     this.#messenger = messenger;
@@ -70,10 +75,14 @@ export class Forwarder {
   acknowledge(request: PeerRequestId): Mutation | null {
     this.#lastResponseMs = this.#clock.nowMs();
     const forwarded = this.#inFlight.get(request);
-    if (forwarded === undefined) return null;
+    if (forwarded === undefined) {
+      this.#backoff = Math.min(2 * this.#backoff, maxBackoff);
+      return null;
+    }
     // Only known requests count. A response to a previous process of this member may have a larger ID.
     this.#newestAcknowledged = Math.max(this.#newestAcknowledged, request);
     this.#forget(request, forwarded);
+    if (this.#inFlight.size === 0) this.#backoff = 1;
     return forwarded.mutation;
   }
 
@@ -94,6 +103,7 @@ export class Forwarder {
 
   /** Empties the window and returns its writes, because no response will arrive. */
   clear(): Mutation[] {
+    this.#backoff = 1;
     return this.#removeWhere(() => true);
   }
 
@@ -105,7 +115,7 @@ export class Forwarder {
     const { forwardTimeoutMs, peerFrameBytes } = this.#tuning;
     // The leader cannot respond before a whole frame has arrived, so the timeout allows for the largest one.
     const inFlightBytes = Math.min(this.#bytes, peerFrameBytes + limits.maxOperationBytes);
-    const silenceMs = forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
+    const silenceMs = this.#backoff * forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
       if (forwarded.mutation?.isRetryable === false) return false;
       if (request > this.#newestAcknowledged)

@@ -14,8 +14,8 @@ type Lane = MemberId | Flow['client'] | null;
  * The writes that wait to be proposed or forwarded.
  *
  * Lanes take turns, so a client gains nothing from more connections. Those take turns within its lane. A peer has
- * already interleaved its own clients. The leader's lane gets every other turn, or else each further client would delay
- * the expiry of leases.
+ * already interleaved its own clients. The leader's lane gets every other turn, so that the expiry of a lease does not
+ * wait for a write of every client.
  */
 export class WriteQueue {
   length = 0;
