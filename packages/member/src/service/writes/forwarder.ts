@@ -37,7 +37,7 @@ export class Forwarder {
   /** Time of the leader's last response, including responses to requests that counted as lost. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
-  /** Multiplies the timeout. Each late response doubles it, because a slow leader would otherwise get only copies. */
+  /** Multiplies the timeout. Each late response doubles it, or else writes to a slow leader would be resent forever. */
   #backoff = 1;
 
   constructor({ clock, tuning }: MemberContext, messenger: PeerMessenger) {

@@ -25,7 +25,7 @@ export class WriteQueue {
   readonly #tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>;
   /** The leader's own commands that were put back since the last `take`. */
   #commandsPutBack = 0;
-  /** Whether the leader's lane has waited through another lane's turn. */
+  /** True if the last turn went to another lane while one of the leader's commands was waiting. */
   #isLeaderNext = false;
 
   constructor(tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>) {
