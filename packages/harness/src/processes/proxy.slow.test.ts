@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
+import { defaultMaxListeners, once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { type Direction, Proxy } from './proxy.ts';
@@ -252,4 +252,22 @@ test('setFor() affects only one caller, starting with the bytes that identify it
   assert.equal(ada.closed, false);
   proxy.heal();
   await ada.waitForText('i am ada\n');
+});
+
+test('healing many faults at once closes a connection without a warning about its listeners', async (t) => {
+  const emitWarning = t.mock.method(process, 'emitWarning', () => {});
+  const targetPort = (await stablePorts(1))[0] ?? 0;
+  await using proxy = await Proxy.start({ targetPort });
+  proxy.cut();
+  using client = new Client(proxy.port);
+  await once(client.socket, 'connect');
+  // Once a later connection has failed, the cut is holding back the failure of the first one.
+  await using healthy = await Proxy.start({ targetPort });
+  using other = new Client(healthy.port);
+  await once(other.socket, 'close');
+
+  for (let fault = 0; fault <= defaultMaxListeners; fault++) proxy.heal();
+
+  await once(client.socket, 'close');
+  assert.equal(emitWarning.mock.callCount(), 0);
 });

@@ -224,6 +224,8 @@ interface HeldChunk {
   readonly dueMs: number;
 }
 
+type Ending = 'end' | 'close';
+
 /** One direction of a connection. It queues chunks until they are due. */
 class Pipe {
   readonly #from: Socket;
@@ -232,7 +234,8 @@ class Pipe {
   readonly #random: () => number;
   readonly #held: HeldChunk[] = [];
   #heldBytes = 0;
-  #ending: 'end' | 'close' | undefined;
+  #ending: Ending | undefined;
+  #forwardedEnding: Ending | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** Earliest time at which the bandwidth limit allows the next chunk. */
   #nextSendMs = 0;
@@ -295,8 +298,15 @@ class Pipe {
       if (!this.#to.destroyed) this.#to.write(bytes);
     }
     if (this.#heldBytes < maxHeldBytes) this.#from.resume();
-    if (this.#ending === 'end' && !this.#to.destroyed) this.#to.end();
-    if (this.#ending === 'close' && !this.#to.destroyed) this.#to.destroySoon();
+    this.#forwardEnding();
+  }
+
+  #forwardEnding(): void {
+    // Every call of `destroySoon` adds a listener.
+    if (this.#to.destroyed || this.#forwardedEnding === this.#ending) return;
+    this.#forwardedEnding = this.#ending;
+    if (this.#ending === 'end') this.#to.end();
+    else this.#to.destroySoon();
   }
 
   #enqueue(bytes: Buffer): void {
@@ -311,7 +321,7 @@ class Pipe {
     if (this.#timer === undefined) this.flush();
   }
 
-  #close(ending: 'end' | 'close'): void {
+  #close(ending: Ending): void {
     if (this.#isBlackholed) this.#from.destroy();
     if (this.#ending === 'close') return;
     this.#ending = ending;
