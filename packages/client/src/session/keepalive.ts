@@ -128,8 +128,11 @@ export class KeepaliveLoop {
 
   #handlePause(sleptMs: number, blockedMs: number): void {
     const nowMs = this.#environment.clock.nowMs();
+    const hasSlept = sleptMs >= bounds.sleepCheckMs;
+    // A busy process gets here in every turn, once for each of its clients.
+    if (!hasSlept && nowMs + blockedMs < this.#timerAtMs) return;
     for (const { liveness, ttlMs } of this.#sessions) if (sleptMs >= ttlMs / 2) liveness.lease.suspect(nowMs);
-    if (sleptMs >= bounds.sleepCheckMs) this.#dueMs = nowMs;
+    if (hasSlept) this.#dueMs = nowMs;
     // The event loop may be blocked for as long again, and the keepalive must not wait for that. One that a timer has
     // just sent is enough.
     this.#renewIfDue(Math.min(blockedMs, nowMs - this.#lastSentMs));
