@@ -41,7 +41,7 @@ export const bounds = {
   maxWelcomeMs: 5_000,
   /** One attempt at each address gets this long to open instead, because a lookup or a proxy can be that slow. */
   patientAttemptMs: 60_000,
-  /** A move to another member waits this long for watches to catch up, and then this long for pending responses. */
+  /** The timeout of a move to another member for watches to catch up, and then for pending responses. */
   maxMoveStepMs: 250,
   movePollMs: 1,
   /** How long the old connection stays open after a move, for notifications that are still on their way. */

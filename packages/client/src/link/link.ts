@@ -10,6 +10,7 @@ import {
   type Welcome,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
+import { startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
@@ -350,7 +351,7 @@ export class Link {
       cancelTimer();
       connection?.close();
     };
-    const cancelTimer = this.#environment.timers.after(bounds.moveLingerMs, this.#closePrevious);
+    const cancelTimer = startTimeout(this.#environment, bounds.moveLingerMs, this.#closePrevious);
   }
 
   #cancelMove(): void {

@@ -1,4 +1,5 @@
 import { bounds } from '../bounds.ts';
+import { startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import type { Connection } from './connection.ts';
 
@@ -29,7 +30,8 @@ export class Move {
   isDraining = false;
   readonly #environment: Environment;
   readonly #cancel: () => void;
-  #cancelTimer: Cancel;
+  #cancelTimeout: Cancel;
+  #isClosed = false;
 
   /** `cancel` is called if the move takes too long. */
   constructor(environment: Environment, member: number, connection: Connection, cancel: () => void) {
@@ -37,30 +39,40 @@ export class Move {
     this.connection = connection;
     this.#environment = environment;
     this.#cancel = cancel;
-    this.#cancelTimer = environment.timers.after(bounds.maxWelcomeMs, cancel);
+    this.#cancelTimeout = startTimeout(environment, bounds.maxWelcomeMs, cancel);
   }
 
   /** Calls `switchOver` once no listener needs the old connection. */
   welcomed(listeners: readonly MoveListener[], switchOver: () => void): void {
-    const { clock, timers } = this.#environment;
-    let deadlineMs = clock.nowMs() + bounds.maxMoveStepMs;
+    const { timers } = this.#environment;
+    let isLate = false;
+    const startStep = (): void => {
+      isLate = false;
+      this.#cancelTimeout();
+      this.#cancelTimeout = startTimeout(this.#environment, bounds.maxMoveStepMs, () => (isLate = true));
+    };
     // A timer runs after the callers of the last responses have resumed, and costs other requests nothing.
     const poll = (): void => {
-      if (clock.nowMs() > deadlineMs) return this.#cancel();
+      if (this.#isClosed) return;
       if (listeners.every((listener) => listener.canMove?.() !== false)) {
-        if (listeners.every((listener) => listener.isDrained?.() !== false)) return switchOver();
-        if (!this.isDraining) deadlineMs = clock.nowMs() + bounds.maxMoveStepMs;
+        if (listeners.every((listener) => listener.isDrained?.() !== false)) {
+          this.#cancelTimeout();
+          return switchOver();
+        }
+        if (!this.isDraining) startStep();
         this.isDraining = true;
       }
-      this.#cancelTimer = timers.after(bounds.movePollMs, poll);
+      if (isLate) return this.#cancel();
+      timers.after(bounds.movePollMs, poll);
     };
-    this.#cancelTimer();
-    this.#cancelTimer = timers.after(0, poll);
+    startStep();
+    timers.after(0, poll);
     for (const listener of listeners) listener.prepareMove?.();
   }
 
   close(): void {
-    this.#cancelTimer();
+    this.#isClosed = true;
+    this.#cancelTimeout();
     this.connection.close();
   }
 }

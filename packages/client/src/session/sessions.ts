@@ -18,6 +18,7 @@ export class Sessions implements LinkListener {
   readonly #metadata: SessionOptions['metadata'];
   readonly #onCreated: () => void;
   readonly #keepalives: KeepaliveLoop;
+  readonly #sleepDetector: SleepDetector;
   readonly #sessions = new Set<SessionIdentity>();
   /** The sessions that the client opened on its own, by the TTL that they asked for, and when each was last needed. */
   readonly #implicit = new Map<number | null, { readonly session: SessionIdentity; neededMs: number }>();
@@ -36,6 +37,7 @@ export class Sessions implements LinkListener {
     this.#environment = environment;
     this.#link = link;
     this.#exchange = exchange;
+    this.#sleepDetector = sleepDetector;
     this.#metadata = metadata;
     this.#onCreated = onCreated;
     this.#keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () =>
@@ -156,6 +158,11 @@ export class Sessions implements LinkListener {
     }
     for (const session of this.#sessions) if (session.liveness.hasEnded && !session.isAttached) void session.resume();
     this.#keepalives.connected();
+  }
+
+  /** A move leaves the holds unconfirmed for about five turns of the event loop, so those must be short. */
+  canMove(): boolean {
+    return this.#sleepDetector.lagMs < this.shortestTtlMs / 10;
   }
 
   /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */

@@ -18,6 +18,7 @@ export class SleepDetector {
   #stopTurns: Cancel | undefined;
   #nowMs = 0;
   #wallMs = 0;
+  #lastBlockedMs = 0;
 
   static of(environment: Environment): SleepDetector {
     const existing = detectors.get(environment.clock);
@@ -50,6 +51,11 @@ export class SleepDetector {
     };
   }
 
+  /** How long the event loop was blocked just now or before the last check. Valid while there is a listener. */
+  get lagMs(): number {
+    return Math.max(this.#blockedMs, this.#lastBlockedMs);
+  }
+
   get #blockedMs(): number {
     return this.#environment.clock.nowMs() - this.#nowMs - bounds.sleepCheckMs;
   }
@@ -61,6 +67,7 @@ export class SleepDetector {
 
   #check(): void {
     const blockedMs = this.#blockedMs;
+    this.#lastBlockedMs = blockedMs;
     const sleptMs = this.#measureSleep();
     this.#schedule();
     // Smaller differences come from clock adjustments or from the time between the two readings.

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
+import { bounds } from '../bounds.ts';
 import type { Client } from '../client.ts';
 import { createClient } from '../connect.ts';
 import type { Timers } from '../environment.ts';
+import { connectedMember } from '../internal.ts';
 import { once } from '../jobs.ts';
 
 /** A client's event loop whose phases the test runs, in the order of Node.js, once it has become slow. */
@@ -135,8 +137,8 @@ interface SlowProcess {
   readonly run: (stepMs: number, phases: readonly Phase[]) => Promise<void>;
 }
 
-async function startSlowProcess(context: TestContext): Promise<SlowProcess> {
-  const harness = await Harness.start(context, 1);
+async function startSlowProcess(context: TestContext, members = 1): Promise<SlowProcess> {
+  const harness = await Harness.start(context, members);
   const network = new TestNetwork(harness.cluster);
   const loop = new SlowLoop(network.environment.timers);
   const { endpoints } = harness.cluster;
@@ -228,3 +230,30 @@ test('a job records its start and outcome while other work blocks the loop for a
   const [{ state }] = await Promise.all([once(client, 'report', () => 1, { ttlMs: 36_000 }), slow]);
   assert.deepEqual([state, network.errors], ['done', []]);
 });
+
+for (const phases of phaseOrders) {
+  for (const [stepMs, moves] of [
+    [2 * bounds.maxMoveStepMs, true],
+    [ttlMs / 11, true],
+    [ttlMs / 4, false],
+    [ttlMs / 3, false],
+  ] as const) {
+    const steps = `steps of ${Math.round(stepMs)} ms before ${phases[0]}`;
+    test(`a process with ${steps} ${moves ? 'moves' : 'does not move'}, and keeps its lock`, async (context) => {
+      const { client, network, run } = await startSlowProcess(context, 3);
+      await using _ = client;
+      await client.mirror('k');
+      const lock = await client.lock('job', { ttlMs });
+      const from = connectedMember(client);
+      const suggestion = { type: 'moveSuggested', memberId: from === 1 ? 2 : 1 } as const;
+      network.filters.replace = (sent) => {
+        if (sent.type !== 'watchProgress' && sent.type !== 'pong') return sent;
+        network.filters = {};
+        return suggestion;
+      };
+      await run(stepMs, repeat(30, ['step', ...phases]));
+      lock.assertHeld();
+      assert.deepEqual([connectedMember(client), network.connections.length], [moves ? suggestion.memberId : from, 2]);
+    });
+  }
+}
