@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Harness } from '../../testing/harness.ts';
+import { Harness, until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { bounds } from '../bounds.ts';
 import type { Client } from '../client.ts';
@@ -257,3 +257,19 @@ for (const phases of phaseOrders) {
     });
   }
 }
+
+test('a pause brings a keepalive forward only if another such pause would delay it', async (context) => {
+  const { client, network, run } = await startSlowProcess(context);
+  await using _ = client;
+  await client.lock('job', { ttlMs });
+  const countKeepalives = async (): Promise<number> => {
+    await client.get('k');
+    return network.framesSent.flat().filter(({ type }) => type === 'keepalive').length;
+  };
+  // The second keepalive is due about 6 seconds after the first.
+  await until(async () => (await countKeepalives()) === 1);
+  await run(1_000, ['step', 'immediates']);
+  assert.equal(await countKeepalives(), 1);
+  await run(3_000, ['step', 'immediates']);
+  assert.equal(await countKeepalives(), 2);
+});
