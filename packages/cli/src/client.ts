@@ -110,6 +110,14 @@ export function parseEndpoints(flag: string | undefined): string[] {
   return endpoints;
 }
 
+/** Returns the advice for an error which shows that nothing listens at the default endpoints, or `null`. */
+export function suggestLocalCluster(message: string): string | null {
+  const isRefused = /ECONNREFUSED 127\.0\.0\.1:740[123]\b/.test(message);
+  // The SDK gives the same advice if `connect` has no timeout.
+  if (!isRefused || message.includes('conclave dev')) return null;
+  return 'Start a local cluster with `conclave dev`, or name your cluster with --endpoints or $CONCLAVE_ENDPOINTS.';
+}
+
 function checkEndpoint(source: string, url: string): void {
   // The URL is left out, because it may contain a secret.
   if (/[@?#]/.test(url)) throw new UsageError(`${source} must not contain credentials or a query: use --token-file`);

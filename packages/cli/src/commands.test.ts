@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listCommands } from './command-line/command.ts';
 import { flagName } from './command-line/flag.ts';
-import { parse } from './command-line/parser.ts';
+import { formatHelp, parse } from './command-line/parser.ts';
 import { loadProgram, locateCommand } from './commands.ts';
 import { UsageError } from './exit.ts';
 
@@ -13,6 +13,17 @@ async function run(words: readonly string[]): Promise<void> {
 async function assertUsageError(words: readonly string[], message = /./): Promise<void> {
   await assert.rejects(run(words), { name: UsageError.name, message }, words.join(' '));
 }
+
+test('the help lists every command under a task, and no task has more than ten', async () => {
+  const line = await locateCommand([]);
+  const sections = formatHelp(line)
+    .split('\n\n')
+    .map((section) => section.split('\n'));
+  for (const [name, { group }] of Object.entries(line.program.subcommands ?? {})) {
+    const [, ...rows] = sections.find(([heading]) => heading === `${group}:`) ?? [];
+    assert.ok(rows.length <= 10 && rows.some((row) => row.startsWith(`  ${name} `)), `${name} under ${group}`);
+  }
+});
 
 test('a misspelled command, subcommand or flag gets a suggestion', async () => {
   for (const [line, message] of [

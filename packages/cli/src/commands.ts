@@ -6,51 +6,71 @@ import { type CommandLine, findOperand, formatHelp, locate } from './command-lin
 import { namespace } from './namespace.ts';
 
 /**
- * The top-level commands, in help order. They load lazily because importing the server takes longer than most commands
- * take to run.
+ * The top-level commands by task, in help order. They load lazily because importing the server takes longer than most
+ * commands take to run.
  */
-const loaders: Readonly<Record<string, () => Promise<Command>>> = {
-  dev: async () => (await import('./commands/dev.ts')).dev,
-  server: async () => (await import('./commands/server.ts')).server,
-  service: async () => (await import('./commands/service.ts')).service,
-  cert: async () => (await import('./commands/cert.ts')).cert,
-  member: async () => (await import('./commands/member.ts')).member,
-  status: async () => (await import('./commands/status.ts')).status,
-  check: async () => (await import('./commands/check.ts')).check,
-  webhook: async () => (await import('./commands/webhook.ts')).webhook,
-  cluster: async () => (await import('./commands/cluster.ts')).cluster,
-  leader: async () => (await import('./commands/leader.ts')).leader,
-  upgrade: async () => (await import('./commands/upgrade.ts')).upgrade,
-  login: async () => (await import('./commands/login.ts')).login,
-  logout: async () => (await import('./commands/login.ts')).logout,
-  auth: async () => (await import('./commands/auth.ts')).auth,
-  role: async () => (await import('./commands/auth/roles.ts')).role,
-  principal: async () => (await import('./commands/auth/principals.ts')).principal,
-  token: async () => (await import('./commands/auth/tokens.ts')).token,
-  issuer: async () => (await import('./commands/auth/issuers.ts')).issuer,
-  audit: async () => (await import('./commands/auth/audit.ts')).audit,
-  quota: async () => (await import('./commands/quota.ts')).quota,
-  put: async () => (await import('./commands/keys.ts')).put,
-  get: async () => (await import('./commands/keys.ts')).get,
-  list: async () => (await import('./commands/keys.ts')).list,
-  delete: async () => (await import('./commands/keys.ts')).remove,
-  watch: async () => (await import('./commands/watch.ts')).watch,
-  config: async () => (await import('./commands/config.ts')).config,
-  lock: async () => (await import('./commands/lock.ts')).lock,
-  locks: async () => (await import('./commands/locks.ts')).locks,
-  elect: async () => (await import('./commands/elect.ts')).elect,
-  once: async () => (await import('./commands/once.ts')).once,
-  jobs: async () => (await import('./commands/jobs.ts')).jobs,
-  session: async () => (await import('./commands/session.ts')).session,
-  lease: async () => (await import('./commands/lease.ts')).lease,
-  snapshot: async () => (await import('./commands/snapshot.ts')).snapshot,
-  'import-etcd': async () => (await import('./commands/import-etcd.ts')).importEtcd,
-  compact: async () => (await import('./commands/compact.ts')).compact,
-  data: async () => (await import('./commands/data.ts')).data,
-  completion: async () => (await import('./commands/completion.ts')).completion(loadProgram),
-  version: async () => version,
-  help: async () => help,
+const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<Command>>>>> = {
+  'Get started': {
+    dev: async () => (await import('./commands/dev.ts')).dev,
+    help: async () => help,
+    version: async () => version,
+    completion: async () => (await import('./commands/completion.ts')).completion(loadProgram),
+  },
+  'Read and write keys and configuration': {
+    put: async () => (await import('./commands/keys.ts')).put,
+    get: async () => (await import('./commands/keys.ts')).get,
+    list: async () => (await import('./commands/keys.ts')).list,
+    delete: async () => (await import('./commands/keys.ts')).remove,
+    watch: async () => (await import('./commands/watch.ts')).watch,
+    config: async () => (await import('./commands/config.ts')).config,
+  },
+  'Run a command on one machine at a time': {
+    lock: async () => (await import('./commands/lock.ts')).lock,
+    elect: async () => (await import('./commands/elect.ts')).elect,
+    once: async () => (await import('./commands/once.ts')).once,
+  },
+  'Inspect locks, jobs and sessions': {
+    locks: async () => (await import('./commands/locks.ts')).locks,
+    jobs: async () => (await import('./commands/jobs.ts')).jobs,
+    session: async () => (await import('./commands/session.ts')).session,
+    lease: async () => (await import('./commands/lease.ts')).lease,
+  },
+  'Set up a cluster': {
+    server: async () => (await import('./commands/server.ts')).server,
+    service: async () => (await import('./commands/service.ts')).service,
+    cert: async () => (await import('./commands/cert.ts')).cert,
+    member: async () => (await import('./commands/member.ts')).member,
+  },
+  'Monitor and maintain a cluster': {
+    status: async () => (await import('./commands/status.ts')).status,
+    check: async () => (await import('./commands/check.ts')).check,
+    cluster: async () => (await import('./commands/cluster.ts')).cluster,
+    leader: async () => (await import('./commands/leader.ts')).leader,
+    upgrade: async () => (await import('./commands/upgrade.ts')).upgrade,
+    quota: async () => (await import('./commands/quota.ts')).quota,
+    compact: async () => (await import('./commands/compact.ts')).compact,
+    webhook: async () => (await import('./commands/webhook.ts')).webhook,
+  },
+  'Control access': {
+    login: async () => (await import('./commands/login.ts')).login,
+    logout: async () => (await import('./commands/login.ts')).logout,
+    auth: async () => (await import('./commands/auth.ts')).auth,
+    role: async () => (await import('./commands/auth/roles.ts')).role,
+    principal: async () => (await import('./commands/auth/principals.ts')).principal,
+    token: async () => (await import('./commands/auth/tokens.ts')).token,
+    issuer: async () => (await import('./commands/auth/issuers.ts')).issuer,
+    audit: async () => (await import('./commands/auth/audit.ts')).audit,
+  },
+  'Back up, restore and import': {
+    snapshot: async () => (await import('./commands/snapshot.ts')).snapshot,
+    data: async () => (await import('./commands/data.ts')).data,
+    'import-etcd': async () => (await import('./commands/import-etcd.ts')).importEtcd,
+  },
 };
+
+const loaders = Object.entries(groups).flatMap(([group, commands]) =>
+  Object.entries(commands).map(([name, load]) => ({ group, name, load })),
+);
 
 const globalFlags: FlagTable = { ...clientFlags, namespace };
 
@@ -68,15 +88,17 @@ const help = command({
   run: async (_flags, path) => console.log(formatHelp(await locateCommand(path))),
 });
 
-/** Returns the command tree. If `name` is a top-level command, the tree contains only that one. */
-export async function loadProgram(name = ''): Promise<Command> {
-  const needed = Object.entries(loaders).filter(([key]) => key === name || !Object.hasOwn(loaders, name));
+/** Returns the command tree. If `word` is a top-level command, the tree contains only that one. */
+export async function loadProgram(word = ''): Promise<Command> {
+  const named = loaders.filter(({ name }) => name === word);
+  const needed = named.length > 0 ? named : loaders;
+  const loaded = await Promise.all(needed.map(async ({ group, load, name }) => [name, { ...(await load()), group }]));
   return {
     summary: 'Run and operate a Conclave cluster.',
     details: ['Run `conclave <command> --help` for details.'],
     usage: '[global flags] <command> [flags]',
     flags: globalFlags,
-    subcommands: Object.fromEntries(await Promise.all(needed.map(async ([key, load]) => [key, await load()]))),
+    subcommands: Object.fromEntries(loaded),
   };
 }
 

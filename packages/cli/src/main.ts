@@ -1,5 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { toExitCode } from './client.ts';
+import { suggestLocalCluster, toExitCode } from './client.ts';
 import { takesChild } from './command-line/command.ts';
 import { formatHelp, parse } from './command-line/parser.ts';
 import { locateCommand } from './commands.ts';
@@ -33,7 +33,10 @@ async function main(words: readonly string[]): Promise<number> {
     const { run } = parse(line);
     return (await run()) ?? exitCode.ok;
   } catch (error) {
-    return reportError(['conclave', ...line.path.slice(0, 1)].join(' '), error);
+    const code = reportError(['conclave', ...line.path.slice(0, 1)].join(' '), error);
+    const advice = suggestLocalCluster(formatError(error));
+    if (advice !== null) printError(advice);
+    return code;
   }
 }
 

@@ -6,6 +6,7 @@ import { isatty } from 'node:tty';
 import { standardError } from '@conclave/server/standard-error';
 import { onTemporaryPath, removeTemporaryPaths } from '@conclave/trust/files';
 import { launcherExited, watchLauncher } from './launcher.ts';
+import { isWindows } from './platform.ts';
 
 type SignalHandler = (name: NodeJS.Signals) => void;
 
@@ -98,7 +99,8 @@ function interrupt(name: NodeJS.Signals): void {
 function dieOf(name: NodeJS.Signals): never {
   removeTemporaryPaths();
   process.removeAllListeners(name);
-  process.kill(process.pid, name);
+  // Windows reports a closed console as SIGHUP, but cannot send that signal.
+  process.kill(process.pid, isWindows ? 'SIGKILL' : name);
   // The first process of a container survives that.
   process.exit(128 + constants.signals[name]);
 }

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { chmod, mkdir, realpath, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Configuration, Index, LogPosition, Term } from '@conclave/core';
-import { makeDirectory } from '@conclave/trust/files';
+import { makeDirectory, syncDirectory } from '@conclave/trust/files';
 import { defaultReserveBytes } from './bounds.ts';
-import { assertOwnDirectory, directoryMode, lockDirectory, syncDirectory } from './directory/file-system.ts';
+import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
 import {
   classifyDirectory,
   type Layout,

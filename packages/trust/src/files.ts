@@ -1,10 +1,11 @@
 export { makeDirectory, resolveDestination } from './files/destination.ts';
 export {
   appendToFile,
+  moveOver,
   type OutputFile,
   openOutputFile,
-  syncDirectory,
   writeAll,
   writeOutputFile,
 } from './files/output-file.ts';
+export { syncDirectory } from './files/sync-directory.ts';
 export { onTemporaryPath, removeTemporaryPaths, type TemporaryPath, temporaryPath } from './files/temporary-path.ts';

@@ -4,6 +4,8 @@ import type { FlagTable } from './flag.ts';
 export interface Command<Values = Record<string, unknown>, Arguments extends readonly string[] = readonly string[]> {
   /** One short sentence, which also appears in the parent's list of commands. */
   readonly summary: string;
+  /** The heading under which the parent's help lists the command. */
+  readonly group?: string;
   /** Further lines of help. */
   readonly details?: readonly string[];
   /** The shape of the output under `--json`. */

@@ -1,6 +1,7 @@
 // Parses a command line with commander. It adds the rule that no part of the line may be ignored or misread.
 import { Command as Commander, CommanderError, Option } from 'commander';
 import { formatExitCodes, UsageError } from '../exit.ts';
+import { assertCanSupervise } from '../platform.ts';
 import {
   type Command,
   childArgument,
@@ -93,6 +94,7 @@ export function parse(line: CommandLine): Invocation {
   rejectStrayDashes(line, words.slice(0, separator));
   const child = takesChild(node) && separator < words.length ? words.slice(separator + 1) : null;
   if (child !== null && (child[0] ?? '') === '') throw new UsageError('missing command after --');
+  if (child !== null) assertCanSupervise();
 
   const commander = toCommander(line);
   const texts = new Map<string, string[]>();
@@ -165,6 +167,7 @@ function formatSubcommands({ node, path }: Located): string {
 function toCommander({ node, path }: Located): Commander {
   const commander = new Commander(path.at(-1))
     .summary(node.summary)
+    .helpGroup(`${node.group ?? 'Commands'}:`)
     .description(formatDescription(node))
     .optionsGroup(path.length === 0 ? 'Global flags, for the commands that use them:' : 'Flags:')
     .helpOption('-h, --help', 'show this help')

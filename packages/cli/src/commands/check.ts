@@ -11,7 +11,7 @@ import {
   type Problem,
 } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
-import { clientFlags, defaultTimeoutMs, parseTarget } from '../client.ts';
+import { clientFlags, defaultTimeoutMs, parseTarget, suggestLocalCluster } from '../client.ts';
 import {
   agree,
   areSplit,
@@ -119,7 +119,9 @@ function describeOutage(endpoints: readonly string[], { message }: ConclaveError
   return {
     severity: 'problem',
     message: `No member is reachable at ${endpoints.join(', ')}: ${message}`,
-    remedy: 'Check --endpoints and that the members are running. A member that stopped logs the reason.',
+    remedy:
+      suggestLocalCluster(message) ??
+      'Check --endpoints and that the members are running. A member that stopped logs the reason.',
     runbook: 'member-down',
   };
 }

@@ -8,6 +8,7 @@ import { adminSocketPath, CertificateChain } from '@conclave/server';
 import { writeOutputFile } from '@conclave/trust/files';
 import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 import { quoteForShell } from '../output.ts';
+import { isWindows } from '../platform.ts';
 
 const principal = 'dev';
 /** 60 days, which is before the members raise an alarm. */
@@ -75,13 +76,18 @@ export class DevSecurity {
       `  Accept the browser's warning about the certificate, then sign in with the token in ${this.tokenFile}`,
       '',
       'Try these in another terminal:',
-      `  export CONCLAVE_ENDPOINTS=${endpoints.join(',')}`,
-      `  export CONCLAVE_CA=${quoteForShell(this.ca)}`,
-      `  export CONCLAVE_TOKEN_FILE=${quoteForShell(this.tokenFile)}`,
+      `  ${formatAssignment('CONCLAVE_ENDPOINTS', endpoints.join(','))}`,
+      `  ${formatAssignment('CONCLAVE_CA', this.ca)}`,
+      `  ${formatAssignment('CONCLAVE_TOKEN_FILE', this.tokenFile)}`,
       "  npx conclave role set payments 'keys read,write payments/'",
       '  npx conclave token create billing --role payments --out billing.token',
       '  npx conclave put payments/limit 100 --token-file billing.token',
       '  npx conclave put greeting hello --token-file billing.token   # denied',
     ];
   }
+}
+
+/** Returns the line that sets an environment variable in a Unix shell, or on Windows in PowerShell. */
+function formatAssignment(name: string, value: string): string {
+  return isWindows ? `$env:${name} = '${value.replaceAll("'", "''")}'` : `export ${name}=${quoteForShell(value)}`;
 }

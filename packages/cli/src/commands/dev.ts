@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { mergeConfiguration } from '@conclave/server';
@@ -9,6 +9,7 @@ import { type Command, command } from '../command-line/command.ts';
 import { type Flag, flagName, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatError, quoteForShell } from '../output.ts';
+import { isWindows } from '../platform.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { DevSecurity } from './dev-security.ts';
 import { serverVariables, settingFlags } from './server-configuration.ts';
@@ -80,6 +81,7 @@ async function planMembers(flags: DevFlags, data: string, security: DevSecurity 
     clientUrl: `${security === null ? 'ws' : 'wss'}://${host}:${ports?.[i] ?? port + i + 1}`,
     peerUrl: `ws://${host}:${ports?.[count + i] ?? port + 100 + i + 1}`,
   }));
+  await hideFromGit(flags.data);
   const shared = [
     ['--cluster', 'dev', '--founding-secret', await ensureFoundingSecret(data)],
     members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]),
@@ -104,6 +106,18 @@ function checkMemberCount(data: string, count: number): void {
   const existing = existsSync(data) ? readdirSync(data).filter((name) => /^member-\d+$/.test(name)).length : 0;
   if (existing === 0 || existing === count) return;
   throw new UsageError(`${data} holds a cluster of ${existing}: pass --members ${existing}, or another --data DIR`);
+}
+
+/** Keeps the secrets out of Git. Names them one by one, because the user may keep other files in the same folder. */
+async function hideFromGit(data: string): Promise<void> {
+  await makeDirectory(data);
+  const path = join(data, '.gitignore');
+  const existing = existsSync(path) ? readFileSync(path, 'utf8') : null;
+  const heading = '# The data and secrets of `conclave dev`';
+  if (existing?.includes(heading) === true) return;
+  const rules = [heading, '/founding.secret', '/member-[0-9]*/', '/secure/'];
+  const lines = existing === null ? [...rules, '/.gitignore'] : [existing, ...rules];
+  await writeOutputFile(path, `${lines.join('\n')}\n`, { mode: 0o644 });
 }
 
 /** Returns the path of a random secret. It gives the cluster a unique ID, so clients never mistake another for it. */
@@ -166,12 +180,13 @@ class DevCluster {
   /** Resolves when the member's process exits. */
   async #start(plan: MemberPlan): Promise<void> {
     // A separate process group keeps Ctrl-C from reaching the members, so that this process controls the shutdown.
+    // On Windows, a detached member would lose the console to which it logs.
     const child = fork(process.argv[1] ?? '', plan.arguments, {
       execArgv: [...nodeOptions, ...process.execArgv],
       // Settings that are meant for `conclave server` on this machine must not reach the members.
       env: Object.fromEntries(Object.entries(process.env).filter(([name]) => !serverVariables.includes(name))),
       stdio: ['ignore', 2, 2, 'ipc'],
-      detached: true,
+      detached: !isWindows,
     });
     this.#children.set(plan.id, child);
     child.on('message', (message: MemberMessage) => this.#handleMessage(plan, message));
@@ -229,7 +244,7 @@ class DevCluster {
           `  npx conclave put greeting hello${flag}`,
           `  npx conclave get greeting --json${flag}`,
           `  npx conclave watch --prefix g${flag}`,
-          `  npx conclave lock deploy${flag} -- sleep 5`,
+          `  npx conclave lock deploy${flag} ${isWindows ? '--hold' : '-- sleep 5'}`,
           `  npx conclave status${flag}`,
         ]),
       ].join('\n'),

@@ -10,13 +10,17 @@ import { standardError } from '@conclave/server/standard-error';
 import { type Command, command } from '../command-line/command.ts';
 import { given, toggle } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
-import { formatError } from '../output.ts';
+import { formatError, warnOnce } from '../output.ts';
+import { describeMemberLimits } from '../platform.ts';
 import { exitPromptly, onReloadSignal, onTerminationSignal } from '../signals.ts';
 import { configFlag, loadConfiguration, settingFlags } from './server-configuration.ts';
 
 export const server: Command = command({
   summary: 'Run a cluster member.',
-  details: ['The first start creates the data directory. Use the same command to restart.'],
+  details: [
+    'The first start creates the data directory. Use the same command to restart.',
+    'Production members must run on Linux.',
+  ],
   usage: '--data DIR (--id N --cluster NAME --member ID=CLIENT_URL,PEER_URL … | --join TOKEN)',
   flags: { ...settingFlags(), config: configFlag, printConfig: toggle('print the effective configuration and exit') },
   async run(flags) {
@@ -49,6 +53,9 @@ async function serve(configuration: MemberConfiguration): Promise<never> {
   if (getHeapStatistics().heap_size_limit >= minGrowingHeapBytes) setFlagsFromString(heapGrowthFlag);
   if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
   const options = { ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) };
+  const limits = describeMemberLimits(process.platform);
+  const isUnderDev = process.send !== undefined && configuration.cluster === 'dev';
+  if (limits !== null && !isUnderDev) warnOnce(limits);
   const starting = startMember({ ...options, onListening: () => void notifySystemd() });
   // A reload during startup takes effect afterward, because the certificate may have been read already.
   const started = starting.catch(() => null);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -111,10 +112,45 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
   }
   await using dev = await Dev.start(data);
   await assertDataKept(dev);
-  assert.deepEqual(readdirSync(data).toSorted(), ['founding.secret', 'member-1', 'member-2', 'member-3']);
+  assert.deepEqual(readdirSync(data).toSorted(), ['.gitignore', 'founding.secret', 'member-1', 'member-2', 'member-3']);
   process.kill(dev.child.pid, 'SIGKILL');
   await waitForAllToExit(dev.child);
 });
+
+test("conclave dev hides its data from Git, but not the user's files", { timeout, skip: requires('git') }, async () => {
+  using project = temporaryDirectory();
+  const git = (...args: string[]): string =>
+    execFileSync('git', args, { cwd: project.path, encoding: 'utf8', stdio: 'pipe' });
+  git('init');
+  for (const name of ['.gitignore', 'main.ts', 'ignored']) writeFileSync(join(project.path, name), 'ignored');
+  for (const [data = '', ...more] of [['.conclave', '--secure'], ['.conclave'], ['.']]) {
+    await using _dev = await Dev.start(join(project.path, data), (flags) =>
+      launchDev([...flags, ...more, '--members=1']),
+    );
+    assert.equal(git('status', '--porcelain'), '?? .gitignore\n?? main.ts\n');
+  }
+});
+
+// Each line reaches the cluster in a different way.
+for (const line of [
+  'get a',
+  'get a --timeout 3s',
+  'status --timeout 3s',
+  'check --timeout 3s',
+  'lock a -- true',
+  'login',
+]) {
+  test(`without a cluster, \`conclave ${line}\` suggests conclave dev`, {
+    timeout,
+    skip: requires('namespaces'),
+  }, async () => {
+    // On this machine's own network, a cluster may be running.
+    const isolated = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', process.execPath];
+    await using command = new Child([...isolated, ...conclaveArguments(line.split(' '))], { program: 'unshare' });
+    assert.notEqual((await command.waitForExit(waitTimeoutMs)).code, 0);
+    assert.equal(command.output().match(/`conclave dev`/g)?.length, 1, command.output());
+  });
+}
 
 test('conclave dev announces the successor of a killed leader', { timeout }, async () => {
   using data = temporaryDirectory();

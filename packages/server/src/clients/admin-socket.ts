@@ -1,4 +1,6 @@
-// The Unix socket in a member's data directory. The directory's mode, 0700, is its authentication.
+// The Unix socket in a member's data directory. The directory's mode, 0700, is its authentication. On Windows it
+// is a named pipe, to which only its creator and administrators can write.
+import { createHash } from 'node:crypto';
 import { mkdtempSync, symlinkSync } from 'node:fs';
 import { chmod, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,6 +9,7 @@ import { temporaryPath } from '@conclave/trust/files';
 import type { Logger } from 'pino';
 import type { ClientListener } from './client-listener.ts';
 
+const isWindows = process.platform === 'win32';
 const socketName = 'admin.sock';
 /** The limit of macOS. Linux allows 107. Node.js silently truncates a longer path, which leads out of the directory. */
 const maxPathBytes = 103;
@@ -22,6 +25,7 @@ const shortcuts = new Map<string, string>();
  */
 export function adminSocketPath(directory: string): string {
   const path = resolve(directory, socketName);
+  if (isWindows) return String.raw`\\.\pipe\conclave-${createHash('sha256').update(path.toLowerCase()).digest('hex')}`;
   if (Buffer.byteLength(path) <= maxPathBytes) return path;
   const shortPath = join(shortcutTo(resolve(directory)), 'data', socketName);
   if (Buffer.byteLength(shortPath) <= maxPathBytes) return shortPath;
@@ -46,9 +50,9 @@ function shortcutTo(directory: string): string {
 export async function listenOnAdminSocket(listener: ClientListener, directory: string, log: Logger): Promise<void> {
   try {
     const path = adminSocketPath(directory);
-    await rm(path, { force: true });
+    if (!isWindows) await rm(path, { force: true });
     await listener.listen({ path });
-    await chmod(path, 0o600);
+    if (!isWindows) await chmod(path, 0o600);
   } catch (error) {
     await listener.close();
     log.warn({ error: String(error) }, 'cannot open the admin socket: commands with --data will not work here');

@@ -1,8 +1,9 @@
 // The key pair that identifies a member for its whole life (docs/decisions/member-keys.md).
 import { createPrivateKey, ECDH, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
-import { open, readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { exists, keyFileName, type Storage, StorageError } from '@conclave/storage';
+import { syncDirectory } from '@conclave/trust/files';
 import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
 
 export interface MemberKey {
@@ -76,8 +77,7 @@ async function createKeyFile(directory: string): Promise<void> {
   const temporary = join(directory, `${keyFileName}.new`);
   await writeFile(temporary, key + cert, { mode: 0o600, flush: true });
   await rename(temporary, join(directory, keyFileName));
-  await using handle = await open(directory, 'r');
-  await handle.sync();
+  await syncDirectory(directory);
 }
 
 /** Returns the compressed point (SEC 1) in base64url, or `null` if the certificate has no P-256 key. */

@@ -1,4 +1,4 @@
-import { open, readdir, realpath, stat } from 'node:fs/promises';
+import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { resolveDestination } from '@conclave/trust/files';
 import { isErrno, StorageError } from '../storage-error.ts';
@@ -28,16 +28,6 @@ export async function exists(path: string): Promise<boolean> {
   } catch (error) {
     if (isErrno(error, 'ENOENT')) return false;
     throw error;
-  }
-}
-
-/** Makes creations, renames and deletions in a directory durable. LevelDB only does so when it writes a MANIFEST. */
-export async function syncDirectory(path: string): Promise<void> {
-  const handle = await open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
   }
 }
 

@@ -1,11 +1,12 @@
 import { open, readdir, readFile, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { syncDirectory } from '@conclave/trust/files';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
 import type { Identity, QuarantineCause } from '../storage.ts';
 import { assertUse, isErrno, StorageError } from '../storage-error.ts';
-import { fileMode, syncDirectory } from './file-system.ts';
+import { fileMode } from './file-system.ts';
 
 /** Paths in a member's data directory. */
 export interface Layout {

@@ -1,8 +1,9 @@
 import { realpath, rename } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { syncDirectory } from '@conclave/trust/files';
 import { assertUnlocked } from '../leveldb/open-level.ts';
 import { asStorageError } from '../storage-error.ts';
-import { assertOwnDirectory, exists, lockDirectory, syncDirectory } from './file-system.ts';
+import { assertOwnDirectory, exists, lockDirectory } from './file-system.ts';
 import { classifyDirectory, layoutOf } from './layout.ts';
 
 /**

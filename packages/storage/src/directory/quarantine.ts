@@ -1,8 +1,9 @@
 import { open, readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
+import { syncDirectory } from '@conclave/trust/files';
 import type { Quarantine, QuarantineCause } from '../storage.ts';
 import { isErrno, StorageError } from '../storage-error.ts';
-import { fileMode, syncDirectory } from './file-system.ts';
+import { fileMode } from './file-system.ts';
 import { type Layout, layoutOf } from './layout.ts';
 
 /**

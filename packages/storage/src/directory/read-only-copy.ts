@@ -1,15 +1,17 @@
 // LevelDB cannot open a database without writing to it: it rewrites its logs as tables and starts a new MANIFEST. That
 // destroys evidence of corruption, so offline tools open a cheap copy of the data directory instead.
 import { randomUUID } from 'node:crypto';
-import { constants } from 'node:fs';
-import { access, copyFile, mkdir, readdir, rm, symlink } from 'node:fs/promises';
+import { copyFile, link, mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { resolveDestination, temporaryPath } from '@conclave/trust/files';
 import { assertUnlocked } from '../leveldb/open-level.ts';
 import { isErrno, StorageError } from '../storage-error.ts';
 import { directoryMode, exists, lockDirectory } from './file-system.ts';
 import { isStateName, layoutOf } from './layout.ts';
+
+/** Windows reserves symbolic links for administrators. A hard link needs both paths on one drive. */
+const linkFile = process.platform === 'win32' ? link : symlink;
 
 /** A temporary directory that opens like the original. Writes to it never reach the original. */
 export interface ReadOnlyCopy extends AsyncDisposable {
@@ -21,8 +23,8 @@ export interface ReadOnlyCopy extends AsyncDisposable {
 /**
  * Creates the copy in the system's temporary directory. Rejects with `locked` if the original is in use.
  *
- * Tables and blob files are immutable, so they are symlinked. Mutable files are copied (about 100 MB at most). `LOCK`
- * is symlinked too, so opening the copy locks the original.
+ * Tables and blob files are immutable, so they are linked. Mutable files are copied (about 100 MB at most). `LOCK`
+ * is linked too, so opening the copy locks the original.
  */
 export async function createReadOnlyCopy(directory: string): Promise<ReadOnlyCopy> {
   const original = resolve(directory);
@@ -81,7 +83,7 @@ async function copyDatabase(original: string, copy: string): Promise<void> {
   for (const name of await readdir(original)) {
     const [from, to] = [join(original, name), join(copy, name)];
     if (name === 'LOCK') await linkLock(from, to);
-    else if (/\.(ldb|sst|blob)$/.test(name)) await symlink(from, to);
+    else if (/\.(ldb|sst|blob)$/.test(name)) await linkFile(from, to);
     // Skip LevelDB's diagnostic logs.
     else if (!/^LOG(\.old)?$/.test(name)) await copyFile(from, to);
   }
@@ -90,10 +92,12 @@ async function copyDatabase(original: string, copy: string): Promise<void> {
 /** Skips the link if LOCK is not writable, as on a read-only mount. LevelDB could not open it. */
 async function linkLock(from: string, to: string): Promise<void> {
   try {
-    await access(from, constants.W_OK);
+    await (await open(from, 'r+')).close();
   } catch (error) {
+    // Windows lets no other process open a locked file, or remove a link to it.
+    if (isErrno(error, 'EBUSY')) throw new StorageError('locked', `The directory ${dirname(from)} is in use`);
     if (isErrno(error, 'EROFS') || isErrno(error, 'EACCES')) return;
     throw error;
   }
-  await symlink(from, to);
+  await linkFile(from, to);
 }

@@ -2,12 +2,12 @@
 // directory, because it is often a mount point.
 import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { makeDirectory } from '@conclave/trust/files';
+import { makeDirectory, syncDirectory } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { defaultLowSpaceBytes, defaultReserveBytes, minKeptCopyAgeMs } from '../bounds.ts';
 import type { RepairMarker, RepairStore, Roster } from '../storage.ts';
 import { asStorageError, isDiskError, isErrno, StorageError } from '../storage-error.ts';
-import { assertOwnDirectory, directoryMode, exists, fileMode, syncDirectory } from './file-system.ts';
+import { assertOwnDirectory, directoryMode, exists, fileMode } from './file-system.ts';
 import { classifyDirectory, isStateName, type Layout, layoutOf } from './layout.ts';
 import { dropReserve, freeBytes } from './reserve.ts';
 

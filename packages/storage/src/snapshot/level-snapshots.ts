@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import type { SnapshotMeta } from '@conclave/core';
+import { syncDirectory } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { stagingBatchBytes, stagingSpaceCheckBytes } from '../bounds.ts';
-import { directoryMode, syncDirectory } from '../directory/file-system.ts';
+import { directoryMode } from '../directory/file-system.ts';
 import { type Layout, type StoreIdentity, stateDatabase } from '../directory/layout.ts';
 import { freeBytes } from '../directory/reserve.ts';
 import { createLevel, type Level, staggerWriteBuffer } from '../leveldb/open-level.ts';

@@ -1,9 +1,10 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { open, readdir, readFile, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { syncDirectory } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { maxBlobFileBytes, minBlobBytes, minBlobFileBytes, stateGarbageBytes } from '../bounds.ts';
-import { fileMode, syncDirectory } from '../directory/file-system.ts';
+import { fileMode } from '../directory/file-system.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import type { Pace, StateChange, StateRecord } from '../storage.ts';
 import { isErrno, StorageError } from '../storage-error.ts';

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { assertNotPlanted, type Destination, resolveDestination, systemError } from './destination.ts';
+import { syncDirectory } from './sync-directory.ts';
 import { type TemporaryPath, temporaryPath } from './temporary-path.ts';
 
 /** Delay before retrying a write to a full non-blocking pipe. */
@@ -100,13 +101,7 @@ class Replacement implements OutputFile {
     await this.#file.sync();
     await this.#file.close();
     await beforeReplace?.(this.#temporary.path);
-    try {
-      await rename(this.#temporary.path, path);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error;
-      return overwrite(path, this.#temporary.path);
-    }
-    await syncDirectory(dirname(path));
+    if (!(await moveOver(this.#temporary.path, path))) await overwrite(path, this.#temporary.path);
   }
 
   /** Best effort: only root can change a file's owner, but a member of its group can keep that. */
@@ -126,21 +121,26 @@ class Replacement implements OutputFile {
   }
 }
 
-/** Writes into a file that cannot be replaced because it is a mount point, as single files in containers often are. */
+/** Writes into a file that cannot be replaced. */
 async function overwrite(path: string, source: string): Promise<void> {
   await copyFile(source, path);
   await using file = await open(path, 'r+');
   await file.sync();
 }
 
-/** Makes a rename durable. Does nothing on systems that cannot open a directory. */
-export async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, 'r').catch(() => null);
+/** Renames durably. Returns false if `path` is a mount point, as single files in containers often are. */
+export async function moveOver(source: string, path: string): Promise<boolean> {
   try {
-    await handle?.sync();
-  } finally {
-    await handle?.close();
+    await rename(source, path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EBUSY') return false;
+    throw error;
   }
+  await syncDirectory(dirname(path)).catch((error: NodeJS.ErrnoException) => {
+    // A user can have the permission to write to a directory, but not to open it.
+    if (error.syscall !== 'open') throw error;
+  });
+  return true;
 }
 
 /** A pipe or a device. */

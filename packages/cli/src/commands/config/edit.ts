@@ -10,6 +10,7 @@ import { type Command, command } from '../../command-line/command.ts';
 import { confirm, yes } from '../../confirm.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { escapeControls, formatError, printError, quoteForShell, report } from '../../output.ts';
+import { isWindows } from '../../platform.ts';
 import { forwardSignals } from '../../signals.ts';
 import { formatChanges } from './differences.ts';
 import { documentFlags, formatCommand, parseJson, withDocument } from './document.ts';
@@ -69,9 +70,10 @@ async function editUntilSaved<T>(
 }
 
 async function runEditor(file: string): Promise<void> {
-  const editor = process.env['VISUAL'] || process.env['EDITOR'] || 'vi';
+  const editor = process.env['VISUAL'] || process.env['EDITOR'] || (isWindows ? 'notepad' : 'vi');
+  const quoted = isWindows ? `"${file}"` : quoteForShell(file);
   // The variable may include arguments. The editor draws on stderr, so that stdout has only the result.
-  const child = spawn(`${editor} ${quoteForShell(file)}`, {
+  const child = spawn(`${editor} ${quoted}`, {
     shell: true,
     stdio: ['inherit', process.stderr, 'inherit'],
   });

@@ -1,8 +1,9 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { NegativeResult } from '../../exit.ts';
 import { type NamespaceFlags, namespaceEnvironment } from '../../namespace.ts';
+import { isWindows } from '../../platform.ts';
 
 /** The shell commands of `config render`, and its key file. */
 export type Hooks = Readonly<Record<'check' | 'reload' | 'health' | 'identity', string | undefined>> & NamespaceFlags;
@@ -20,7 +21,8 @@ export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health',
   if (script === undefined) return;
   const env = { ...process.env, ...namespaceEnvironment(hooks), CONCLAVE_FILE: file };
   // In its own process group, it can be killed with its children, and Ctrl-C does not cut a reload short.
-  const child = spawn(script, { shell: true, detached: true, stdio: ['ignore', 'pipe', 'pipe'], env });
+  // Windows would open a console window for it instead.
+  const child = spawn(script, { shell: true, detached: !isWindows, stdio: ['ignore', 'pipe', 'pipe'], env });
   await once(child, 'spawn');
   let output = '';
   for (const stream of [child.stdout, child.stderr])
@@ -30,7 +32,7 @@ export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health',
   const problem = await once(child, 'exit', { signal }).then(
     ([code, killedBy]) => (code === 0 ? null : `exited with ${code ?? killedBy}`),
     () => {
-      process.kill(-(child.pid as number), 'SIGKILL');
+      killTree(child.pid as number);
       return `took more than ${timeoutMs} ms`;
     },
   );
@@ -39,4 +41,9 @@ export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health',
   if (hooks.identity !== undefined) throw new NegativeResult(`--${name} ${problem} (its output may hold secrets)`);
   await Promise.race([closed, delay(drainMs)]);
   throw new NegativeResult([`--${name} ${problem}`, output.replaceAll(/\s+/g, ' ').trim()].filter(Boolean).join(': '));
+}
+
+function killTree(pid: number): void {
+  if (isWindows) spawnSync('taskkill', ['/f', '/t', '/pid', `${pid}`]);
+  else process.kill(-pid, 'SIGKILL');
 }

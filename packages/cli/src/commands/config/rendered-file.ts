@@ -1,10 +1,10 @@
 import type { Stats } from 'node:fs';
 import { link, lstat, lutimes, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { resolveDestination } from '@conclave/trust/files';
+import { moveOver, resolveDestination } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
 import { type Hooks, runHook } from './hooks.ts';
-import { hasCode, isReplaceable, moveOver, overwrite, replaceFile, siblingOf } from './replace-file.ts';
+import { hasCode, isReplaceable, overwrite, replaceFile, siblingOf } from './replace-file.ts';
 
 /** How many stable values are remembered, to recognize a rollback. */
 const maxProvenValues = 8;

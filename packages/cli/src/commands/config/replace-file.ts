@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants, type Stats } from 'node:fs';
-import { access, type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { access, type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
-import { syncDirectory, temporaryPath } from '@conclave/trust/files';
+import { moveOver, temporaryPath } from '@conclave/trust/files';
 
 /** Returns the path of a file that belongs to `path`. The dot hides it from patterns such as `include conf.d/*`. */
 export function siblingOf(path: string, suffix: string): string {
@@ -42,18 +42,6 @@ export async function replaceFile(
   await file.close();
   await prepare?.(temporary.path);
   if (isInPlace || !(await moveOver(temporary.path, path))) await overwrite(path, content);
-}
-
-/** Renames durably. Returns false if `path` is a mount point, as single files in containers often are. */
-export async function moveOver(source: string, path: string): Promise<boolean> {
-  try {
-    await rename(source, path);
-  } catch (error) {
-    if (hasCode(error, 'EBUSY')) return false;
-    throw error;
-  }
-  await syncDirectory(dirname(path));
-  return true;
 }
 
 /** Writes the part that needs more space first, so that a full disk leaves the old content intact. */

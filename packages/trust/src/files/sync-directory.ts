@@ -1,0 +1,15 @@
+import { open } from 'node:fs/promises';
+
+/**
+ * Makes creations, renames and deletions in a directory durable. Does nothing on Windows, which refuses to sync the
+ * read-only handle of a directory (nodejs/node#3879).
+ */
+export async function syncDirectory(path: string): Promise<void> {
+  if (process.platform === 'win32') return;
+  const handle = await open(path, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
