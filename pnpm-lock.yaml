@@ -5,6 +5,10 @@ settings:
   excludeLinksFromLockfile: false
 
 catalogs:
+  Skip npm install. Run npm start or npm test, which install what they need:
+    '@biomejs/biome':
+      specifier: 2.6.8
+      version: 2.6.8
   default:
     '@arethetypeswrong/core':
       specifier: 0.18.5
@@ -15,9 +19,6 @@ catalogs:
     '@aws-sdk/lib-storage':
       specifier: 3.1193.0
       version: 3.1193.0
-    '@biomejs/biome':
-      specifier: 2.6.8
-      version: 2.6.8
     '@cfworker/json-schema':
       specifier: 4.1.8
       version: 4.1.8
@@ -237,7 +238,7 @@ importers:
   .:
     devDependencies:
       '@biomejs/biome':
-        specifier: 'catalog:'
+        specifier: catalog:Skip npm install. Run npm start or npm test, which install what they need
         version: 2.6.8
       '@conclave/cli':
         specifier: workspace:*

@@ -6,7 +6,6 @@ catalog:
   '@arethetypeswrong/core': 0.18.5
   '@aws-sdk/client-s3': 3.1193.0
   '@aws-sdk/lib-storage': 3.1193.0
-  '@biomejs/biome': 2.6.8
   '@cfworker/json-schema': 4.1.8
   '@codemirror/commands': 6.11.2
   '@codemirror/lang-json': 6.0.2
@@ -78,6 +77,12 @@ catalog:
   ws: 8.23.0
   yaml: 2.9.1
   zod: 4.6.7
+
+# `npm install` fails at the root's first dependency, before any script could explain why. Its error quotes the name
+# of that dependency's catalog, so the name is the explanation.
+catalogs:
+  Skip npm install. Run npm start or npm test, which install what they need:
+    '@biomejs/biome': 2.6.8
 
 # Supply chain protection: a release must be three days old to enter the lockfile, and install scripts are disabled.
 # The native packages ship prebuilt binaries, so they need no script.

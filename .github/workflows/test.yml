@@ -43,6 +43,35 @@ jobs:
           package-manager-cache: false
       - run: npm test
 
+  laptop:
+    name: npm start on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          package-manager-cache: false
+      - if: runner.os == 'macOS'
+        run: npm test
+      - name: Follow the README
+        run: |
+          log=$RUNNER_TEMP/start.log
+          trap 'cat "$log"' EXIT
+          npm start >"$log" 2>&1 &
+          until grep -qs 'cluster is ready' "$log"; do kill -0 $!; sleep 1; done
+          npx conclave put greeting hello
+          npx conclave status
+          npx tsx docs/examples/ten-lines.ts
+          npx conclave snapshot schedule "$RUNNER_TEMP/backups" --once
+
   all:
     name: Slow tests
     runs-on: ubuntu-latest
@@ -58,7 +87,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The history decides which of the rotating suites run.
+          # The history decides which of the slow tests come first.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - uses: mamba-org/setup-micromamba@v2

@@ -3,11 +3,11 @@
 //
 // Packs every public package into DIRECTORY, which defaults to .packed. Stdout has only the command that installs
 // the SDK and the command line.
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { spawnPnpm } from './pnpm.mjs';
+import { root } from './repository.mjs';
 
-const root = join(import.meta.dirname, '../../..');
 // npm runs scripts in the repository root and passes the caller's directory in INIT_CWD.
 const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join(root, '.packed'));
 const readManifest = (folder) => JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
@@ -24,13 +24,10 @@ for (const file of readdirSync(destination)) if (ownTarball.test(file)) rmSync(j
 
 // Unlike npm, pnpm replaces `workspace:` and `catalog:` with versions.
 const filters = names.flatMap((name) => ['--filter', `./packages/${name}`]);
-const args = ['--yes', readManifest('.').packageManager, ...filters, 'pack', '--pack-destination', destination];
-const { error, status, stderr, stdout } = spawnSync('npx', [...args, '--loglevel=error'], {
-  cwd: root,
-  encoding: 'utf8',
-});
+const args = [...filters, 'pack', '--pack-destination', destination, '--loglevel=error'];
+const { error, status, stderr, stdout } = spawnPnpm(args, { encoding: 'utf8' });
 if (status !== 0) {
-  console.error(`pack: npx ${args.join(' ')} failed: ${error?.message ?? stdout + stderr}`);
+  console.error(`pack: pnpm ${args.join(' ')} failed: ${error?.message ?? stdout + stderr}`);
   process.exit(1);
 }
 

@@ -1,18 +1,21 @@
 #!/usr/bin/env node
-// Usage: npm run test:only -- [--slow] [--deploy] [--changed | --rotate] [--file-seconds N] [PART | FILE]...
+// Usage: npm run test:only -- [--slow] [--deploy] [FLAG]... [PART | FILE]...
 //
 // Runs the fast tests, or those of the given stages (see runner/stages.mjs). With arguments, runs every test file whose
 // path contains a PART, and each FILE given by absolute path. The last line is `N passed, N failed, N skipped`.
 //
-//   --changed   Leaves out each file that has already passed with the same inputs (see runner/changed-files.mjs).
-//   --rotate    Leaves out the suites that have neither changed nor have their turn (see runner/rotation.mjs).
+//   --changed            Leaves out each file that has passed with the same inputs (see runner/changed-files.mjs).
+//   --budget-seconds N   Runs the files that fit into this time, and stops those that overrun (see runner/budget.mjs).
+//   --file-seconds N     Replaces the time limit of each file.
+//   --record             Saves the times of the slow files that pass (see runner/recorded-times.mjs).
+//   --strict             Fails the run on a FLAKY test.
 //
 // The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning. A
 // file that timed out or could not start a third-party program is retried once (see runner/retries.mjs). If it then
 // passes, it is listed as FLAKY and does not fail the run.
 //
 // With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test also fails the run. CONCLAVE_TEST_SOAK=1 leaves nothing
-// out, makes the tests that sweep seeds or random cases run their long version, and fails the run on a FLAKY test.
+// out, makes the tests that sweep seeds or random cases run their long version, and implies --strict.
 import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
@@ -20,10 +23,11 @@ import { parseArgs } from 'node:util';
 import { guard, guardDirectory } from '@conclave/harness/processes/guardian';
 import { bundleCommand } from './bundled-command.mjs';
 import { root } from './repository.mjs';
+import { selectWithinBudget } from './runner/budget.mjs';
 import { bundleTests } from './runner/bundled-tests.mjs';
 import { selectChanged } from './runner/changed-files.mjs';
+import { recordTimes } from './runner/recorded-times.mjs';
 import { retryFailed } from './runner/retries.mjs';
-import { selectInRotation } from './runner/rotation.mjs';
 import { inSharedProcesses } from './runner/shared-processes.mjs';
 import { stageOf, timeLimitSecondsOf } from './runner/stages.mjs';
 import { inPhases } from './runner/start-order.mjs';
@@ -32,7 +36,8 @@ import { runTestProcesses } from './runner/test-processes.mjs';
 /**
  * @typedef {object} Selection
  * @property {string[]} paths The test files to run, relative to the root.
- * @property {string[]} notes Lines that say what was left out.
+ * @property {() => string[]} [nextBatch] Returns further files after the earlier ones have run, until it has none.
+ * @property {() => string[]} [describe] Returns lines that say what was left out.
  * @property {(passed: (path: string) => boolean) => void} [remember] Receives the results.
  */
 
@@ -42,10 +47,21 @@ const isSoak = Boolean(process.env.CONCLAVE_TEST_SOAK);
 const fastProcessesShown = 5;
 
 const flag = { type: 'boolean' };
+const text = { type: 'string' };
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { slow: flag, deploy: flag, changed: flag, rotate: flag, 'file-seconds': { type: 'string' } },
+  options: {
+    slow: flag,
+    deploy: flag,
+    changed: flag,
+    record: flag,
+    strict: flag,
+    'budget-seconds': text,
+    'file-seconds': text,
+  },
 });
+const budgetMs = Number(values['budget-seconds'] ?? Infinity) * 1_000;
+if (Number.isNaN(budgetMs)) throw new Error(`--budget-seconds must be a number, got ${values['budget-seconds']}`);
 const selectedStages = values.slow || values.deploy ? ['slow', 'deploy'].filter((stage) => values[stage]) : ['fast'];
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
@@ -64,21 +80,18 @@ process.env.CONCLAVE_TEST_IMAGE ??= join(directory, 'image.tar');
 process.env.CONCLAVE_TEST_PACKED = join(directory, 'packed');
 
 const started = performance.now();
-const selection = select(matchedPaths);
-const hasSlowTests = selection.paths.some((path) => stageOf(path) !== 'fast');
+const hasSlowTests = matchedPaths.some((path) => stageOf(path) !== 'fast');
 if (hasSlowTests) process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
-const bundledRuns = await bundleTests(inSharedProcesses(selection.paths.map(absolute), root, directory), {
-  programs: sources.filter((path) => path.endsWith('.process.ts')).map(absolute),
-  root,
-  folder: join(directory, 'bundles'),
-});
 /** @type {import('./runner/test-processes.mjs').Usage[]} */
 const usages = [];
-const firstOutcomes = [];
-for (const phase of inPhases([...bundledRuns, ...explicitFiles.map(createSoloRun)]))
-  firstOutcomes.push(...(await runTogether(phase)));
-const results = await retryFailed(firstOutcomes, (file) => runTogether([createSoloRun(file)]));
+const results = { fileCount: explicitFiles.length, firstOutcomes: [], outcomes: [], flaky: [] };
+
+const selection = select(matchedPaths);
+await runBatch(selection.paths, { extraRuns: explicitFiles.map(createSoloRun) });
+for (let paths = selection.nextBatch?.() ?? []; paths.length > 0; paths = selection.nextBatch())
+  await runBatch(paths, { stopAtMs: budgetMs });
 selection.remember?.((path) => hasPassed(absolute(path)));
+if (values.record) recordTimes(usages.filter(({ files }) => files.every(hasPassed)));
 report(results);
 
 function isMatched(path) {
@@ -89,14 +102,30 @@ function isMatched(path) {
 /** @returns {Selection} */
 function select(paths) {
   if (values.changed && !isSoak) return selectChanged(paths);
-  if (values.rotate && !isSoak) return selectInRotation(paths);
-  return { paths, notes: [] };
+  if (budgetMs < Infinity && !isSoak) return selectWithinBudget(paths, () => (budgetMs - performance.now()) / 1_000);
+  return { paths };
 }
 
-async function runTogether(runs) {
+/** A retry is never stopped, because only its end tells whether the run has failed. */
+async function runBatch(paths, { extraRuns = [], stopAtMs }) {
+  const runs = await bundleTests(inSharedProcesses(paths.map(absolute), root, directory), {
+    programs: sources.filter((path) => path.endsWith('.process.ts')).map(absolute),
+    root,
+    folder: join(directory, 'bundles'),
+  });
+  const firstOutcomes = [];
+  for (const phase of inPhases([...runs, ...extraRuns])) firstOutcomes.push(...(await runTogether(phase, stopAtMs)));
+  const { flaky, outcomes } = await retryFailed(firstOutcomes, (file) => runTogether([createSoloRun(file)]));
+  results.fileCount += paths.length;
+  results.firstOutcomes.push(...firstOutcomes);
+  results.outcomes.push(...outcomes);
+  results.flaky.push(...flaky);
+}
+
+async function runTogether(runs, stopAtMs = Infinity) {
   const secondsOf = ({ testFiles }) => values['file-seconds'] ?? timeLimitSecondsOf(relative(root, testFiles[0]));
   const timeoutMsOf = (run) => Number(secondsOf(run)) * 1_000;
-  return runTestProcesses(runs, { family, timeoutMsOf, onUsage: (usage) => usages.push(usage) });
+  return runTestProcesses(runs, { family, timeoutMsOf, stopAtMs, onUsage: (usage) => usages.push(usage) });
 }
 
 function createSoloRun(file) {
@@ -105,26 +134,30 @@ function createSoloRun(file) {
 
 /** A file that needed a retry or skipped a test has not proven everything, so it runs again next time. */
 function hasPassed(file) {
-  return !firstOutcomes.some(({ files, result }) => files.includes(file) && ['failed', 'skipped'].includes(result));
+  return !results.firstOutcomes.some(
+    ({ files, result }) => files.includes(file) && ['failed', 'skipped', 'stopped'].includes(result),
+  );
 }
 
-function report({ flaky, outcomes }) {
+function report({ fileCount, flaky, outcomes }) {
   const count = (result) => outcomes.filter((outcome) => outcome.result === result).length;
   const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(count);
   for (const { files, reason, result, test } of outcomes)
     if (result === 'skipped') console.log(`SKIP ${relative(root, files[0])}: ${test}: ${reason}`);
   if (usages.length > 1) printUsages();
-  for (const note of selection.notes) console.log(note);
-  const fileCount = selection.paths.length + explicitFiles.length;
+  for (const note of selection.describe?.() ?? []) console.log(note);
+  for (const { files, result } of outcomes)
+    if (result === 'stopped') console.log(`STOPPED at the end of the budget: ${describeFiles(files)}`);
   console.log(`${fileCount} files in ${((performance.now() - started) / 1000).toFixed(1)} s`);
   for (const { files, test } of flaky) console.log(`FLAKY: ${describeFiles(files)}, ${test ?? 'test process'}`);
   // The details of a failure may be an hour further up.
   for (const { files, result, test } of outcomes)
     if (result === 'failed') console.log(`FAILED: ${describeFiles(files)}, ${test ?? 'test process'}`);
-  const isEmpty = passed === 0 && selection.paths.length === matchedPaths.length;
+  const isEmpty = passed === 0 && fileCount >= matchedPaths.length;
   if (isEmpty) console.error('no test passed, which is a failure');
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
-  const hasFailed = isEmpty || failed > 0 || (requireAll && skipped > 0) || (isSoak && flaky.length > 0);
+  const hasFailed =
+    isEmpty || failed > 0 || (requireAll && skipped > 0) || ((isSoak || values.strict) && flaky.length > 0);
   process.exitCode = hasFailed ? 1 : 0;
 }
 

@@ -17,8 +17,7 @@ export function publishPackages(folder) {
     return { id, tarball, tag: null };
   });
   for (const { id, tag, tarball } of plan) {
-    // The repository's .npmrc would silence npm's errors.
-    if (tag !== null) run('npm', 'publish', tarball, '--tag', tag, '--loglevel=notice');
+    if (tag !== null) run('npm', 'publish', tarball, '--tag', tag);
     console.log(tag === null ? `${id} is already published` : `published ${id} as ${tag}`);
   }
 }

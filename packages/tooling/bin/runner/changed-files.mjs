@@ -1,7 +1,8 @@
 // Selects the test files that a change can affect. A fresh clone has no earlier results, so it runs them all.
-import { PassedBefore } from '../passed-before.mjs';
+
 import { repositoryFiles } from '../repository.mjs';
 import { Dependencies } from './dependencies.mjs';
+import { PassedBefore } from './passed-before.mjs';
 
 /**
  * @param {string[]} paths
@@ -9,8 +10,8 @@ import { Dependencies } from './dependencies.mjs';
  */
 export function selectChanged(paths) {
   const files = repositoryFiles();
-  if (files === null) return { paths, notes: ['Nothing was left out, because only Git can list the inputs.'] };
-  const passedBefore = new PassedBefore('tests', files);
+  if (files === null) return { paths, describe: () => ['Nothing was left out, because only Git can list the inputs.'] };
+  const passedBefore = new PassedBefore(files);
   const dependencies = new Dependencies(files);
   const changed = paths
     .map((item) => ({ item, inputs: dependencies.inputsOf(item) }))
@@ -18,7 +19,7 @@ export function selectChanged(paths) {
   const unchanged = paths.length - changed.length;
   return {
     paths: changed.map(({ item }) => item),
-    notes: unchanged === 0 ? [] : [`Left out: ${unchanged} files that have passed with the same inputs.`],
+    describe: () => (unchanged === 0 ? [] : [`Left out: ${unchanged} files that have passed with the same inputs.`]),
     remember: (hasPassed) => passedBefore.save(changed.map((test) => ({ ...test, hasPassed: hasPassed(test.item) }))),
   };
 }

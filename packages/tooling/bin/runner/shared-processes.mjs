@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { stageOf } from './stages.mjs';
 
 /** Packages whose tests start long-lived processes, or change signals, the environment or the working directory. */
 const separatePackages = new Set(['cli', 'e2e']);
@@ -29,7 +30,7 @@ const topLevelHook = /^(before|after)(Each)?\(/m;
 export function inSharedProcesses(files, root, folder) {
   const packageOf = (file) => relative(join(root, 'packages'), file).split(/[/\\]/)[0];
   const canShare = (file) => {
-    if (separatePackages.has(packageOf(file)) || file.endsWith('.slow.test.ts')) return false;
+    if (separatePackages.has(packageOf(file)) || stageOf(relative(root, file)) !== 'fast') return false;
     const text = readFileSync(file, 'utf8');
     return ownTest.test(text) && !conformanceSuite.test(text) && !topLevelHook.test(text);
   };

@@ -1,12 +1,12 @@
 // Some tests compute, while others mostly wait for an election or a TTL. A fixed concurrency would either leave cores
 // idle or starve the clusters of a slow machine, so the runner starts more processes only while a core has time.
-import { cpus } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** This many jobs always run, even on a busy machine. */
 const minJobs = 2;
 /** Bounds the load when all waiting tests resume at once. */
-const maxJobs = 6;
+const maxJobs = Math.max(6, 2 * availableParallelism());
 /** Long enough for the job that started last to show its load. */
 const sampleMs = 250;
 const minIdleCores = 0.4;

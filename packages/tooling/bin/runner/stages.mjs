@@ -27,9 +27,16 @@ export function stageOf(path) {
 }
 
 /** @returns {keyof typeof loads | 'ordinary'} */
-export function loadOf(path) {
+function loadOf(path) {
   if (stageOf(path) === 'fast') return 'ordinary';
   return Object.keys(loads).find((load) => loads[load].test(path)) ?? 'ordinary';
+}
+
+/** The loads that run together, in order. A flood would cause elections in the clusters of other tests. */
+export const phases = [['ordinary', 'build'], ['fleet'], ['flood', 'computation']];
+
+export function phaseOf(path) {
+  return phases.find((phase) => phase.includes(loadOf(path)));
 }
 
 /** Returns whether the file yields the CPU to clusters, which would otherwise miss their heartbeats. */
@@ -39,12 +46,12 @@ export function hasLowPriority(path) {
 
 /** In a soak, these fail every call to the file system in turn, or run 200 rounds. */
 const diskSweeps = /storage\/testing\/sweep\/|e2e\/src\/repair\/(?:sweep|supervised-rounds)\./;
-/** Each of these files is one long story in a browser, whose tests have limits of their own. */
-const browserFolder = 'packages/e2e/src/dashboard/';
+/** Each of these files is one long story in a browser or on another system, whose steps have limits of their own. */
+const longStories = /^packages\/e2e\/src\/(dashboard|platforms)\//;
 
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && diskSweeps.test(path)) return 5 * 3_600;
-  if (path.startsWith(browserFolder)) return 10 * 60;
+  if (longStories.test(path)) return 10 * 60;
   return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }

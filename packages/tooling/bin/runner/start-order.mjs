@@ -1,30 +1,11 @@
 // Orders the test processes so that a run neither ends with one long process nor runs all heavy tests at once.
 import { dirname, relative } from 'node:path';
 import { root } from '../repository.mjs';
-import { loadOf } from './stages.mjs';
+import { wallSecondsOf } from './recorded-times.mjs';
+import { phaseOf, phases } from './stages.mjs';
 
-/** The loads that run together. A flood would cause elections in the clusters of other tests. */
-const phases = [['ordinary', 'build'], ['fleet'], ['flood', 'computation']];
-
-/** Parts of the paths of files that take much longer than the others, in start order. Each run prints candidates. */
-const longFiles = [
-  'e2e/src/deploy/',
-  'overload/requests',
-  'overload/transport',
-  'repair/crashes',
-  'site/src/site',
-  'packaging/package-managers',
-  'release/rehearsal',
-  'tooling/src/model/spin',
-  'faults/runner',
-  'operations/membership',
-  'cli/lock-commands',
-  'packaging/packed',
-  'packaging/react',
-  'dashboard/dashboard',
-  'failures/kill-members',
-  'storage/src/level.test',
-];
+/** Files that take longer than this start first. */
+const longSeconds = 60;
 
 /**
  * Returns the runs of each phase in start order. A phase must end before the next one begins.
@@ -32,11 +13,11 @@ const longFiles = [
  * @param {readonly import('./test-processes.mjs').TestRun[]} runs
  */
 export function inPhases(runs) {
-  return phases.map((loads) => inStartOrder(runs.filter((run) => loads.includes(loadOfRun(run)))));
+  return phases.map((phase) => inStartOrder(runs.filter((run) => phaseOf(pathOf(run)) === phase)));
 }
 
-function loadOfRun({ testFiles }) {
-  return loadOf(relative(root, testFiles[0]));
+function pathOf({ testFiles }) {
+  return relative(root, testFiles[0]);
 }
 
 /**
@@ -45,8 +26,8 @@ function loadOfRun({ testFiles }) {
  */
 function inStartOrder(runs) {
   const position = (run) => {
-    const rank = longFiles.findIndex((part) => run.testFiles.some((file) => file.includes(part)));
-    if (rank >= 0) return rank - longFiles.length - 1;
+    const seconds = wallSecondsOf(pathOf(run));
+    if (seconds > longSeconds) return -seconds;
     if (run.testFiles.length > 1) return -1;
     const neighbors = runs.filter(({ file }) => dirname(file) === dirname(run.file));
     return neighbors.indexOf(run) / neighbors.length;

@@ -1,13 +1,11 @@
-/** Slow tests that CI does not run for every change. Each path is a prefix, relative to the root. */
+/** Slow tests that depend on more than they import. Each path is a prefix, relative to the root. */
 export interface Suite {
   readonly name: string;
-  /** The suite runs unchanged if the number of commits, divided by `turns`, leaves this remainder. */
-  readonly turn: number;
   readonly tests: readonly string[];
-  /** The code and pages that it tests. The modules that only rotating tests import count without being listed. */
+  /** The programs that they start, and the pages that they read. */
   readonly inputs: readonly string[];
 }
 
-export const turns: number;
-export const commonInputs: readonly string[];
+/** The slow tests of every run: the simulator, and one test with real processes for each promise. */
+export const alwaysRun: Readonly<Record<string, string>>;
 export const suites: readonly Suite[];

@@ -1,11 +1,4 @@
-// The slow tests that CI runs in rotation (see rotation.mjs). A test that is not listed here always runs, as the
-// simulator and the tests of P1 to P7 with real processes must. Keep the turns about equally long: a run prints the CPU
-// time of each file.
-
-export const turns = 3;
-
-/** These pin the libraries and the third-party programs. */
-export const commonInputs = ['pnpm-lock.yaml', '.ci/run'];
+// What CI needs to know to choose among the slow tests (see budget.mjs).
 
 const e2e = (...prefixes) => prefixes.map((prefix) => `packages/e2e/src/${prefix}`);
 const docs = (...pages) => pages.map((page) => `docs/${page}.md`);
@@ -13,17 +6,26 @@ const sources = (...packages) => packages.map((name) => `packages/${name}/src/`)
 const publicPackages = ['cli', 'client', 'config', 'openfeature', 'react', 'testing'];
 const sandbox = e2e('deploy/sandbox', 'deploy/debian-root');
 
+export const alwaysRun = {
+  simulator: 'packages/sim/src/run.slow.test.ts',
+  P1: 'packages/e2e/src/failures/kill-members.test.ts',
+  P2: 'packages/e2e/src/failures/stopped-leader.test.ts',
+  P3: 'packages/e2e/src/failures/paused-holder.test.ts',
+  P4: 'packages/e2e/src/failures/storm.test.ts',
+  P5: 'packages/e2e/src/watches/compacted-watches.test.ts',
+  P6: 'packages/e2e/src/overload/same-address.test.ts',
+  P7: 'packages/storage/testing/torture/processes.test.ts',
+};
+
 /** @type {import('./suites.d.mts').Suite[]} */
 export const suites = [
   {
     name: 'Docker',
-    turn: 0,
     tests: e2e('deploy/docker.', 'deploy/sandbox.'),
     inputs: ['deploy/docker/', '.dockerignore', ...sandbox, ...e2e('deploy/attack.'), ...docs('operations/docker')],
   },
   {
     name: 'packaging',
-    turn: 0,
     tests: e2e('packaging/'),
     inputs: [
       ...publicPackages.map((name) => `packages/${name}/package.json`),
@@ -37,17 +39,26 @@ export const suites = [
       ...docs('operations/production', 'operations/security', 'reference/sdk'),
     ],
   },
-  { name: 'the command line', turn: 0, tests: e2e('cli/'), inputs: ['packages/cli/'] },
+  {
+    name: 'Windows and macOS',
+    tests: e2e('platforms/'),
+    inputs: [
+      'package.json',
+      'packages/cli/',
+      'packages/e2e/windows-tools/',
+      'packages/tooling/bin/',
+      ...sources('storage', 'trust'),
+    ],
+  },
+  { name: 'the command line', tests: e2e('cli/'), inputs: ['packages/cli/'] },
   {
     name: 'proxies',
-    turn: 0,
     tests: e2e('http/proxies.'),
     inputs: ['packages/server/src/http/', ...docs('operations/proxies')],
   },
-  { name: 'the model of the lock', turn: 0, tests: ['packages/tooling/src/model/'], inputs: ['packages/sim/model/'] },
+  { name: 'the model of the lock', tests: ['packages/tooling/src/model/'], inputs: ['packages/sim/model/'] },
   {
     name: 'Kubernetes',
-    turn: 1,
     tests: e2e('deploy/kubernetes.', 'chart/'),
     inputs: [
       ...['docker/Dockerfile', 'helm/', 'kubernetes/', 'prometheus/'].map((path) => `deploy/${path}`),
@@ -58,7 +69,6 @@ export const suites = [
   },
   {
     name: 'managed configuration',
-    turn: 1,
     tests: [...e2e('config/'), 'packages/config-server/'],
     inputs: [
       'packages/cli/src/commands/config/',
@@ -69,13 +79,11 @@ export const suites = [
   },
   {
     name: 'the site',
-    turn: 1,
     tests: ['packages/site/', 'packages/playground/', ...e2e('playground/')],
     inputs: ['README.md', 'docs/'],
   },
   {
     name: 'the test tools',
-    turn: 1,
     tests: [
       'packages/tooling/src/runner/',
       'packages/harness/src/amplify/',
@@ -88,7 +96,6 @@ export const suites = [
   },
   {
     name: 'systemd',
-    turn: 2,
     tests: e2e('deploy/systemd.'),
     inputs: [
       'packages/cli/systemd/',
@@ -100,7 +107,6 @@ export const suites = [
   },
   {
     name: 'the dashboard',
-    turn: 2,
     tests: e2e('dashboard/', 'sign-in/', 'security/dashboard.', 'examples/page.'),
     inputs: [
       'packages/dashboard/',
@@ -112,7 +118,6 @@ export const suites = [
   },
   {
     name: 'programs that use etcd',
-    turn: 2,
     tests: [
       'client-certificates',
       'etcdctl',
@@ -127,13 +132,11 @@ export const suites = [
   },
   {
     name: 'backups to S3',
-    turn: 2,
     tests: e2e('operations/off-site-backups.'),
     inputs: ['packages/cli/src/backups/', ...docs('operations/off-site-backups')],
   },
   {
     name: 'the release',
-    turn: 2,
     tests: e2e('release/'),
     inputs: [
       '.github/',

@@ -23,7 +23,8 @@ import { mapOnSpareCpu } from './spare-cpu.mjs';
  * @typedef {object} Outcome
  * @property {string[]} files The test file. Several if a shared process failed, the most likely cause first.
  * @property {string | null} test The name of the test, or null if the process failed outside of its tests.
- * @property {'passed' | 'failed' | 'skipped' | null} result `null` for a suite or the parent of a failed subtest.
+ * @property {'passed' | 'failed' | 'skipped' | 'stopped' | null} result `null` for a suite or the parent of a failed
+ *   subtest.
  * @property {string} [reason] Why the test was skipped.
  * @property {string} [detail] Why the test failed.
  * @property {string[]} [memberExits] The members that exited by themselves in the process of a failed test.
@@ -49,19 +50,32 @@ for (const preload of ['expected-warnings.mjs', 'preload.mjs'])
 
 /**
  * Runs the test processes, several at a time. They and their descendants belong to `family`. A process that a test
- * leaves running is killed and counts as a failure.
+ * leaves running is killed and counts as a failure. Files that have not ended by `stopAtMs` count as stopped.
  *
  * @param {readonly TestRun[]} runs
- * @param {{ family: string, timeoutMsOf: (run: TestRun) => number, onUsage: (usage: Usage) => void }} options
+ * @param {object} options
+ * @param {string} options.family
+ * @param {(run: TestRun) => number} options.timeoutMsOf
+ * @param {number} options.stopAtMs On the clock of `performance.now()`.
+ * @param {(usage: Usage) => void} options.onUsage
  * @returns {Promise<Outcome[]>}
  */
-export async function runTestProcesses(runs, { family, onUsage, timeoutMsOf }) {
-  const outcomes = await mapOnSpareCpu(runs, async (next) => runTestProcess(next, family, timeoutMsOf(next), onUsage));
-  return [...outcomes.flat(), ...(await killLeakedProcesses(runs, family))];
+export async function runTestProcesses(runs, options) {
+  const outcomes = (await mapOnSpareCpu(runs, async (next) => runTestProcess(next, options))).flat();
+  if (!outcomes.some(({ result }) => result === 'stopped'))
+    return [...outcomes, ...(await killLeakedProcesses(runs, options.family))];
+  // A stopped file had no chance to end its processes.
+  await waitForProcesses(options.family);
+  await killFamily(options.family);
+  return outcomes;
 }
 
-async function runTestProcess({ file, testFiles }, family, timeoutMs, onUsage) {
+async function runTestProcess(testRun, { family, onUsage, stopAtMs, timeoutMsOf }) {
+  const { file, testFiles } = testRun;
+  const timeoutMs = timeoutMsOf(testRun);
   const startedMs = performance.now();
+  const stopped = { files: testFiles, test: null, result: 'stopped' };
+  if (startedMs >= stopAtMs) return [stopped];
   let cpuMs = null;
   const outcomes = [];
   /** Top-level tests that have no outcome yet. */
@@ -73,11 +87,13 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs, onUsage) {
 
   // The `timeout` of `run()` limits the file on Node.js 20. On 24 it limits each test, and cannot stop a busy loop.
   const deadline = new AbortController();
-  const timer = setTimeout(() => {
-    errors.unshift(`the test process timed out after ${timeoutMs}ms`);
-    killTestProcess(file, family);
-    deadline.abort();
-  }, timeoutMs);
+  const timer = setTimeout(
+    () => {
+      killTestProcess(file, family);
+      deadline.abort();
+    },
+    Math.min(timeoutMs, stopAtMs - startedMs),
+  );
 
   for await (const { type, data } of run({ files: [file], signal: deadline.signal })) {
     if (type === 'test:stdout') process.stdout.write(data.message);
@@ -102,6 +118,10 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs, onUsage) {
     }
   }
   clearTimeout(timer);
+  if (deadline.signal.aborted) {
+    if (stopAtMs < startedMs + timeoutMs && errors.length === 0) return [...outcomes, stopped];
+    errors.unshift(`the test process timed out after ${timeoutMs}ms`);
+  }
   onUsage({ files: testFiles, wallMs: performance.now() - startedMs, cpuMs });
 
   const untested = testFiles.filter(
@@ -163,10 +183,14 @@ function killTestProcess(file, family) {
   for (const pid of findProcesses(family)) if (describeProcess(pid).split(' ').includes(file)) killIfRunning(pid);
 }
 
-/** Kills leaked processes and returns a failure for each test process that leaked one. */
-async function killLeakedProcesses(runs, family) {
+async function waitForProcesses(family) {
   const deadline = performance.now() + lingerMs;
   while (findProcesses(family).length > 0 && performance.now() < deadline) await delay(20);
+}
+
+/** Kills leaked processes and returns a failure for each test process that leaked one. */
+async function killLeakedProcesses(runs, family) {
+  await waitForProcesses(family);
   const leaked = findProcesses(family);
   if (leaked.length === 0) return [];
   const leaksByRun = runs.map(({ file, testFiles }) => ({

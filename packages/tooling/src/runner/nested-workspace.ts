@@ -13,7 +13,7 @@ export class NestedWorkspace implements Disposable {
   readonly path: string = this.#directory.path;
 
   constructor() {
-    for (const part of ['bin', 'src/workspace/packages.ts'])
+    for (const part of ['bin', 'test-times.json', 'src/workspace/packages.ts'])
       cpSync(join(tooling, part), join(this.path, 'packages/tooling', part), { recursive: true });
     symlinkSync(join(tooling, 'node_modules'), join(this.path, 'packages/tooling/node_modules'));
     mkdirSync(join(this.path, 'node_modules'));
@@ -43,7 +43,13 @@ export class NestedWorkspace implements Disposable {
   /** Starts a program of the workspace, without the settings of the run that contains this test. */
   start(program: string, args: readonly string[] = [], env: ChildOptions['env'] = {}): Child {
     // node:test does not start a run inside a test process.
-    const outer = ['NODE_TEST_CONTEXT', 'CONCLAVE_TEST_REQUIRE', 'CONCLAVE_TEST_SOAK', 'CONCLAVE_TEST_BASE'];
+    const outer = [
+      'NODE_TEST_CONTEXT',
+      'CONCLAVE_TEST_REQUIRE',
+      'CONCLAVE_TEST_SOAK',
+      'CONCLAVE_TEST_BASE',
+      'GITHUB_RUN_NUMBER',
+    ];
     return new Child([...scriptArguments(join(this.path, program)), ...args], {
       env: { ...Object.fromEntries(outer.map((name) => [name, undefined])), ...env },
       cwd: this.path,

@@ -25,7 +25,10 @@ interface Run {
  * Runs test files that are given as the bodies of their modules. In a body, `isFirst` is true until the file is
  * retried, `timeOutIf(condition, what)` fails as a timeout does, and `test`, `assert` and `spawn` are imported.
  */
-async function runFiles(files: Readonly<Record<string, string>>, { isSoak = false } = {}): Promise<Run> {
+async function runFiles(
+  files: Readonly<Record<string, string>>,
+  { isSoak = false, isStrict = false } = {},
+): Promise<Run> {
   using workspace = new NestedWorkspace();
   const log = join(workspace.path, 'loaded');
   for (const [path, body] of Object.entries(files)) {
@@ -42,7 +45,7 @@ ${body}
     });
   }
   const env = { CONCLAVE_TEST_SOAK: isSoak ? '1' : '' };
-  await using runner = workspace.start('packages/tooling/bin/run-tests.mjs', [], env);
+  await using runner = workspace.start('packages/tooling/bin/run-tests.mjs', isStrict ? ['--strict'] : [], env);
   const { code } = await runner.waitForExit(runTimeoutMs);
   return {
     code,
@@ -68,11 +71,13 @@ test('left out', { skip: 'a reason' }, () => {});`,
   assert.equal(code, 0);
 });
 
-test('a flaky test fails a soak run, and therefore a release', { timeout }, async () => {
+test('a flaky test fails test:all and a release', { timeout }, async () => {
   const files = { [`${separate}/a.test.ts`]: `test('by chance', () => timeOutIf(isFirst, 'it'));` };
-  const { code, lines } = await runFiles(files, { isSoak: true });
-  assert.equal(lines.at(-2), 'FLAKY: packages/cli/src/a.test.ts, by chance');
-  assert.equal(code, 1);
+  for (const mode of [{ isStrict: true }, { isSoak: true }]) {
+    const { code, lines } = await runFiles(files, mode);
+    assert.equal(lines.at(-2), 'FLAKY: packages/cli/src/a.test.ts, by chance');
+    assert.equal(code, 1);
+  }
 });
 
 test('a wrong result fails the run even if it would not occur again', { timeout }, async () => {

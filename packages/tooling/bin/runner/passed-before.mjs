@@ -1,27 +1,23 @@
-// Remembers the inputs with which each test file or check last passed, so that `npm test` repeats only what a change
+// Remembers the inputs with which each test file last passed, so that `npm test` repeats only what a change
 // can affect. Turbo's cache is too coarse for this: its unit is a package, with all packages that it depends on.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { root } from './repository.mjs';
+import { root } from '../repository.mjs';
 
 /** The lockfile, the manifests, the settings of the tools, and the scripts that run them affect every result. */
 const commonInput = /^[^/]+\.(json|yaml)$|^packages\/[^/]+\/(package|tsconfig.*)\.json$|^packages\/tooling\/bin\//;
 
 export class PassedBefore {
-  #path;
+  #path = join(root, 'node_modules/.cache/passed/tests.json');
   #digests;
   /** The digest of the common inputs. */
   #common;
   /** The hash of each file when this was created. */
   #hashes;
 
-  /**
-   * @param {string} name Keeps the results of one tool apart from those of others.
-   * @param {readonly string[]} files All files of the repository. Paths are relative to its root.
-   */
-  constructor(name, files) {
-    this.#path = join(root, 'node_modules/.cache/passed', `${name}.json`);
+  /** @param {readonly string[]} files All files of the repository. Paths are relative to its root. */
+  constructor(files) {
     this.#digests = JSON.parse(read(this.#path) ?? '{}');
     this.#hashes = hashFiles(files);
     this.#common = digestOf(
