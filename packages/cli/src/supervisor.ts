@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
@@ -7,6 +6,7 @@ import { standardError } from '@conclave/server/standard-error';
 import { CommandNotStarted, exitCode } from './exit.ts';
 import { launcherExited } from './launcher.ts';
 import { escapeControls, formatError } from './output.ts';
+import { isZombieGroup, listGroups, listGroupsScript } from './process-groups.ts';
 import { forwardSignals } from './signals.ts';
 
 export interface SupervisorOptions {
@@ -130,6 +130,7 @@ class Supervisor {
 
   #checkDeadline(): void {
     const { killAfterMs, remainingMs, signal } = this.#options;
+    this.#target?.forgetEndedGroups();
     const nowMs = performance.now();
     const leftMs = signal.aborted ? 0 : remainingMs();
     // remainingMs() can itself abort the signal.
@@ -224,12 +225,14 @@ function isNextGrantDelayed(reason: unknown): boolean {
 export type SignalResult = 'sent' | 'gone' | 'denied';
 
 /**
- * A process, or the process group of a session leader. On Linux, a group includes the other groups of its Unix session,
+ * A process, or the process group of a session leader. A group includes the other groups of its Unix session,
  * because `timeout` and shells with job control move their children to new ones.
  */
 class ProcessTarget {
   /** A process ID, or a negated process group ID. */
   readonly id: number;
+  /** The result of the last search. Without /proc, a group cannot be found again once a signal has ended its parent. */
+  #groups: readonly number[] = [];
 
   constructor(id: number) {
     this.id = id;
@@ -239,12 +242,22 @@ class ProcessTarget {
     return this.signal(0) !== 'gone';
   }
 
+  /** Must be called regularly, because an unrelated process can get the ID of a group that has ended. */
+  forgetEndedGroups(): void {
+    this.#groups = this.#groups.filter((group) => kill(-group, 0) !== 'gone');
+  }
+
   signal(name: NodeJS.Signals | 0): SignalResult {
-    // These do not wait for the search, so that the command starts no group during it. The others do, so that they
-    // spare the cleanup that the command starts in response.
-    if (name === 'SIGKILL' || name === 'SIGSTOP') kill(this.id, name);
-    const ids = new Set([this.id, ...(this.id < 0 ? listGroups(-this.id).map((group) => -group) : [])]);
-    const results = new Set([...ids].map((id) => kill(id, name)));
+    if (this.id > 0) return kill(this.id, name);
+    // These stop the command first, so that it starts no group during the search and stays the parent of its children.
+    // The others wait for the search, so that they spare the cleanup that the command starts in response.
+    if (name === 'SIGKILL' || name === 'SIGSTOP') kill(this.id, 'SIGSTOP');
+    this.#groups = listGroups(-this.id, this.#groups);
+    const results = new Set(
+      this.#groups
+        .map((group) => ({ group, result: kill(-group, name) }))
+        .map(({ group, result }) => (result === 'denied' && isZombieGroup(group) ? 'gone' : result)),
+    );
     if (results.has('denied')) return 'denied';
     return results.has('sent') ? 'sent' : 'gone';
   }
@@ -263,31 +276,15 @@ function kill(id: number, signal: NodeJS.Signals | 0): SignalResult {
   }
 }
 
-/** Returns the group of each process in a Unix session, or nothing on a system without Linux's `/proc`. */
-function listGroups(session: number): number[] {
-  const pids = existsSync('/proc/self/stat') ? readdirSync('/proc').filter((name) => /^\d+$/.test(name)) : [];
-  return pids.flatMap((pid) => {
-    try {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-      // The program's name can contain anything. The state, parent, group and session follow it.
-      const [group, owner] = stat.slice(stat.lastIndexOf(') ')).split(' ').slice(3);
-      return Number(owner) === session ? [Number(group)] : [];
-    } catch {
-      // The process has exited, or is hidden from this user.
-      return [];
-    }
-  });
-}
-
-/**
- * Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. The loop
- * does the same as `listGroups`.
- */
+/** Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. */
 const watchdogScript = `read -r target && ! read -r over || exit
-kill -s KILL -- "$target"
-for file in /proc/[0-9]*/stat; do
-  read -r stat < "$file" && set -- \${stat##*) } && [ "-$4" = "$target" ] && kill -s KILL -- "-$3"
-done`;
+list_groups() { ${listGroupsScript}; }
+session=\${target#-}
+if [ "$session" != "$target" ]; then
+  kill -s STOP -- "$target"
+  for group in $(list_groups); do kill -s KILL -- "-$group"; done
+fi
+kill -s KILL -- "$target"`;
 
 /**
  * A helper process that kills the child if the CLI dies. It reads from a pipe, which the kernel closes even after
