@@ -1,6 +1,6 @@
 // A family is a process and all its descendants. They are marked by an inherited environment variable, so they can be
 // found after they change their process group, session or parent. Jenkins' ProcessTreeKiller works the same way.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { waitFor } from './wait-for.ts';
@@ -62,8 +62,9 @@ export async function killFamily(family: string): Promise<void> {
   );
 }
 
-/** Returns the pid and, on Linux, the command line. */
+/** Returns the pid and the command line. */
 export function describeProcess(pid: number): string {
+  if (process.platform !== 'linux') return `${pid} ${readWithPs(pid, 'command')}`.trim();
   try {
     return `${pid} ${readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim()}`;
   } catch {
@@ -97,8 +98,18 @@ function readProcEnvironment(pid: string): string {
 
 /** On BSD and macOS, `ps -E` prints the environment after the command line. */
 function readEnvironmentsWithPs(): (readonly [number, string])[] {
-  const table = execFileSync('ps', ['axEww', '-o', 'pid=,command='], { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
+  const table = execFileSync('ps', ['axEww', '-o', 'pid=,command='], {
+    encoding: 'utf8',
+    maxBuffer: 64 * 1024 * 1024,
+    // Otherwise ps would find itself, and the family would never be empty.
+    env: environmentWithoutFamily(),
+  });
   return table.split('\n').map((line) => [Number.parseInt(line, 10), line]);
+}
+
+/** Returns an empty string if the process does not exist. */
+function readWithPs(pid: number, column: 'command' | 'stat'): string {
+  return spawnSync('ps', ['-ww', '-o', `${column}=`, '-p', `${pid}`], { encoding: 'utf8' }).stdout.trim();
 }
 
 /** Returns whether the process exists and is not a zombie. */
@@ -108,10 +119,11 @@ export function isRunning(pid: number): boolean {
   } catch {
     return false;
   }
+  if (process.platform !== 'linux') return /^[^Z]/.test(readWithPs(pid, 'stat'));
   try {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
   } catch {
-    // The process has just exited, or this system has no /proc.
-    return process.platform !== 'linux';
+    // The process has just exited.
+    return false;
   }
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
-import { Socket } from 'node:net';
+import { closeSync, constants, createReadStream, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -18,15 +17,16 @@ function openPipe(context: TestContext) {
   const descriptor = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
   const writer = new LineWriter(descriptor);
   writer.onResume = (lines) => writer.write(`dropped ${lines}\n`);
-  return { descriptor, openReader, reader, writer };
+  return { descriptor, openReader, path, reader, writer };
 }
 
 test('a stalled reader costs a bounded queue, and learns later how many lines it missed', async (context) => {
-  const { descriptor, reader, writer } = openPipe(context);
+  const { descriptor, path, reader, writer } = openPipe(context);
   for (let i = 0; i < 5_000; i++) writer.write(`${'x'.repeat(1_023)}\n`);
-  const received = text(new Socket({ fd: reader, writable: false }));
+  // A Socket would wait with kqueue on macOS, which does not report the end of a named pipe.
+  const received = text(createReadStream(path));
   await writer.flush();
-  closeSync(descriptor);
+  for (const open of [reader, descriptor]) closeSync(open);
   const lines = (await received).trimEnd().split('\n');
   assert.equal(lines.pop(), `dropped ${writer.droppedLines}`);
   assert.deepEqual([lines.length, writer.droppedLines], [1_025, 3_975]);

@@ -63,7 +63,8 @@ test("root follows a service user's link only to that user's directories", twoUs
 
 test("root's links are followed in a user namespace, where root has no user ID", twoUsers, async (context) => {
   const namespace = ['--reuid', `${other}`, 'unshare', '--map-current-user'];
-  if (spawnSync('setpriv', [...namespace, 'true']).status !== 0) return context.skip('needs user namespaces');
+  const hasNamespaces = process.platform === 'linux' && spawnSync('setpriv', [...namespace, 'true']).status === 0;
+  if (!hasNamespaces) return context.skip('needs user namespaces');
   // The other user may not be able to read the repository.
   const source = await readFile(join(import.meta.dirname, 'destination.ts'), 'utf8');
   const module = transformSync(source, { loader: 'ts', target: 'node20' }).code;

@@ -22,6 +22,7 @@ import { type TestContext, test } from 'node:test';
 import { openOutputFile } from './output-file.ts';
 
 const isRoot = process.getuid?.() === 0;
+const isLinux = process.platform === 'linux';
 
 async function createDirectory(context: TestContext): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'conclave-output-'));
@@ -110,7 +111,7 @@ test('a pipe is written to directly, not replaced', async (context) => {
 });
 
 test('a device is written to directly, not replaced', {
-  skip: !isRoot && 'only root can create devices',
+  skip: !(isRoot && isLinux) && 'creating this device needs root on Linux',
 }, async (context) => {
   const folder = await createDirectory(context);
   const path = join(folder, 'null');
@@ -128,10 +129,9 @@ test('a file descriptor is written at its current position', async (context) => 
   const descriptor = openSync(path, 'a');
   context.after(() => closeSync(descriptor));
   await symlink(`/dev/fd/${descriptor}`, join(folder, 'stdout'));
-  for (const name of [`/dev/fd/${descriptor}`, `/proc/self/fd/${descriptor}`, join(folder, 'stdout')]) {
-    assert.equal(await write(name, 'x', 'y '), false, name);
-  }
-  assert.equal(await readFile(path, 'utf8'), 'before xy xy xy ');
+  const names = [`/dev/fd/${descriptor}`, join(folder, 'stdout'), ...(isLinux ? [`/proc/self/fd/${descriptor}`] : [])];
+  for (const name of names) assert.equal(await write(name, 'x', 'y '), false, name);
+  assert.equal(await readFile(path, 'utf8'), `before ${'xy '.repeat(names.length)}`);
 });
 
 test('a directory, a missing parent and a read-only file are rejected, and nothing changes', async (context) => {
@@ -153,7 +153,7 @@ test('a path that ends with a separator is rejected', async (context) => {
 });
 
 test('a file that is a mount point, as in containers, is written in place', {
-  skip: isRoot ? false : 'only root can mount',
+  skip: !(isRoot && isLinux) && 'a bind mount needs root on Linux',
 }, async (context) => {
   const folder = await createDirectory(context);
   const [source, mounted] = [join(folder, 'source'), join(folder, 'mounted')];
