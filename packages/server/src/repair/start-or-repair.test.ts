@@ -28,6 +28,15 @@ async function breakFile(directory: string, name: string): Promise<void> {
   await symlink(name, join(directory, name));
 }
 
+/** Applies the mocks of built-in modules to their named exports until the test ends. */
+function exportMocks(context: TestContext): void {
+  syncBuiltinESMExports();
+  context.after(() => {
+    context.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+}
+
 test('data is corrupt only if a second start finds the same', async (context) => {
   const options = await founder(context);
   const corrupt = new StorageError('corrupt', 'The log lacks an entry');
@@ -57,7 +66,7 @@ test('the new member of a repair keeps its ID if one read of its roster fails', 
   await new RepairFiles(options.directory).saveRoster(roster);
   const readFile = context.mock.method(promises, 'readFile');
   readFile.mock.mockImplementationOnce(async () => Promise.reject(new Error('EIO: i/o error, read')));
-  syncBuiltinESMExports();
+  exportMocks(context);
   assert.equal((await resolveIdentity(options)).id, 3);
 });
 
@@ -74,7 +83,7 @@ test('a damaged member does not wait under another key if one read of its own fa
   context.mock.method(promises, 'readFile', async (path: string) =>
     path.endsWith('identity.key') && readsLeft-- === 0 ? Promise.reject(new Error('EIO')) : readFile(path, 'utf8'),
   );
-  syncBuiltinESMExports();
+  exportMocks(context);
   const start = async (): Promise<never> => Promise.reject(new StorageError('corrupt', 'The log is damaged'));
   const onListening = (): never => assert.fail('it waits');
   for (let skipped = 0, hasFailed = true; hasFailed; skipped++) {
