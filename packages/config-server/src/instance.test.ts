@@ -280,6 +280,20 @@ test('releases of different documents are tried side by side', async () => {
   assert.deepEqual([await outcome(), seen], ['completed', [{ limits: 2, other: 1 }]]);
 });
 
+test('a failed health check counts against every release that the instance is trying', async () => {
+  await using fixture = await setUp();
+  const { cluster, outcome, propose } = fixture;
+  const documents = { limits: { name: 'limits', schema: anything }, other: { name: 'other', schema: anything } };
+  // Only the second trial's check sees the two candidates together, because it withdraws its own at once.
+  const health = (): boolean => config.value.limits === 1 || config.value.other === 1;
+  const config = await (await cluster.connect()).config(documents, { rollout: instance({ id: 'web', health }) });
+  await propose('2');
+  await cluster.until(() => config.value.limits === 2);
+  await propose('3', 'other');
+  assert.match(await outcome(), /the health check failed: it returned false$/);
+  assert.deepEqual(config.value, { limits: 1, other: 1 });
+});
+
 test('releases that one transaction has proposed are tried separately, although they share an ID', async () => {
   await using fixture = await setUp();
   const { client, cluster, outcome, propose } = fixture;

@@ -256,7 +256,7 @@ export class Participant {
     for (const [name, release] of rolling) {
       const context = { root: this.#root, environment: this.#environment, identity: this.#identity, session, ended };
       if (trials.has(name)) trials.get(name)?.update(release);
-      else if (selected.has(name)) trials.set(name, new Trial({ ...context, configs: this.#configs }, release));
+      else if (selected.has(name)) trials.set(name, new Trial({ ...context, configs: this.#configs, trials }, release));
     }
   }
 }

@@ -43,11 +43,14 @@ interface TrialContext {
   readonly identity: Identity;
   readonly configs: ReadonlySet<FollowedConfig>;
   readonly session: Session;
+  /** All trials of the session, which share one health check. */
+  readonly trials: ReadonlyMap<string, Trial>;
   /** Aborts when the session ends. Aborting it closes the session. */
   readonly ended: AbortController;
 }
 
 const schemaFailed = 'the schema failed';
+const healthFailed = 'the health check failed';
 const healthIntervalMs = 1_000;
 /** Time limit for a call to the application's schema or health check. */
 const callTimeoutMs = 10_000;
@@ -217,14 +220,19 @@ export class Trial {
 
   async #requireHealth(): Promise<void> {
     const problem = await this.#checkHealth();
-    if (problem !== null) this.#fail(this.#explain('the health check failed', problem));
+    if (problem !== null) this.#fail(this.#explain(healthFailed, problem));
     this.#over.signal.throwIfAborted();
   }
 
-  /** Returns why the application is unhealthy, or `null`. Throws once the trial is over. */
+  /**
+   * Returns why the application is unhealthy, or `null`. Throws once the trial is over. Health belongs to the whole
+   * process, so a failure also fails the other trials that required health when the check began.
+   */
   async #checkHealth(): Promise<string | null> {
-    const { environment, identity } = this.#context;
+    const { environment, identity, trials } = this.#context;
+    let others: readonly Trial[] = [];
     const check = async (): Promise<string | null> => {
+      others = [...trials.values()].filter((trial) => trial !== this && trial.#mustBeHealthy);
       try {
         return (await identity.health()) === false ? 'it returned false' : null;
       } catch (error) {
@@ -237,6 +245,7 @@ export class Trial {
     this.#checked = checked;
     const problem = await checked;
     this.#over.signal.throwIfAborted();
+    if (problem !== null) for (const trial of others) trial.#fail(this.#explain(healthFailed, problem));
     return problem;
   }
 
