@@ -37,6 +37,7 @@ import { runTestProcesses } from './runner/test-processes.mjs';
  * @typedef {object} Selection
  * @property {string[]} paths The test files to run, relative to the root.
  * @property {() => string[]} [nextBatch] Returns further files after the earlier ones have run, until it has none.
+ * @property {(path: string) => number} [limitSecondsOf] Shortens the time limit of a file.
  * @property {() => string[]} [describe] Returns lines that say what was left out.
  * @property {(passed: (path: string) => boolean) => void} [remember] Receives the results.
  */
@@ -61,7 +62,8 @@ const { positionals, values } = parseArgs({
   },
 });
 const budgetMs = Number(values['budget-seconds'] ?? Infinity) * 1_000;
-if (Number.isNaN(budgetMs)) throw new Error(`--budget-seconds must be a number, got ${values['budget-seconds']}`);
+if (Number.isNaN(budgetMs))
+  throw new Error(`--budget-seconds must be a number, got ${JSON.stringify(values['budget-seconds'])}`);
 const selectedStages = values.slow || values.deploy ? ['slow', 'deploy'].filter((stage) => values[stage]) : ['fast'];
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
@@ -123,9 +125,13 @@ async function runBatch(paths, { extraRuns = [], stopAtMs }) {
 }
 
 async function runTogether(runs, stopAtMs = Infinity) {
-  const secondsOf = ({ testFiles }) => values['file-seconds'] ?? timeLimitSecondsOf(relative(root, testFiles[0]));
-  const timeoutMsOf = (run) => Number(secondsOf(run)) * 1_000;
+  const timeoutMsOf = ({ testFiles }) => 1_000 * limitSecondsOf(relative(root, testFiles[0]));
   return runTestProcesses(runs, { family, timeoutMsOf, stopAtMs, onUsage: (usage) => usages.push(usage) });
+}
+
+function limitSecondsOf(path) {
+  if (values['file-seconds'] !== undefined) return Number(values['file-seconds']);
+  return Math.min(timeLimitSecondsOf(path), selection.limitSecondsOf?.(path) ?? Infinity);
 }
 
 function createSoloRun(file) {

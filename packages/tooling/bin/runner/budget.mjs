@@ -1,6 +1,6 @@
 // Fills a time budget with slow tests: those that always run, those of the current change, and the others in turn.
 import { findAffectedTests, findRunNumber } from './current-change.mjs';
-import { estimateSeconds } from './recorded-times.mjs';
+import { estimateSeconds, wallSecondsOf } from './recorded-times.mjs';
 import { alwaysRun } from './suites.mjs';
 
 /** The length of a turn, in recorded time. More tests make more turns, and never a longer one. */
@@ -44,10 +44,16 @@ export function selectWithinBudget(paths, secondsLeft) {
 
   const count = (files) => `${files.filter((path) => !waiting.has(path)).length} of ${files.length}`;
   const describe = () => [
-    ...[...waiting].toSorted().map((path) => `Left out: ${path}`),
-    `Selected ${count(affected)} files that the change affects, and ${count(turns[turn])} in turn ${turn + 1} of ${turns.length}.`,
+    ...paths.filter((path) => waiting.has(path)).map((path) => `Left out: ${path}`),
+    `Selected ${count(affected)} files that the change affects.`,
+    `Selected ${count(turns[turn])} files in turn ${turn + 1} of ${turns.length}.`,
   ];
-  return { paths: required, nextBatch, describe };
+  return { paths: required, nextBatch, limitSecondsOf, describe };
+}
+
+/** A test that hangs must time out and fail before the end of the budget stops it. */
+function limitSecondsOf(path) {
+  return 3 * 60 + 3 * wallSecondsOf(path);
 }
 
 /** Keeps neighbors together, because they share work such as packing. A longer test gets a turn of its own. */

@@ -46,6 +46,7 @@ export const suites = [
       'package.json',
       'packages/cli/',
       'packages/e2e/windows-tools/',
+      ...e2e('platforms/'),
       'packages/tooling/bin/',
       ...sources('storage', 'trust'),
     ],
