@@ -14,12 +14,12 @@ await client.txn({ if: [lock.guard()], then: [{ put: 'orders/42', value: `paid, 
 const election = client.election('scheduler');
 await using leadership = await election.campaign('host-a'); // resolves when this candidate leads
 await leadership.proclaim('host-a:8080');
-for await (const leader of election.observe()) {
+for await (const leader of await election.observe()) {
   console.log(`${leader?.text()} leads, fence ${leader?.fence}`); // the current leader first, then every change
   break;
 }
 
-for await (const batch of client.watch({ prefix: 'orders/' }, { initial: 'snapshot' })) {
+for await (const batch of await client.watch({ prefix: 'orders/' }, { initial: 'snapshot' })) {
   if (batch.type === 'snapshot') for (const entry of batch.entries) console.log(`${entry.key}: ${entry.text()}`);
   if (batch.type === 'events') for (const event of batch.events) console.log(`${event.type} ${event.key}`);
   if (batch.type === 'snapshot' && batch.last) break; // remove this line to keep watching

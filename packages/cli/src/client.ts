@@ -142,37 +142,52 @@ function onError(error: unknown, where: string): void {
 
 export interface Connection {
   readonly client: Client;
-  /** The options for every call: `--timeout`, and `--reason` if the command has it. */
-  readonly call: { readonly timeoutMs: number; readonly reason?: string };
+  /** The options for a read: `--timeout`. */
+  readonly call: { readonly timeoutMs: number };
+}
+
+export interface WriteConnection extends Connection {
+  /** The options for a write: also `--reason`, if the command has it. */
+  readonly write: { readonly timeoutMs: number; readonly reason?: string };
 }
 
 /** Connects, runs `work` and disconnects. Uses idempotency keys by default, to avoid opening a session. */
 export async function withClient<T>(
   flags: ClientFlags & NamespaceFlags & { readonly reason?: string | undefined },
-  work: (connection: Connection) => Promise<T>,
+  work: (connection: WriteConnection) => Promise<T>,
   identity: 'session' | 'idempotency-key' = 'idempotency-key',
 ): Promise<T> {
   const { namespace = '', timeoutMs = defaultTimeoutMs } = flags;
   const directory = findDataDirectory(flags);
   const author = `${userName()} (conclave)`;
-  const call = { timeoutMs, ...given({ reason: flags.reason }) };
+  const call = { timeoutMs };
+  const write = { ...call, ...given({ reason: flags.reason }) };
   // Without a timeout, `connect` fails early if the cluster is down. With --data, the member may be starting.
   const timeout = flags.timeoutMs !== undefined || directory !== undefined ? { timeoutMs } : {};
   const target = await parseTarget(flags);
   // A command may be aimed at one member, so it stays there.
-  const options = { ...target, author, identity, namespace, preferLeader: false, onError, ...timeout };
+  const options = {
+    ...target,
+    author,
+    identity,
+    namespace,
+    preferLeader: false,
+    onError,
+    onWarning: warnOnce,
+    ...timeout,
+  };
   await using client = await connect(options).catch((cause: ConclaveError) => {
     if (directory === undefined) throw cause;
     throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });
   });
-  if (identity === 'session') return await work({ client, call });
+  if (identity === 'session') return await work({ client, call, write });
   // A watch would wait forever for the token file to change.
   let refusal = null as ConclaveError | null;
   client.on('unauthenticated', (error) => {
     refusal = error;
     void client.close();
   });
-  return await work({ client, call }).catch((error: unknown) => {
+  return await work({ client, call, write }).catch((error: unknown) => {
     throw ConclaveError.is(error, 'CLIENT_CLOSED') ? (refusal ?? error) : error;
   });
 }
@@ -191,6 +206,7 @@ const exitCodeByError: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
   LIMIT_EXCEEDED: exitCode.limitExceeded,
   OVERLOADED: exitCode.limitExceeded,
   NO_SPACE: exitCode.limitExceeded,
+  LOCK_BUSY: exitCode.negative,
   LOCK_LOST: exitCode.holdLost,
   SESSION_EXPIRED: exitCode.holdLost,
   FENCED: exitCode.holdLost,
@@ -199,7 +215,7 @@ const exitCodeByError: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
 };
 
 export function toExitCode(error: ConclaveError): number {
-  if (error.outcome === 'unknown') return exitCode.outcomeUnknown;
+  if (error.outcome === 'unknown' && error.code !== 'LOCK_LOST') return exitCode.outcomeUnknown;
   return exitCodeByError[error.code] ?? exitCode.unavailable;
 }
 

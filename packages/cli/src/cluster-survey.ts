@@ -70,7 +70,14 @@ export async function surveyCluster(target: Target, timeoutMs: number): Promise<
     });
     const { signal } = controller;
     try {
-      const client = await connect({ ...target, endpoints: [url], identity: 'idempotency-key', timeoutMs, signal });
+      const client = await connect({
+        ...target,
+        endpoints: [url],
+        namespace: '',
+        identity: 'idempotency-key',
+        timeoutMs,
+        signal,
+      });
       const status = await client.status({ timeoutMs, signal }).catch(async (error: unknown) => {
         await client.close();
         throw error;

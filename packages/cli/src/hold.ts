@@ -1,5 +1,5 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
-import { type Client, ConclaveError, type Held, type LockOptions, type Session } from '@conclave/client';
+import { type Client, ConclaveError, type Held, type HoldOptions, type Session } from '@conclave/client';
 import { limits } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
 import { base64, type ClientFlags, clientFlags, defaultTimeoutMs, jsonName, withClient } from './client.ts';
@@ -50,7 +50,7 @@ export const holdFlags: FlagTable<HoldFlags> = {
   ...sessionFlags,
 };
 
-type AcquireOptions = LockOptions & {
+type AcquireOptions = HoldOptions & {
   readonly session: Session;
   /** Fails instead of queuing. `timeoutMs` then bounds the request instead of the wait. */
   readonly isTry: boolean;
@@ -153,14 +153,11 @@ async function acquire<H extends Held>(
   client: Client,
   options: AcquireOptions & { readonly signal: AbortSignal },
 ): Promise<H | null> {
-  const { isTry, signal, timeoutMs } = options;
   try {
     return await target.acquire(client, options);
   } catch (error) {
-    // A timeout means "not acquired" only if the request was waiting in the queue and the client is still connected.
-    const isConclusive = timeoutMs !== undefined && !isTry && client.state === 'ready';
-    const gaveUp = ConclaveError.is(error, 'DEADLINE_EXCEEDED') && isConclusive;
-    if (gaveUp || (ConclaveError.is(error, 'CANCELLED') && signal.aborted)) return null;
+    if (ConclaveError.is(error, 'LOCK_BUSY')) return null;
+    if (ConclaveError.is(error, 'CANCELLED') && options.signal.aborted) return null;
     throw error;
   }
 }

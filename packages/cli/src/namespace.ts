@@ -1,3 +1,4 @@
+import { findNamespaceMistake } from '@conclave/client/internal';
 import { type Flag, parsed } from './command-line/flag.ts';
 import { UsageError } from './exit.ts';
 import { warnOnce } from './output.ts';
@@ -14,11 +15,8 @@ export interface NamespaceFlags {
 }
 
 function parseNamespace(_label: string, prefix: string): string {
-  if (/[\p{L}\p{N}]$/u.test(prefix))
-    warnOnce(`namespace ${prefix} has no separator, so the key a is ${prefix}a. Did you mean ${prefix}/?`);
-  // Docker's --env-file keeps quotes and trailing spaces, and grants use a wildcard.
-  if (/['" *]$/.test(prefix))
-    warnOnce(`namespace ${JSON.stringify(prefix)} is taken literally, including its last character`);
+  const mistake = findNamespaceMistake(prefix);
+  if (mistake !== null) warnOnce(mistake);
   return prefix;
 }
 

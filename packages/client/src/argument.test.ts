@@ -43,7 +43,7 @@ test('an undefined option is ignored, unless it restricts the call', () => {
   });
 });
 
-test('a misspelled option is rejected with the right name, and an unrelated one is ignored', () => {
+test('a misspelled option is rejected with the right name, and an unrelated one with all names', () => {
   for (const [name, meant] of [
     ['ttl', 'ttlMs'],
     ['ttlSeconds', 'ttlMs'],
@@ -61,7 +61,7 @@ test('a misspelled option is rejected with the right name, and an unrelated one 
   assert.throws(() => checkOptions({ ifMatch: 1 }, rules), {
     message: /^unknown option ifMatch: the options are ttlMs, /,
   });
-  checkOptions({ retries: 3, count: 1, toString: 1, host: 'a' }, rules);
+  assert.throws(() => checkOptions({ toString: 1 }, rules), { message: /^unknown option toString/ });
 });
 
 test('a Uint8Array from another realm is accepted, as under Jest', () => {
@@ -262,7 +262,7 @@ test('violations of protocol limits are reported as ConclaveError', async (conte
   const { client } = await harness.client();
   const long = 'x'.repeat(5_000);
   const tooLarge = { name: 'ConclaveError', code: 'TOO_LARGE', details: { limit: 4_096 } };
-  assert.throws(() => client.watch(long), tooLarge);
+  await assert.rejects(client.watch(long), tooLarge);
   await assert.rejects(client.mirror(long), tooLarge);
   await assert.rejects(client.get(long), { ...tooLarge, message: 'key must have 1 to 4096 bytes, got 5000' });
   await assert.rejects(client.put('k', new Uint8Array(1_572_865)), { ...tooLarge, details: { limit: 1_572_864 } });

@@ -1,6 +1,8 @@
 // Runtime validation of arguments. Types do not catch values from JSON, environment variables and casts.
 import { isBytes, isSimilar, utf8Length } from '@conclave/protocol';
+import { findOtherVersion } from './copies.ts';
 import { ConclaveError } from './error.ts';
+import { sdkVersion } from './version.ts';
 
 /** The values that one argument or option accepts. */
 export interface Rule {
@@ -9,6 +11,8 @@ export interface Rule {
   readonly accepts: (value: unknown) => boolean;
   /** An option that is present as `undefined` is rejected instead of ignored. */
   readonly needsValue?: boolean;
+  /** Error messages do not list this option. */
+  readonly isHidden?: boolean;
 }
 
 /** One rule per option, so that a missing rule is a compile error. */
@@ -21,19 +25,16 @@ export function check(name: string, value: unknown, { accepts, expected }: Rule)
   if (!accepts(value)) throw invalidArgument(name, expected, value);
 }
 
-/**
- * Throws INVALID_ARGUMENT if an option has an invalid value or a misspelled name. Other unknown names are ignored, so
- * that callers can reuse one options object for different calls.
- */
+/** Throws INVALID_ARGUMENT if an option has an invalid value or an unknown name. */
 export function checkOptions(options: object, rules: RuleTable): void {
   check('options', options, object);
   for (const name in options) {
     if (Object.hasOwn(rules, name)) checkProperty('', options, name, rules);
-    else rejectMisspelled(name, rules);
+    else throw unknownOption(name, rules);
   }
 }
 
-/** Like `checkOptions`, but rejects every unknown property. `name` is the path of the object, such as `then[0]`. */
+/** Like `checkOptions`, for an object within an argument. `name` is its path, such as `then[0]`. */
 export function checkPart(name: string, part: object, rules: RuleTable): void {
   check(name, part, object);
   for (const property in part) {
@@ -53,7 +54,9 @@ function checkProperty(prefix: string, owner: object, name: string, rules: RuleT
 }
 
 function listNames(rules: RuleTable): string {
-  return Object.keys(rules).join(', ');
+  return Object.keys(rules)
+    .filter((name) => rules[name]?.isHidden !== true)
+    .join(', ');
 }
 
 /** Creates the error for an argument of the wrong type or outside its range. `expected` completes "must be …". */
@@ -81,6 +84,8 @@ function describeValue(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null) return String(value);
   if ('then' in value && typeof value.then === 'function') return 'a Promise. Is an await missing?';
+  const other = findOtherVersion([value].flat());
+  if (other !== undefined) return `one from @conclave/client ${other}, but this is ${sdkVersion}. Install one version`;
   return Array.isArray(value) ? 'an array' : 'an object';
 }
 
@@ -150,16 +155,19 @@ export function needsValue(rule: Rule): Rule {
   return { ...rule, needsValue: true };
 }
 
+/** Rejects an option that users expect from elsewhere. `advice` says what to do instead. */
+export function unsupported(advice: string): Rule {
+  return { expected: `omitted (${advice})`, accepts: (value) => value === undefined, isHidden: true };
+}
+
 export function orNull({ accepts, expected }: Rule): Rule {
   return { expected: `${expected}, or null`, accepts: (value) => value === null || accepts(value) };
 }
 
-function rejectMisspelled(name: string, rules: RuleTable): void {
+function unknownOption(name: string, rules: RuleTable): ConclaveError {
   const intended = Object.keys(rules).find((candidate) => isMisspelled(name, candidate));
-  // Ignoring an unknown `if…` option would turn a conditional write into an unconditional one.
-  if (intended === undefined && !/^if[A-Z]/.test(name)) return;
   const hint = intended === undefined ? `the options are ${listNames(rules)}` : `did you mean ${intended}?`;
-  throw new ConclaveError('INVALID_ARGUMENT', `unknown option ${name}: ${hint}`);
+  return new ConclaveError('INVALID_ARGUMENT', `unknown option ${name}: ${hint}`);
 }
 
 /** Suffixes that are ignored when names are compared, so that `timeout_seconds` matches `timeoutMs`. */

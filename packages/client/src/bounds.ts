@@ -59,7 +59,11 @@ export const bounds = {
   blindRenewalMs: 30_000,
   /** The client closes a session that it opened for a lock's `ttlMs` once no lock has used it for this long. */
   unusedSessionMs: 30_000,
-  /** How long `close` waits for sessions to close in the cluster. */
+  /** Time limit for the one attempt of a wait with `timeoutMs: 0`. It outlasts an ordinary election. */
+  singleAttemptMs: 5_000,
+  /** At the end of a wait for a lock, a quorum gets this long to confirm that the lock is busy. */
+  busyCheckMs: 1_000,
+  /** How long every `close()` and disposal waits for the cluster. */
   closeTimeoutMs: 2_000,
   /** An idle client in a large fleet waits before it reconnects, for up to this share of the time that it can spare. */
   reconnectSpareShare: 0.25,
@@ -67,6 +71,8 @@ export const bounds = {
   driftConstantMs: 20,
   /** How often the clocks are compared to detect that the machine was suspended. */
   sleepCheckMs: 100,
+  /** Blocks of the event loop that a process remembers, to explain an expiry. */
+  maxRememberedBlocks: 64,
   /** Default `maxBufferedBytes` of a watch. */
   watchBufferBytes: 1_048_576,
   /** Default `progressMs` of a watch. */

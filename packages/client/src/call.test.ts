@@ -64,11 +64,11 @@ test('a finished call and a failed watch leave no listener on their signal', asy
   await client.withLock('l', async () => client.get('k', { signal }), { signal });
   assert.equal(getEventListeners(signal, 'abort').length, 0);
   const { client: closed } = await harness.client();
-  closed.watch('k', { signal });
+  await closed.watch('k', { signal });
   await closed.close();
   assert.equal(getEventListeners(signal, 'abort').length, 0);
 
-  const next = client.watch('k', { signal }).next();
+  const next = (await client.watch('k', { signal })).next();
   controller.abort();
   await assert.rejects(next, { code: 'CANCELLED' });
 });

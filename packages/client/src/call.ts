@@ -35,8 +35,27 @@ export const signalRules: Rules<Pick<CallOptions, 'signal'>> = { signal: abortSi
 export const writeRules: Rules<WriteOptions> = {
   ...callRules,
   reason: shortText(limits.maxReasonBytes),
-  emergency: oneOf('rollback', 'forced', 'kill-switch'),
+  emergency: { ...oneOf('rollback', 'forced', 'kill-switch'), isHidden: true },
 };
+
+/** A symbol survives the spreading of options, and `checkOptions` does not see it. */
+const sharedDeadline = Symbol.for('conclave.deadline');
+type NestedOptions = CallOptions & { readonly [sharedDeadline]?: number | undefined };
+
+/** Returns options whose time limit starts now, and covers all the calls that receive them. */
+export function shareDeadline<Options extends CallOptions>(environment: Environment, options: Options): Options {
+  return { ...options, [sharedDeadline]: toDeadline(environment, options).atMs };
+}
+
+/** Returns only the options that every call accepts, for a read that is part of a larger call. */
+export function pickCallOptions(options: CallOptions): CallOptions {
+  const { signal, timeoutMs, [sharedDeadline]: atMs }: NestedOptions = options;
+  return {
+    ...(signal !== undefined && { signal }),
+    ...(timeoutMs !== undefined && { timeoutMs }),
+    ...(atMs !== undefined && { [sharedDeadline]: atMs }),
+  };
+}
 
 /** When a caller stops waiting: at a point in time, or earlier if its signal aborts. */
 export interface Deadline {
@@ -50,12 +69,13 @@ export const noDeadline: Deadline = { atMs: Number.POSITIVE_INFINITY };
 /** Returns the deadline of a call that starts now. */
 export function toDeadline(
   { clock }: Environment,
-  { signal, timeoutMs }: CallOptions,
+  options: CallOptions,
   defaultTimeoutMs: number = bounds.requestTimeoutMs,
 ): Deadline {
+  const { signal, timeoutMs, [sharedDeadline]: atMs }: NestedOptions = options;
   const limitMs = timeoutMs ?? defaultTimeoutMs;
   check('timeoutMs', limitMs, milliseconds);
-  return { atMs: clock.nowMs() + limitMs, signal };
+  return { atMs: atMs ?? clock.nowMs() + limitMs, signal };
 }
 
 /** Returns the options for a nested call that must finish by the same deadline. */
@@ -65,22 +85,26 @@ export function toCallOptions({ clock }: Environment, { atMs, signal }: Deadline
 }
 
 /**
- * Calls `expire` after the delay, but only once the sockets have been read. If a blocked event loop has made the timer
- * late, the request may only just have been sent, so its response gets a little more time. `expire` receives the time
- * at which the timer fired. A negative delay counts as lateness.
+ * Calls `expire` after the delay, but only once the sockets have been read. A late timer is not a timeout: if the event
+ * loop was blocked, the request may only just have been sent, so its response gets up to `maxGraceMs` more. `expire`
+ * receives the time at which the timer fired. A negative delay counts as lateness.
+ *
+ * Every wait for the cluster uses this. Only the deadlines of sessions and holds must take effect at once (P3).
  */
 export function startTimeout(
   { clock, timers }: Pick<Environment, 'clock' | 'timers'>,
   delayMs: number,
   expire: (firedMs: number) => void,
+  maxGraceMs: number = bounds.responseMarginMs,
 ): Cancel {
   const dueMs = clock.nowMs() + delayMs;
   let isCanceled = false;
   let cancelTimer = timers.after(Math.max(0, delayMs), () => {
     const firedMs = clock.nowMs();
+    const graceMs = Math.min(firedMs - dueMs, maxGraceMs);
     const readSockets = (): void => timers.soon(() => isCanceled || expire(firedMs));
-    if (firedMs - dueMs < bounds.sleepCheckMs) readSockets();
-    else cancelTimer = timers.after(Math.min(firedMs - dueMs, bounds.responseMarginMs), readSockets);
+    if (graceMs < bounds.sleepCheckMs) readSockets();
+    else cancelTimer = timers.after(graceMs, readSockets);
   });
   return () => {
     isCanceled = true;
@@ -121,6 +145,15 @@ export function waitFor<T>(environment: Environment, promise: Promise<T>, option
     );
     if (signal?.aborted === true) abort();
   });
+}
+
+/**
+ * Gives the cluster a short time to finish a cleanup, which then continues in the background. Every `close()` and
+ * disposal waits in this way. Never rejects.
+ */
+export async function waitBriefly(environment: Environment, cleanup: Promise<unknown>): Promise<void> {
+  const deadline = toDeadline(environment, {}, bounds.closeTimeoutMs);
+  await waitFor(environment, cleanup, { label: 'close', deadline }).catch(() => {});
 }
 
 /** A condition variable. Waiters test their predicate again after every `notify`. */
@@ -219,6 +252,7 @@ export function onAbort(signal: AbortSignal | undefined, run: () => void): Cance
       // Iterate the live set, so that one callback can still cancel a later one.
       for (const callback of callbacks) callback();
       callbacks.clear();
+      signal.removeEventListener('abort', listener.notify);
     },
   };
   const callbacks: Set<() => void> = listener.callbacks;

@@ -1,6 +1,14 @@
 import { type ClientMutation, type Consistency, isEmergencyWrite, type Query, type Txn } from '@conclave/protocol';
 import { bounds } from './bounds.ts';
-import { type CallOptions, createDeferred, toDeadline, type WriteOptions, waitFor } from './call.ts';
+import {
+  type CallOptions,
+  createDeferred,
+  type Deadline,
+  toDeadline,
+  type WriteOptions,
+  waitBriefly,
+  waitFor,
+} from './call.ts';
 import { Emitter } from './emitter.ts';
 import type { Cancel, Environment, Timers } from './environment.ts';
 import { ConclaveError, clientClosedError } from './error.ts';
@@ -15,6 +23,8 @@ import {
   type ResultOf,
 } from './exchange/exchange.ts';
 import type { Reply } from './exchange/request.ts';
+import { findNamespaceMistake, type Key } from './keys/key-space.ts';
+import { AnnouncedState } from './link/announced-state.ts';
 import { CredentialSource, type Credentials } from './link/credentials.ts';
 import { type ClientState, Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
@@ -53,6 +63,7 @@ export class ClientCore {
   readonly environment: Environment;
   readonly events: Emitter<ClientEvents>;
   readonly link: Link;
+  readonly state: AnnouncedState = new AnnouncedState((state, error) => this.events.emit('state', state, error));
   readonly exchange: Exchange;
   readonly sessions: Sessions;
   readonly watches: Watches;
@@ -61,7 +72,7 @@ export class ClientCore {
   readonly author: string | null;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
-  /** `close()` runs these first, while the client still works. Each must end soon and never reject. */
+  /** `close()` runs these first, while the client still works. */
   readonly closeTasks: Set<() => Promise<void>> = new Set();
   readonly #usesImplicitSession: boolean;
   readonly livenessProbe: LivenessProbe;
@@ -69,6 +80,7 @@ export class ClientCore {
   readonly #usesTls: boolean;
   /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
   readonly #firstConnection = createDeferred<ConclaveError | null>();
+  #hasWarnedOfNamespace = false;
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;
   #wasRejected = false;
@@ -112,7 +124,7 @@ export class ClientCore {
         this.#wasRejected = false;
         this.#cancelOutageReport?.();
         if (state === 'reconnecting') this.#reportOutageAfter(bounds.outageReportMs, error);
-        this.events.emit('state', state, error);
+        this.state.linkChanged(state, error);
       },
       refused: () => this.#onRefused?.(),
       lacksQuorum: () => this.livenessProbe.lacksQuorum,
@@ -125,8 +137,7 @@ export class ClientCore {
     });
     this.livenessProbe = new LivenessProbe(environment, this.link, {
       isWaiting: () => this.exchange.hasDelayedRequests(0) || this.sessions.needsProbe,
-      isOnlyRenewing: () =>
-        this.exchange.isIdle && !this.sessions.needsProbe && this.watches.count + this.statsSubscribers === 0,
+      isOnlyRenewing: () => this.exchange.isIdle && !this.sessions.needsProbe && !this.#awaitsEvents,
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
       silenceMs: () => this.#silenceLimitMs(),
     });
@@ -136,7 +147,7 @@ export class ClientCore {
     );
     this.selfWaits = new SelfWaitMonitor(environment, () => this.sessions.holds);
     this.watches = new Watches(environment, this.link, this.exchange);
-    for (const listener of [this.livenessProbe, this.sessions, this.exchange, this.watches])
+    for (const listener of [this.state, this.livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);
   }
 
@@ -165,6 +176,14 @@ export class ClientCore {
       deadline: toDeadline(this.environment, options, bounds.connectTimeoutMs),
     });
     if (cause !== null) throw rejectedError(cause, this.#hasCredentials);
+  }
+
+  /** Warns only once, because an application may create a namespace for each request. */
+  checkNamespace(prefix: Key): void {
+    const mistake = typeof prefix === 'string' ? findNamespaceMistake(prefix) : null;
+    if (mistake === null || this.#hasWarnedOfNamespace) return;
+    this.#hasWarnedOfNamespace = true;
+    this.environment.warn?.(mistake);
   }
 
   /** Starts connecting. No caller is waiting, so a permanent rejection becomes a warning. */
@@ -254,16 +273,18 @@ export class ClientCore {
     return (await this.exchange.control(type, fields, { label, deadline, ...sending })).result;
   }
 
+  /** The tasks and the sessions share one time limit. */
   async close(): Promise<void> {
-    if (this.closeTasks.size > 0) await Promise.all([...this.closeTasks].map(async (task) => task()));
-    this.#closed ??= this.#close();
+    const deadline = toDeadline(this.environment, {}, bounds.closeTimeoutMs);
+    const tasks = [...this.closeTasks].map(async (task) => task());
+    if (tasks.length > 0) await waitBriefly(this.environment, Promise.all(tasks));
+    this.#closed ??= this.#close(deadline);
     await this.#closed;
   }
 
-  async #close(): Promise<void> {
+  async #close(deadline: Deadline): Promise<void> {
     this.watches.close();
     if (this.link.isReady || this.link.isDeferred) {
-      const deadline = toDeadline(this.environment, { timeoutMs: bounds.closeTimeoutMs });
       // Sessions that do not close in time expire after their TTL.
       await waitFor(this.environment, this.sessions.close(), { label: 'close', deadline }).catch(() => {});
     }
@@ -284,13 +305,18 @@ export class ClientCore {
     };
   }
 
+  /** The return of the quorum is such an event, because the application waits for the state `ready`. */
+  get #awaitsEvents(): boolean {
+    return this.watches.count + this.statsSubscribers > 0 || this.state.value === 'reconnecting';
+  }
+
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   #silenceLimitMs(): number | null {
     const responseMs = this.#capByTtl(bounds.responseSilenceMs);
     if (this.exchange.hasDelayedRequests(responseMs * probeAfterFraction)) return responseMs;
     if (this.sessions.needsProbe) return this.#capByTtl(bounds.eventSilenceMs);
     // Sessions need no shorter limit here, because their next keepalive is a request.
-    if (this.watches.count === 0 && this.statsSubscribers === 0) return null;
+    if (!this.#awaitsEvents) return null;
     return this.sessions.isInLargeFleet ? bounds.largeFleetSilenceMs : bounds.eventSilenceMs;
   }
 

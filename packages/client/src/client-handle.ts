@@ -1,10 +1,11 @@
-import { callback, check, checkOptions, type Rule } from './argument.ts';
-import { type CallOptions, callRules, type WriteOptions } from './call.ts';
+import { check, checkOptions, type Rule, type Rules, unsupported } from './argument.ts';
+import { type CallOptions, callRules, shareDeadline, type WriteOptions } from './call.ts';
 import type { Client } from './client.ts';
 import type { ClientCore, ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
 import { openConfig, openConfigs } from './config/open.ts';
 import type { StandardSchema } from './config/standard-schema.ts';
+import { sharedWeakMap } from './copies.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';
 import type { Environment } from './environment.ts';
@@ -28,27 +29,27 @@ import type { Lock, SingleLock } from './lock/handle.ts';
 import {
   acquireLock,
   acquireLocks,
-  expectGranted,
   type HoldOptions,
   type LockChoice,
   type LockOptions,
-  runWithLock,
   type Semaphore,
   SemaphoreHandle,
   type SemaphoreOptions,
+  type WithLockOptions,
+  withLock,
 } from './lock/lock.ts';
 import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
 import { openSession, type Session, type SessionOptions } from './session/session.ts';
 import type { ClusterStatus } from './status.ts';
 import { toValue } from './text.ts';
-import { openWatch, type Watcher, type WatchOptions } from './watch/watcher.ts';
+import { startWatch, type Watcher, type WatchOptions } from './watch/watcher.ts';
 
 interface Internals {
   readonly core: ClientCore;
   readonly space: KeySpace;
 }
 
-const internals = new WeakMap<Client, Internals>();
+const internals = sharedWeakMap<Client, Internals>('clients');
 
 const clientRule: Rule = {
   expected: 'a client created by connect()',
@@ -67,6 +68,17 @@ export function getInternals(client: Client): Internals {
 
 export function getCore(client: Client): ClientCore {
   return getInternals(client).core;
+}
+
+/** Starts a call that makes several requests. Checks its options, and returns them with one deadline for all. */
+export function beginCall<Options extends CallOptions>(
+  client: Client,
+  options: Options,
+  rules: Rules<NoInfer<Options>>,
+): Options {
+  const { environment } = getCore(client);
+  checkOptions(options, rules);
+  return shareDeadline(environment, options);
 }
 
 /** The internals with which `@conclave/config` reaches keys outside a client's namespace. */
@@ -98,7 +110,7 @@ export class ClientHandle implements Client {
   }
 
   get state(): ClientState {
-    return this.#core.link.state;
+    return this.#core.state.value;
   }
 
   on<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): Unsubscribe {
@@ -134,8 +146,8 @@ export class ClientHandle implements Client {
     return txn(this.#core, this.#space, request, options);
   }
 
-  watch(selector: Selector | readonly Selector[], options: WatchOptions = {}): Watcher {
-    return openWatch(this.#core, this.#space, selector, options);
+  async watch(selector: Selector | readonly Selector[], options: WatchOptions = {}): Promise<Watcher> {
+    return startWatch(this.#core, this.#space, selector, options);
   }
 
   async mirror(selectors: Selector | readonly Selector[], options: MirrorOptions = {}): Promise<Mirror> {
@@ -151,7 +163,7 @@ export class ClientHandle implements Client {
   }
 
   async lock(name: Key, options: LockOptions = {}): Promise<SingleLock> {
-    return expectGranted(await acquireLock(this.#core, this.#space.lockName(name), true, options));
+    return acquireLock(this.#core, this.#space.lockName(name), true, options);
   }
 
   async tryLock(name: Key, options: LockOptions = {}): Promise<SingleLock | null> {
@@ -159,7 +171,7 @@ export class ClientHandle implements Client {
   }
 
   async lockAll(names: readonly LockChoice[], options: HoldOptions = {}): Promise<Lock> {
-    return expectGranted(await acquireLocks(this.#core, this.#space, names, true, options));
+    return acquireLocks(this.#core, this.#space, names, true, options);
   }
 
   async tryLockAll(names: readonly LockChoice[], options: HoldOptions = {}): Promise<Lock | null> {
@@ -170,12 +182,12 @@ export class ClientHandle implements Client {
     return new SemaphoreHandle(this.#core, this.#space.lockName(name), options);
   }
 
-  async withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options: LockOptions = {}): Promise<T> {
-    check('work', work, callback);
-    return runWithLock(await this.lock(name, options), work);
+  async withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options: WithLockOptions = {}): Promise<T> {
+    return withLock(this.#core, this.#space.lockName(name), work, options);
   }
 
-  election(name: Key): Election {
+  election(name: Key, options?: never): Election {
+    check('options', options, unsupported('pass them to campaign()'));
     return new ElectionHandle(this.#core, this.#space.lockName(name));
   }
 
@@ -197,6 +209,7 @@ export class ClientHandle implements Client {
   }
 
   namespace(prefix: Key): Client {
+    this.#core.checkNamespace(prefix);
     return new ClientHandle(this.#core, this.#space.within(prefix));
   }
 

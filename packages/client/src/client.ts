@@ -13,7 +13,14 @@ import type { TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
 import type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 import type { ClientState } from './link/link.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
-import type { HoldOptions, LockChoice, LockOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
+import type {
+  HoldOptions,
+  LockChoice,
+  LockOptions,
+  Semaphore,
+  SemaphoreOptions,
+  WithLockOptions,
+} from './lock/lock.ts';
 import type { Mirror, MirrorOptions } from './mirror/mirror.ts';
 import type { Session, SessionOptions } from './session/session.ts';
 import type { ClusterStatus } from './status.ts';
@@ -75,9 +82,12 @@ export interface Client extends AsyncDisposable {
   ): Promise<TxnDone<Then, Else>>;
 
   /** Watches the selected keys without their values. */
-  watch(selector: Selector | readonly Selector[], options: KeysOnly<WatchOptions>): Watcher<KeyEntry>;
-  /** Watches the selected keys. Iterate over the result with `for await`. */
-  watch(selector: Selector | readonly Selector[], options?: WatchOptions): Watcher;
+  watch(selector: Selector | readonly Selector[], options: KeysOnly<WatchOptions>): Promise<Watcher<KeyEntry>>;
+  /**
+   * Watches the selected keys. Resolves once the watch has started, so it delivers every change that is made afterward.
+   * Iterate over the result with `for await`.
+   */
+  watch(selector: Selector | readonly Selector[], options?: WatchOptions): Promise<Watcher>;
   /**
    * Creates a live in-memory copy of the selected keys. Resolves once the copy is complete.
    * @throws `LIMIT_EXCEEDED` if the copy needs more than `maxBytes`.
@@ -97,6 +107,7 @@ export interface Client extends AsyncDisposable {
   /**
    * Acquires a lock, waiting in a fair queue if it is taken. There is no default timeout. A call that times out or is
    * canceled withdraws its request. Locks are not reentrant unless you pass `owner`.
+   * @throws `LOCK_BUSY` if another holder or waiter is still ahead after `timeoutMs`.
    * @throws `DEADLOCK` if the wait would complete a cycle through the locks in `heldLocks`.
    * @throws `SESSION_EXPIRED` if the `session` in the options ends during the wait.
    */
@@ -105,11 +116,16 @@ export interface Client extends AsyncDisposable {
   tryLock(name: Key, options?: LockOptions): Promise<SingleLock | null>;
   /**
    * Acquires a lock, runs `work` and releases the lock, even if `work` throws. Returns the result of `work`. The wait
-   * has no default timeout. Pass `lock.signal` on to stop the work if the lock is lost.
+   * has no default timeout. Pass `lock.signal` on to stop the work if the lock is lost. Once `work` has begun, every
+   * `ConclaveError` from this call has the outcome `unknown`.
    * @throws `LOCK_LOST` after `work` ends, if the lock was lost meanwhile. An exception from `work` is its `cause`.
+   * @throws `LOCK_LOST` after `maxHoldMs`, even if `work` is still running.
    */
-  withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options?: LockOptions): Promise<T>;
-  /** Acquires up to 64 locks atomically under one fence. Holds none of them while it waits. No default timeout. */
+  withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options?: WithLockOptions): Promise<T>;
+  /**
+   * Acquires up to 64 locks atomically under one fence. While it waits, later requests for any of them queue behind it.
+   * There is no default timeout.
+   */
   lockAll(names: readonly LockChoice[], options?: HoldOptions): Promise<Lock>;
   /** Acquires several locks atomically without waiting. Returns `null` if any of them is not available. */
   tryLockAll(names: readonly LockChoice[], options?: HoldOptions): Promise<Lock | null>;

@@ -9,7 +9,7 @@ test('close leaves no timer running, even if the member is silent', { timeout: 2
   const { client, network } = await harness.client();
   const lock = await client.lock('l', { ttlMs: 5_000 });
   const waiting = client.lock('l', { ttlMs: 5_000 }).catch((error: unknown) => error);
-  const watcher = client.watch({ prefix: '' });
+  const watcher = await client.watch({ prefix: '' });
   const next = watcher.next().catch((error: unknown) => error);
   await client.put('k', 'v', { timeoutMs: 10_000 });
   for (const id of harness.cluster.ids) network.down.add(id);
@@ -23,7 +23,7 @@ test('close leaves no timer running, even if the member is silent', { timeout: 2
   await until(() => network.timersRunning === 0);
   await assert.rejects(client.get('k'), { code: 'CLIENT_CLOSED' });
   await assert.rejects(client.lock('l'), { code: 'CLIENT_CLOSED' });
-  assert.throws(() => client.watch('k'), { code: 'CLIENT_CLOSED' });
+  await assert.rejects(client.watch('k'), { code: 'CLIENT_CLOSED' });
   await client.close();
 });
 

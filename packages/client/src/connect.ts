@@ -1,6 +1,6 @@
 import { limits } from '@conclave/protocol';
 import { realEnvironment } from '#environment';
-import { explainFakeTimers, tokenFileCredentials } from '#process';
+import { explainFakeTimers, readOptionalVariable, tokenFileCredentials } from '#process';
 import {
   array,
   boolean,
@@ -8,7 +8,6 @@ import {
   check,
   checkedLater,
   checkOptions,
-  checkPart,
   needsValue,
   object,
   oneOf,
@@ -64,7 +63,10 @@ export interface ConnectOptions extends CallOptions {
    * file that `$CONCLAVE_CA` names, or else the authorities that Node.js trusts. Browsers and Workers ignore it.
    */
   readonly ca?: string | Uint8Array | undefined;
-  /** A prefix for all keys and names. See `Client.namespace`. Default: no prefix, even with `$CONCLAVE_NAMESPACE`. */
+  /**
+   * A prefix for all keys and names, such as `orders/`, or an empty string for none. See `Client.namespace`.
+   * Default: `$CONCLAVE_NAMESPACE`, or else none.
+   */
   readonly namespace?: Key;
   /**
    * How the cluster recognizes a retried write. `session`, the default, opens a session on the first write.
@@ -126,26 +128,28 @@ const connectRules: Rules<ConnectOptions> = {
 export async function connect(options: ConnectOptions = {}): Promise<Client> {
   const advice = explainFakeTimers();
   if (advice !== null) realEnvironment.warn?.(advice);
-  return createClient(realEnvironment, options);
+  return createClient(realEnvironment, options, defaultNamespace);
 }
 
 /** Like `connect`, but in a given environment, such as the simulator's. */
-export async function createClient(environment: Environment, options: ConnectOptions): Promise<Client> {
+export async function createClient(
+  environment: Environment,
+  options: ConnectOptions,
+  findNamespace: () => string = () => '',
+): Promise<Client> {
   check('options', options, { ...object, expected: "an object such as { endpoints: ['ws://host:port'] }" });
   checkOptions(options, connectRules);
-  // Ignoring an option such as `url` or `hosts` would connect to the wrong cluster.
-  if (options.endpoints === undefined) checkPart('options', options, connectRules);
   const {
     author = null,
     endpoints = defaultEndpoints(),
     identity = 'session',
     metadata = {},
-    namespace,
+    namespace = findNamespace(),
     preferLeader,
     waitForReady = true,
   } = options;
   checkEndpoints(endpoints);
-  const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
+  const space = new KeySpace().within(namespace);
   const { onError, onWarning = environment.warn, tracer } = options;
   const report = reportTo(onError, environment.report);
   const warn = onWarning && reportingErrors(onWarning, report);
@@ -162,6 +166,7 @@ export async function createClient(environment: Environment, options: ConnectOpt
     },
     { endpoints, author, credentials, identity, metadata, preferLeader, waitForReady },
   );
+  core.checkNamespace(namespace);
   try {
     if (waitForReady) await core.connect(options);
     else void core.connectInBackground();
@@ -190,6 +195,13 @@ const devEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.
 /** Browsers have no `process`. */
 function readVariable(name: string): string | undefined {
   return (globalThis as { readonly process?: { readonly env?: Record<string, string> } }).process?.env?.[name];
+}
+
+function defaultNamespace(): string {
+  const prefix = readOptionalVariable('CONCLAVE_NAMESPACE');
+  // An empty value usually comes from an unset variable in a template, and would mix the keys of applications.
+  if (prefix !== '') return prefix ?? '';
+  throw new ConclaveError('INVALID_ARGUMENT', '$CONCLAVE_NAMESPACE must not be empty: give it a value or unset it');
 }
 
 function defaultCredentials(): Credentials | undefined {

@@ -7,6 +7,7 @@ import type { ConclaveErrorCode } from './error.ts';
 
 /** The type makes the compiler check that this list is complete. */
 const clientOnlyCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, true>> = {
+  LOCK_BUSY: true,
   LOCK_LOST: true,
   CANCELLED: true,
   CLIENT_CLOSED: true,

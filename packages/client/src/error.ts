@@ -1,19 +1,23 @@
-import { type ErrorBody, type ErrorCode, errorCodes, type Outcome, ProtocolError } from '@conclave/protocol';
+import {
+  brandClass,
+  type ErrorBody,
+  type ErrorCode,
+  errorCodes,
+  type Outcome,
+  ProtocolError,
+} from '@conclave/protocol';
 
-/** The cluster's error codes, plus three that only the client produces. See docs/reference/errors.md. */
-export type ConclaveErrorCode = ErrorCode | 'LOCK_LOST' | 'CANCELLED' | 'CLIENT_CLOSED';
+/** The cluster's error codes, plus four that only the client produces. See docs/reference/errors.md. */
+export type ConclaveErrorCode = ErrorCode | 'LOCK_BUSY' | 'LOCK_LOST' | 'CANCELLED' | 'CLIENT_CLOSED';
 
 export interface ConclaveErrorOptions {
-  /** Default: `not-applied`. */
+  /** Default: `not-applied`, except for `LOCK_LOST`, because work may have been done under the lock. */
   readonly outcome?: Outcome;
   /** Default: none. */
   readonly details?: Readonly<Record<string, number | string>>;
   /** Default: none. */
   readonly cause?: unknown;
 }
-
-/** Lets several copies of this package in one program recognize each other's errors. */
-const brand: symbol = Symbol.for('conclave.error');
 
 /** The error that SDK calls throw or reject with. Branch on `code`, not on the message. */
 export class ConclaveError extends Error {
@@ -31,16 +35,14 @@ export class ConclaveError extends Error {
   constructor(code: ConclaveErrorCode, message: string, options: ConclaveErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.outcome = options.outcome ?? 'not-applied';
+    this.outcome = options.outcome ?? (code === 'LOCK_LOST' ? 'unknown' : 'not-applied');
     this.retryable = isRetryable(code) && this.outcome === 'not-applied';
     this.details = options.details ?? {};
-    Object.defineProperty(this, brand, { value: true });
   }
 
-  /** Tests for a `ConclaveError`, optionally with a code. Unlike `instanceof`, works across copies of the package. */
+  /** Tests for a `ConclaveError`, optionally with a code. */
   static is(error: unknown, code?: ConclaveErrorCode): error is ConclaveError {
-    if (typeof error !== 'object' || error === null || !(brand in error)) return false;
-    return code === undefined || ('code' in error && error.code === code);
+    return error instanceof ConclaveError && (code === undefined || error.code === code);
   }
 
   /** Returns the fields for a JSON logger. `JSON.stringify` would otherwise omit the message. */
@@ -49,9 +51,10 @@ export class ConclaveError extends Error {
     return { name, code, message, outcome, retryable, details };
   }
 }
+brandClass(ConclaveError, 'error');
 
 function isRetryable(code: ConclaveErrorCode): boolean {
-  return code in errorCodes && errorCodes[code as ErrorCode].retryable;
+  return code === 'LOCK_BUSY' || (code in errorCodes && errorCodes[code as ErrorCode].retryable);
 }
 
 export function fromBody(body: ErrorBody, outcome: Outcome = body.outcome): ConclaveError {
@@ -66,6 +69,23 @@ export function asConclaveError(cause: unknown): ConclaveError {
   }
   const message = cause instanceof Error ? cause.message : 'unknown error';
   return new ConclaveError('INTERNAL', message, { outcome: 'unknown', cause });
+}
+
+/**
+ * Returns the error for a call that has already had an effect, such as starting the application's function. An error of
+ * ours may describe only the last step, and must not suggest that the whole call is safe to repeat.
+ */
+export function withUnknownOutcome(error: unknown): unknown {
+  if (!ConclaveError.is(error) || error.outcome === 'unknown') return error;
+  const { code, details, message } = error;
+  // The cause of a cancellation is always the signal's reason.
+  const cause = code === 'CANCELLED' ? error.cause : error;
+  return new ConclaveError(code, message, { outcome: 'unknown', details, cause });
+}
+
+/** Rethrows the error of a request that follows an applied write of the same call. */
+export function failAfterWrite(error: unknown): never {
+  throw withUnknownOutcome(error);
 }
 
 /** Creates the error for a missed deadline. A NO_SPACE cause keeps its code, because more time would not help. */

@@ -17,7 +17,7 @@ export type { Rollout } from './config/rollout.ts';
 export type { SchemaIssue, StandardSchema } from './config/standard-schema.ts';
 export type { ConnectOptions } from './connect.ts';
 export { connect } from './connect.ts';
-export type { Candidate, Election, LeaderInfo, Leadership } from './election/election.ts';
+export type { Candidate, Election, LeaderInfo, LeaderObserver, Leadership } from './election/election.ts';
 export { ConclaveError, type ConclaveErrorCode } from './error.ts';
 export type { Tracer } from './exchange/trace.ts';
 export type { Announcement, AnnounceOptions } from './keys/announcement.ts';
@@ -30,7 +30,15 @@ export type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } fr
 export type { Credentials } from './link/credentials.ts';
 export type { ClientState } from './link/link.ts';
 export type { Held, Lock, LockMode, SingleLock } from './lock/handle.ts';
-export type { HoldOptions, LockChoice, LockOptions, PermitOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
+export type {
+  HoldOptions,
+  LockChoice,
+  LockOptions,
+  PermitOptions,
+  Semaphore,
+  SemaphoreOptions,
+  WithLockOptions,
+} from './lock/lock.ts';
 export type { MirrorChange, MirrorEvent } from './mirror/change.ts';
 export type { Mirror, MirrorOptions } from './mirror/mirror.ts';
 export type { MirrorView } from './mirror/view.ts';

@@ -51,30 +51,36 @@ export {
   type Rules,
   revisionNumber,
   shortText,
+  unsupported,
 } from './argument.ts';
 export {
   Condition,
   callRules,
   noDeadline,
   onAbort,
+  pickCallOptions,
   sleep,
   toCallOptions,
   toDeadline,
   waitFor,
   writeRules,
 } from './call.ts';
-export { checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
+export { beginCall, checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, readDocument, standardSchema } from './config/document.ts';
 export { findShapeProblem } from './config/document-shape.ts';
 export { booleanOperators, expandFlags, otherOperators } from './config/flagd-limits.ts';
 export { spellOutVersions } from './config/flagd-versions.ts';
+export { configSetRules } from './config/open.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
+export { sharedWeakMap } from './copies.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
-export { asConclaveError, ConclaveError } from './error.ts';
+export { asConclaveError, ConclaveError, withUnknownOutcome } from './error.ts';
+export { describeSkipped } from './jobs/cron-state.ts';
 export { type JobName, type JobRecord, jobKey, readJobInstances, readJobRecord } from './jobs/job-record.ts';
 export { assessJob, type Job, type JobStatus } from './jobs/job-status.ts';
+export { findNamespaceMistake } from './keys/key-space.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { realEnvironment } from './real-environment.ts';

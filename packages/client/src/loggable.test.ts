@@ -10,7 +10,7 @@ test('console.log and JSON loggers show entries, events, leaders, locks and erro
   const { revision } = await client.put('price', '{"é":1}');
   const entry = await client.get('price');
   await client.delete('price');
-  await using watcher = client.watch('price', { from: revision, previous: true });
+  await using watcher = await client.watch('price', { from: revision, previous: true });
   const batches = [(await watcher.next()).value, (await watcher.next()).value];
   const leadership = await client.election('boss').campaign('web-1');
   const leader = await client.election('boss').leader();

@@ -98,7 +98,7 @@ test('rejected origin: the page learns the reason even if it does not wait for t
 test('wrong option name: connect does not fall back to the local cluster', async (context) => {
   const url = 'ws://db:7401';
   await assertFails(context, connect({ endpoint: url } as never), 'INVALID_ARGUMENT', /did you mean endpoints\?/);
-  await assertFails(context, connect({ url } as never), 'INVALID_ARGUMENT', /endpoints.*got url/);
+  await assertFails(context, connect({ url } as never), 'INVALID_ARGUMENT', /option url: .*endpoints/);
   await assertFails(context, connect(url as never), 'INVALID_ARGUMENT', /such as \{ endpoints/);
 });
 
@@ -226,3 +226,25 @@ for (const kind of ['cron', 'runAsLeader'] as const) {
     assert.match(network.warnings[0] ?? '', /^(cron|election) a: this client already runs it.*hot reload/);
   });
 }
+
+test('a namespace without its slash causes one warning, on both paths', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const [connected, derived] = [await harness.client({ namespace: 'orders' }), await harness.client()];
+  for (const prefix of ['shop/', 'orders', 'orders']) derived.client.namespace(prefix);
+  for (const { network } of [connected, derived])
+    assert.deepEqual(network.warnings, [
+      'namespace orders has no separator, so the key a is ordersa. Did you mean orders/?',
+    ]);
+});
+
+test('connect reads $CONCLAVE_NAMESPACE unless the option is set, and refuses an empty one', async (context) => {
+  context.after(() => delete process.env['CONCLAVE_NAMESPACE']);
+  const fullName = async (options = {}): Promise<string> => {
+    await using client = await connect({ endpoints: ['ws://127.0.0.1:1'], waitForReady: false, ...options });
+    return client.election('a').name;
+  };
+  process.env['CONCLAVE_NAMESPACE'] = 'shop/';
+  assert.deepEqual([await fullName(), await fullName({ namespace: '' })], ['shop/a', 'a']);
+  process.env['CONCLAVE_NAMESPACE'] = '';
+  await assertFails(context, fullName(), 'INVALID_ARGUMENT', /CONCLAVE_NAMESPACE must not be empty/);
+});

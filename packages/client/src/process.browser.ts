@@ -15,3 +15,7 @@ export function tokenFileCredentials(): Credentials | undefined {
 }
 
 export const labelSession: Environment['labelSession'] = undefined;
+
+export function readOptionalVariable(_name: string): string | undefined {
+  return undefined;
+}

@@ -80,10 +80,13 @@ const variableRule: Rule = {
     shortText(limits.maxSessionMetadataBytes).accepts(text) && /^(?: *[^=,\s]+=[^,]*(?:,|$))*$/.test(text as string),
 };
 
+/** Returns `undefined` if the variable is not set, or if Deno may not read it. */
+export function readOptionalVariable(name: string): string | undefined {
+  return isPermitted({ name: 'env', variable: name }) ? process.env[name] : undefined;
+}
+
 function readVariable(): SessionMetadata {
-  const text = isPermitted({ name: 'env', variable: 'CONCLAVE_METADATA' })
-    ? (process.env['CONCLAVE_METADATA'] ?? '')
-    : '';
+  const text = readOptionalVariable('CONCLAVE_METADATA') ?? '';
   check('$CONCLAVE_METADATA', text, variableRule);
   return Object.fromEntries([...text.matchAll(/([^=,\s]+)=([^,]*)/g)].map((match) => match.slice(1)));
 }

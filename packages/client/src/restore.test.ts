@@ -43,7 +43,7 @@ test('a mutation that was not yet sent goes to the restored cluster', async (con
 test('a watch that fails after a restore reports the revision to restart from', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
-  const watcher = client.watch('k');
+  const watcher = await client.watch('k');
   await client.put('k', '1');
   await watcher.next();
   await harness.settled();
@@ -52,7 +52,7 @@ test('a watch that fails after a restore reports the revision to restart from', 
   const error: unknown = await watcher.next().catch((reason: unknown) => reason);
   assert.equal(ConclaveError.is(error, 'COMPACTED'), true);
   const from = Number((error as ConclaveError).details['oldest']);
-  const { value: batch } = await client.watch('k', { from, initial: 'none', progressMs: 100 }).next();
+  const { value: batch } = await (await client.watch('k', { from, initial: 'none', progressMs: 100 })).next();
   assert.ok((batch?.revision ?? 0) >= from, 'the new watch started too early');
 });
 

@@ -47,7 +47,7 @@ test('R1: no write stores an invalid value, and a refused one changes nothing', 
     details: { rule: 'schema', key: 'config/a', path: '/n' },
     message: /the new value of config\/a does not match its schema at \/n: expected type "number"$/,
   });
-  await refused(client.namespace('con').put('fig/a', bad.value), 'schema');
+  await refused(client.namespace(Buffer.from('con')).put('fig/a', bad.value), 'schema');
   await refused(client.put('config/b', 'text'), 'json');
   await refused(write({ put: 'other', value: '' }, { put: 'config/b', value: '2' }, bad), 'schema');
   await refused(write(putRelease('config/a', { text: bad.value })), 'schema');

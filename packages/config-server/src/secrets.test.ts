@@ -82,7 +82,7 @@ test('no form of a write carries plaintext into the log', async () => {
   ];
   for (const transaction of transactions) await refused(client.txn(transaction), 'plaintext');
   await refused(setConfigs(client, [{ name: 'db', text: plain }], { force: true }), 'plaintext');
-  await assert.rejects(client.namespace('con').put('fig/db', plain), {
+  await assert.rejects(client.namespace(Buffer.from('con')).put('fig/db', plain), {
     outcome: 'not-applied',
     details: { rule: 'plaintext', key, path: '/password' },
   });

@@ -70,7 +70,7 @@ export class Notifiers implements Disposable {
     const watch = async (): Promise<void> => {
       const { signal } = this.#watching;
       const records = [{ prefix: configKeys.policy }, { prefix: configKeys.release }];
-      for await (const { type } of client.watch(records, { signal })) if (type === 'events') this.#leader?.wake();
+      for await (const { type } of await client.watch(records, { signal })) if (type === 'events') this.#leader?.wake();
     };
     watch().catch(() => {});
   }

@@ -11,16 +11,19 @@ import {
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import {
   array,
+  beginCall,
   boolean,
   callback,
   check,
   checkedLater,
   checkPart,
   documentKey,
+  pickCallOptions,
   type Rules,
   revisionNumber,
   toExactText,
   unwrap,
+  writeRules,
 } from '@conclave/client/internal';
 import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
@@ -88,12 +91,12 @@ const changeRules: Rules<DocumentChange> = { name: checkedLater, text: checkedLa
 export async function setConfigs(
   client: Client,
   changes: readonly DocumentChange[],
-  { force = false, ...given }: SetOptions = {},
+  options: SetOptions = {},
 ): Promise<SetResult> {
   check('changes', changes, array);
-  check('force', force, boolean);
+  const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
   for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
-  const write: WriteOptions = force ? { emergency: 'forced', ...given } : given;
+  const write: WriteOptions = force ? { emergency: 'forced', ...call } : call;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) =>
     ifRevision === undefined ? [] : isAt(keyOf(client, name), ifRevision),
@@ -109,26 +112,26 @@ export async function setConfigs(
     const { rule = 'release-required' } = error.details;
     if (rule !== 'release-required' && !(force && rule === 'open-release')) throw error;
   }
-  const user = await whoami(root, write);
+  const user = await whoami(root, pickCallOptions(write));
   const proposer = {
     author: user.principal ?? author,
     reason: write.reason ?? null,
     ...(write.emergency === 'rollback' && { emergency: write.emergency }),
   };
-  return untilCommitted(client, write, async (options): Promise<SetResult | null> => {
+  return untilCommitted(client, write, async (attempt): Promise<SetResult | null> => {
     const planned = await Promise.all(
       changes.map(async (change) => ({
         ...change,
-        stored: await readStored(root, keyOf(client, change.name), options),
+        stored: await readStored(root, keyOf(client, change.name), pickCallOptions(attempt)),
       })),
     );
     if (planned.some(({ ifRevision, stored }) => ifRevision !== undefined && ifRevision !== stored.revisions.text))
       return { ok: false };
     const { proposed, then, ...plan } = force
-      ? await planForced(root, planned, options)
+      ? await planForced(root, planned, attempt)
       : planReleases(planned, proposer, user);
     const unchanged = planned.flatMap(({ stored }) => recordsUnchanged(stored));
-    const { ok, revision } = await root.txn({ if: [...conditions, ...unchanged, ...plan.if], then }, options);
+    const { ok, revision } = await root.txn({ if: [...conditions, ...unchanged, ...plan.if], then }, attempt);
     return ok ? { ok, revision, proposed } : null;
   });
 }
@@ -144,8 +147,9 @@ export async function replaceDocument(
   const [text, ifRevision, lease] = [toExactText(value), base?.modRevision ?? 0, base?.lease ?? null];
   if (text !== null && lease === null) return setConfigs(client, [{ name, text, ifRevision }], options);
   // A managed document is always text and has no lease, so this write cannot become a release.
+  const { force: _force, ...write } = options;
   const result = await client.put(documentKey(name), value, {
-    ...options,
+    ...write,
     ifRevision,
     ...(lease !== null && { lease }),
   });
@@ -177,7 +181,9 @@ function planReleases(
 /** A transaction that also writes the policy may change the document directly. */
 async function planForced(root: Client, planned: readonly Planned[], options: WriteOptions): Promise<Plan> {
   const open = planned.filter(({ stored }) => isOpen(stored.release));
-  const affected = await Promise.all(open.map(async ({ stored }) => readReleased(root, stored, options)));
+  const affected = await Promise.all(
+    open.map(async ({ stored }) => readReleased(root, stored, pickCallOptions(options))),
+  );
   const distinct = new Map(affected.flat().map((stored) => [stored.key, stored]));
   const rollback = transition([...distinct.values()], rolledBack('replaced by a forced change'));
   const writes = planned.flatMap(({ stored: { key, policy }, text }) => [
@@ -208,13 +214,14 @@ export async function updatePolicy(
   client: Client,
   name: string,
   change: (policy: Policy | null) => Policy | null,
-  { initialText, ...given }: PolicyOptions = {},
+  options: PolicyOptions = {},
 ): Promise<PolicyResult> {
   check('change', change, callback);
+  const { initialText, ...call } = beginCall(client, options, { ...writeRules, initialText: checkedLater });
   const { root } = unwrap(client);
   const key = keyOf(client, name);
-  return untilCommitted(client, given, async (options) => {
-    const stored = await readStored(root, key, options);
+  return untilCommitted(client, call, async (attempt) => {
+    const stored = await readStored(root, key, pickCallOptions(attempt));
     const policy = change(stored.policy);
     const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: JSON.stringify(policy) };
     const creates = initialText !== undefined && stored.text === null;
@@ -223,7 +230,7 @@ export async function updatePolicy(
         if: [...recordsUnchanged(stored), ...(creates ? [isAt(key, 0)] : [])],
         then: [write, ...(creates ? [{ put: key, value: initialText }] : [])],
       },
-      options,
+      attempt,
     );
     return ok ? { revision, policy } : null;
   });
@@ -241,16 +248,17 @@ export interface DeleteResult {
  * @throws `POLICY_VIOLATION` if a release is open.
  */
 export async function deleteConfig(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
+  const call = beginCall(client, options, writeRules);
   const { root } = unwrap(client);
   const key = keyOf(client, name);
-  const { allows } = await whoami(root, options);
+  const { allows } = await whoami(root, pickCallOptions(call));
   // Without the permission for the records, only a document that is not managed can be deleted.
   const records = [policyKey(key), releaseKey(key)];
   const keys = records.every((record) => allows('keys write', record)) ? [key, ...records] : [key];
-  const { results, revision } = await root.txn({ then: keys.map((item) => ({ delete: item })) }, options);
+  const { results, revision } = await root.txn({ then: keys.map((item) => ({ delete: item })) }, call);
   // Reports that stay are deleted by the next release of a document with this name.
   const mayCleanUp = allows('keys read', instancesPrefix(key)) && allows('keys write', instancesPrefix(key));
   // An error would tell the caller that nothing was deleted.
-  if (results[2]?.deleted === 1 && mayCleanUp) await deleteReports(root, key, options).catch(() => {});
+  if (results[2]?.deleted === 1 && mayCleanUp) await deleteReports(root, key, call).catch(() => {});
   return { revision, deleted: results.some(({ deleted }) => deleted > 0) };
 }

@@ -1,6 +1,8 @@
 // The instances of one document. Instances write these keys without a review, so nothing in them is trusted.
+
+import type { WriteOptions } from '@conclave/client';
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
-import { unwrap } from '@conclave/client/internal';
+import { beginCall, callRules, pickCallOptions, unwrap } from '@conclave/client/internal';
 import { TextMap } from '@conclave/protocol';
 import {
   configLimits,
@@ -69,9 +71,10 @@ const departuresPerInstance = 2;
 
 /** Returns the running instances of a document, in the order of their IDs. */
 export async function listInstances(client: Client, name: string, options: CallOptions = {}): Promise<LiveInstance[]> {
+  const call = beginCall(client, options, callRules);
   const key = keyOf(client, name);
   const instances: LiveInstance[] = [];
-  for await (const { entry, id } of readEntries(unwrap(client).root, key, [livePrefix(key)], options)) {
+  for await (const { entry, id } of readEntries(unwrap(client).root, key, [livePrefix(key)], call)) {
     const instance = parseLive(id, entry);
     if (instance !== null) instances.push(instance);
   }
@@ -218,12 +221,13 @@ export function lacksLabel(fleet: Fleet, step: string): boolean {
 }
 
 /** Deletes the reports on all releases of a document. Release IDs are digits, which sort between `0` and `:`. */
-export async function deleteReports(root: Client, key: string, options: CallOptions): Promise<void> {
+export async function deleteReports(root: Client, key: string, options: WriteOptions): Promise<void> {
+  const call = pickCallOptions(options);
   const [from, to] = [`${instancesPrefix(key)}0`, `${instancesPrefix(key)}:`];
-  let { count: left } = await root.list({ from, to }, { ...options, countOnly: true });
+  let { count: left } = await root.list({ from, to }, { ...call, countOnly: true });
   // Counting first bounds the loop, even if an instance keeps writing.
   for (; left > 0; left -= deletedPerWrite) {
-    const { entries } = await root.list({ from, to }, { ...options, keysOnly: true, limit: deletedPerWrite });
+    const { entries } = await root.list({ from, to }, { ...call, keysOnly: true, limit: deletedPerWrite });
     await root.txn({ then: entries.map(({ keyBytes }) => ({ delete: keyBytes })) }, options);
   }
 }

@@ -1,9 +1,8 @@
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
 import { type HistoryOptions, type KeyHistory, listKeyHistory } from '@conclave/client/history';
 import {
+  beginCall,
   callRules,
-  checkClient,
-  checkOptions,
   documentKey,
   needsValue,
   type Rules,
@@ -61,9 +60,7 @@ export interface Versions extends Omit<DocumentDiff, 'differences'> {
 }
 
 export async function readVersions(client: Client, name: string, options: DiffOptions): Promise<Versions> {
-  checkClient(client);
-  checkOptions(options, diffRules);
-  const { from, to, ...call } = options;
+  const { from, to, ...call } = beginCall(client, options, diffRules);
   const key = documentKey(name);
   const readAt = async (revision: Revision | undefined): Promise<Entry | null> => {
     if (revision === 0) return null;

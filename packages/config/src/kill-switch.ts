@@ -1,6 +1,14 @@
 import { type Client, ConclaveError, type Revision, type TxnStep, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { check, checkOptions, shortText, suggestName, unwrap, writeRules } from '@conclave/client/internal';
+import {
+  beginCall,
+  check,
+  pickCallOptions,
+  shortText,
+  suggestName,
+  unwrap,
+  writeRules,
+} from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
 import { flagsOf, withFlagOff } from './flags/flags.ts';
 import { configLimits, isOpen, type Policy, type ReleaseRecord, releaseKey } from './records.ts';
@@ -32,12 +40,12 @@ export async function switchOffFlag(
   options: WriteOptions = {},
 ): Promise<SwitchOffResult> {
   check('flag', flag, shortText(configLimits.maxFlagNameBytes));
-  checkOptions(options, writeRules);
+  const checked = beginCall(client, options, writeRules);
   const { author, root } = unwrap(client);
   const key = keyOf(client, name);
-  const { principal } = await whoami(root, options);
-  return untilCommitted(client, options, async (call) => {
-    const stored = await readStored(root, key, call);
+  const { principal } = await whoami(root, pickCallOptions(checked));
+  return untilCommitted(client, checked, async (call) => {
+    const stored = await readStored(root, key, pickCallOptions(call));
     const { policy, release, revisions, text } = stored;
     if (text === null) throw new ConclaveError('NOT_FOUND', `${key} does not exist`);
     const problem = whyNoKillSwitch(key, policy);
@@ -52,7 +60,7 @@ export async function switchOffFlag(
     if ((value ?? text) === text && (amendment ?? candidate) === candidate)
       return { revision: revisions.text, changed: false, amended: false };
     const amended = candidate !== undefined;
-    const documents = amended ? await readReleased(root, stored, call) : [stored];
+    const documents = amended ? await readReleased(root, stored, pickCallOptions(call)) : [stored];
     const recordOf = (other: StoredDocument): object => {
       if (!amended) return completedAtOnce(stored, flag, principal ?? author, call.reason ?? null);
       const restarted = restart(other.release as ReleaseRecord);

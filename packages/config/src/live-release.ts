@@ -2,7 +2,7 @@
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
-import { unwrap } from '@conclave/client/internal';
+import { pickCallOptions, unwrap, withUnknownOutcome } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
 import { isOpen, type ReleaseRecord, requiresRelease } from './records.ts';
 import { isAt, keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
@@ -59,16 +59,19 @@ export async function undoLiveRelease(
   given: WriteOptions,
 ): Promise<UndoResult> {
   const { author, root } = unwrap(client);
-  const person = (await whoami(root, given)).principal ?? author;
+  const person = (await whoami(root, pickCallOptions(given))).principal ?? author;
   const ended: string[] = [];
   return untilCommitted(client, given, async (options): Promise<UndoResult | null> => {
-    const live = await findLiveRelease(client, name, options);
+    const live = await findLiveRelease(client, name, pickCallOptions(options));
     if (live?.revision !== completedAt) return { ok: false };
     const write: WriteOptions = { ...options, emergency: 'rollback' };
     const open = live.current.find(({ release }) => isOpen(release));
     if (open?.release) {
       const ending = endedBy(person, open.release, options.reason ?? 'the release before it was undone');
-      const { ok } = await root.txn(transition(await readReleased(root, open, options), ending), write);
+      const { ok } = await root.txn(
+        transition(await readReleased(root, open, pickCallOptions(options)), ending),
+        write,
+      );
       if (ok) ended.push(...open.release.documents);
       return null;
     }
@@ -77,5 +80,7 @@ export async function undoLiveRelease(
     const unchanged = documents.map(({ key }) => isAt(key, completedAt));
     const { ok, revision } = await root.txn({ ...undo, if: [...undo.if, ...unchanged] }, write);
     return ok ? { ok, revision, ended } : null;
+  }).catch((error: unknown) => {
+    throw ended.length > 0 ? withUnknownOutcome(error) : error;
   });
 }

@@ -1,7 +1,16 @@
 // Approving, rolling back and following releases.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { check, revisionNumber, unwrap } from '@conclave/client/internal';
+import {
+  beginCall,
+  callRules,
+  check,
+  needsValue,
+  pickCallOptions,
+  revisionNumber,
+  unwrap,
+  writeRules,
+} from '@conclave/client/internal';
 import { describeApprover } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { type Fleet, lacksLabel, type Progress, progressOf, readFleet, vacanciesOf } from './fleet.ts';
@@ -38,7 +47,7 @@ export type ReleaseResult =
  */
 export async function approveRelease(client: Client, name: string, options: ApproveOptions): Promise<ReleaseResult> {
   check('ifRevision', options?.ifRevision, revisionNumber);
-  const { ifRevision, ...write } = options;
+  const { ifRevision, ...write } = beginCall(client, options, { ...writeRules, ifRevision: revisionNumber });
   return changeRelease(client, name, ifRevision, write, ([{ key, policy, release }], principal) => {
     // A member refuses an approval without credentials, and says why.
     if (release?.state === 'proposed' && release.approver === undefined && policy?.approval !== undefined)
@@ -81,12 +90,12 @@ async function changeRelease(
   decide: (documents: readonly [StoredDocument, ...StoredDocument[]], principal: string | null) => ReleaseChange,
 ): Promise<ReleaseResult> {
   const { root } = unwrap(client);
-  const { principal } = await whoami(root, given);
+  const { principal } = await whoami(root, pickCallOptions(given));
   return untilCommitted(client, given, async (options): Promise<ReleaseResult | null> => {
-    const first = await readStored(root, keyOf(client, name), options);
+    const first = await readStored(root, keyOf(client, name), pickCallOptions(options));
     if (first.release !== null && ifRevision !== undefined && ifRevision !== first.revisions.release)
       return { ok: false };
-    const all = await readReleased(root, first, options);
+    const all = await readReleased(root, first, pickCallOptions(options));
     const change = decide([first, ...all], principal);
     const { documents, emergency, state } = first.release as ReleaseRecord;
     const isRollback = change.state === 'rolled-back' || emergency === 'rollback';
@@ -131,8 +140,9 @@ export async function inspectRelease(
   name: string,
   options: InspectOptions = {},
 ): Promise<ReleaseStatus | null> {
+  const call = beginCall(client, options, { ...callRules, revision: needsValue(revisionNumber) });
   const { root } = unwrap(client);
-  const current = await readStored(root, keyOf(client, name), options);
+  const current = await readStored(root, keyOf(client, name), call);
   if (current.release === null) return null;
   const { text: _, ...release } = current.release;
   const status = { revision: current.revisions.release, release, policy: current.policy };
@@ -140,9 +150,11 @@ export async function inspectRelease(
     // Instances that stop after the end of a release must not look like its failures.
     const first = isOpen(release)
       ? current
-      : await readStored(root, current.key, { ...options, revision: status.revision });
-    const all = await readReleased(root, first, options);
-    const described = await Promise.all(all.map(async (stored) => describeDocument(root, stored, options)));
+      : await readStored(root, current.key, { ...call, revision: status.revision });
+    const all = await readReleased(root, first, pickCallOptions(call));
+    const described = await Promise.all(
+      all.map(async (stored) => describeDocument(root, stored, pickCallOptions(call))),
+    );
     const documents = described.map(({ document }) => document);
     return { ...status, policy: first.policy, documents, waitingFor: waitingFor(release, first.policy, described) };
   } catch (error) {

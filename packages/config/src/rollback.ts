@@ -1,10 +1,11 @@
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
+  beginCall,
   boolean,
-  checkOptions,
   documentKey,
   needsValue,
+  pickCallOptions,
   type Rules,
   revisionNumber,
   toExactText,
@@ -91,17 +92,16 @@ export async function rollbackConfig(
   name: string,
   options: RollbackOptions = {},
 ): Promise<RollbackResult> {
-  checkOptions(options, rollbackRules);
-  if (options.force && options.to === undefined)
-    throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
-  return untilCommitted(client, options, async (attempt) => tryRollback(client, name, attempt));
+  const call = beginCall(client, options, rollbackRules);
+  if (call.force && call.to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
+  return untilCommitted(client, call, async (attempt) => tryRollback(client, name, attempt));
 }
 
 /** Returns `null` if the release to stop has changed meanwhile. The leader advances it without any other writer. */
 async function tryRollback(client: Client, name: string, options: RollbackOptions): Promise<RollbackResult | null> {
   const { force = false, ifRevision, to, ...call } = options;
   const key = keyOf(client, name);
-  const stored = await readIfAllowed(client, key, call);
+  const stored = await readIfAllowed(client, key, pickCallOptions(call));
   const undo = async (revision: Revision | undefined): Promise<RollbackResult> => {
     const result = await undoRelease(client, name, revision, call);
     return result.ok ? { ...result, changed: true, proposed: false, restored: null, keptOff: [], ended: [] } : result;
@@ -112,20 +112,20 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     stored.text !== null &&
     stored.revisions.release >= stored.revisions.text
   ) {
-    if (ifRevision === undefined && (await isUnderWay(client, name, stored, call))) {
+    if (ifRevision === undefined && (await isUnderWay(client, name, stored, pickCallOptions(call)))) {
       const state = stored.release?.state === 'rolling' ? 'rolling out' : 'proposed';
       throw new ConclaveError('NOT_FOUND', `a rollback of ${key} is already ${state}, but is not live yet`);
     }
     return undo(ifRevision);
   }
-  const current = await client.get(documentKey(name), call);
+  const current = await client.get(documentKey(name), pickCallOptions(call));
   if (ifRevision !== undefined && ifRevision !== (current?.modRevision ?? 0)) return { ok: false };
   const old = await (to === undefined
-    ? findPrevious(client, name, call)
-    : client.get(documentKey(name), { ...call, revision: to }));
+    ? findPrevious(client, name, pickCallOptions(call))
+    : client.get(documentKey(name), { ...pickCallOptions(call), revision: to }));
   if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
-  const { keptOff, value } = await keepKillSwitches(client, name, current, old, call);
+  const { keptOff, value } = await keepKillSwitches(client, name, current, old, pickCallOptions(call));
   const restoration = { documents: [key], restored: old.modRevision, keptOff, ended: [], previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
@@ -135,7 +135,10 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     }
     return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
   }
-  const live = force || !requiresRelease(stored?.policy ?? null) ? null : await findLiveRelease(client, name, call);
+  const live =
+    force || !requiresRelease(stored?.policy ?? null)
+      ? null
+      : await findLiveRelease(client, name, pickCallOptions(call));
   if (live !== null && live.revision === current?.modRevision && live.release.text === toExactText(value)) {
     const result = await undoLiveRelease(client, name, live.revision, call);
     const undone = { documents: live.release.documents, restored: null, keptOff, previous: 'completed' } as const;

@@ -39,7 +39,7 @@ export async function secretConfig<T>(
   const { identity, ...rest } = options;
   const key = keyOf(client, name);
   const decrypt = await createDecrypt(identity);
-  secretHolders.add(unwrap(client).environment);
+  secretHolders.set(unwrap(client).environment, true);
   const validate: (typeof schema)['~standard']['validate'] = async (stored) => {
     let document: unknown;
     try {

@@ -1,5 +1,14 @@
 import { type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
-import { callback, check, documentKey, invalidArgument } from '@conclave/client/internal';
+import {
+  beginCall,
+  callback,
+  check,
+  checkedLater,
+  documentKey,
+  invalidArgument,
+  pickCallOptions,
+  writeRules,
+} from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
 import { replaceDocument } from './documents.ts';
 import { findRoundedNumber, pointer } from './json-text.ts';
@@ -38,13 +47,14 @@ export async function updateConfig<T extends object = Record<string, unknown>>(
   client: Client,
   name: string,
   edit: (document: T) => void | Promise<void>,
-  { default: initial, ...given }: UpdateOptions<T> = {},
+  options: UpdateOptions<T> = {},
 ): Promise<UpdateResult> {
   check('edit', edit, callback);
+  const { default: initial, ...write } = beginCall(client, options, { ...writeRules, default: checkedLater });
   const key = documentKey(name);
   const initialText = initial === undefined ? undefined : stringify('default', initial);
-  return untilCommitted(client, given, async (options) => {
-    const entry = await client.get(key, options);
+  return untilCommitted(client, write, async (attempt) => {
+    const entry = await client.get(key, pickCallOptions(attempt));
     const text = entry?.text() ?? initialText;
     if (text === undefined) throw new ConclaveError('NOT_FOUND', `${key} does not exist, and there is no default`);
     const document = (entry === null ? JSON.parse(text) : entry.json()) as T;
@@ -61,7 +71,7 @@ export async function updateConfig<T extends object = Record<string, unknown>>(
     if (stringify(key, document) === before && entry !== null)
       return { revision: entry.modRevision, changed: false, proposed: false };
     const value = new TextEncoder().encode(formatLike(text, document));
-    const result = await replaceDocument(client, name, entry, value, options);
+    const result = await replaceDocument(client, name, entry, value, attempt);
     return result.ok ? { revision: result.revision, changed: true, proposed: result.proposed.length > 0 } : null;
   });
 }

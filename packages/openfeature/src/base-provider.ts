@@ -1,5 +1,14 @@
 import { type Client, ConclaveError, type Config, type ConfigOptions, type ConfigSetOptions } from '@conclave/client';
-import { asConclaveError, type Environment, sleep, unwrap } from '@conclave/client/internal';
+import {
+  asConclaveError,
+  checkedLater,
+  checkOptions,
+  configSetRules,
+  type Environment,
+  sleep,
+  unsupported,
+  unwrap,
+} from '@conclave/client/internal';
 import {
   AllProviderEvents,
   type AnyProviderEvent,
@@ -19,6 +28,8 @@ export interface ProviderOptions extends Omit<ConfigSetOptions, 'signal'> {
   /** A flags document to use until a valid one exists. Without a default, initialization fails until then. */
   readonly default?: object;
 }
+
+const providerRules = { ...configSetRules, default: checkedLater, signal: unsupported('close the provider instead') };
 
 /** The arguments with which OpenFeature asks for a flag. */
 export type Query<T> = [flagKey: string, defaultValue: T, context: EvaluationContext, logger: Logger];
@@ -43,14 +54,16 @@ export abstract class BaseProvider {
 
   /**
    * Evaluates the flags of the document `name`. The client can be shared, and the provider never closes it.
-   * @throws `INVALID_ARGUMENT` if `default` is not a flags document.
+   * @throws `INVALID_ARGUMENT` if an option is invalid, or `default` is not a flags document.
    */
-  constructor(client: Client, name: string, { default: document, ...options }: ProviderOptions = {}) {
+  constructor(client: Client, name: string, options: ProviderOptions = {}) {
+    checkOptions(options, providerRules);
+    const { default: document, ...rest } = options;
     this.#client = client;
     this.#environment = unwrap(client).environment;
     this.#name = name;
     try {
-      this.#options = document === undefined ? options : { ...options, default: loadFlags(document) };
+      this.#options = document === undefined ? rest : { ...rest, default: loadFlags(document) };
     } catch (error) {
       throw new ConclaveError('INVALID_ARGUMENT', `default is ${(error as Error).message}`, { cause: error });
     }

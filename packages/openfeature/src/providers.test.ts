@@ -217,6 +217,8 @@ test('a default applies until the document exists, and must be valid', async () 
   await expectEvents(app, 'Ready', 'sale');
   const invalid = { code: 'INVALID_ARGUMENT', message: 'default is not a valid flags document' };
   assert.throws(() => new ConclaveProvider(admin, 'default', { default: { sale: on } }), invalid);
+  for (const options of [{ defaults: {} }, { signal: AbortSignal.abort() }] as object[])
+    assert.throws(() => new ConclaveProvider(admin, 'default', options), { code: 'INVALID_ARGUMENT' });
 });
 
 test('without a member, flags are stale or come from the cache, and they catch up afterward', async () => {

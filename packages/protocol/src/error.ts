@@ -1,5 +1,7 @@
 // Error codes are stable, and programs may rely on them. Error messages may change.
 
+import { brandClass } from './brand.ts';
+
 /** Whether a failed mutation took effect. Only `not-applied` is safe to retry under a new identity. */
 export type Outcome = 'not-applied' | 'unknown';
 
@@ -59,6 +61,7 @@ export class ProtocolError extends Error {
     this.details = details;
   }
 }
+brandClass(ProtocolError, 'protocol-error');
 
 /** Descriptions of the error codes. The table in docs/reference/errors.md is generated from them. */
 export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {

@@ -9,6 +9,7 @@ export {
   printable,
 } from './access/permissions.ts';
 export * from './access/required-permissions.ts';
+export { brandClass } from './brand.ts';
 export * from './cluster-quotas.ts';
 export {
   canShareEntry,

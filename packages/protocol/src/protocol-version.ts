@@ -3,7 +3,7 @@
 // docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 ca7b47646bd4dec5 Initial version.
+// 1 0056e511395bba6e Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

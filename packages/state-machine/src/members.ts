@@ -50,6 +50,8 @@ export class ClusterRecord implements StoredRecord {
   leaseReads = false;
   /** Log index of the last change. Peers compare it to decide which member table is newer. */
   changedAt = 0;
+  /** Unix time in milliseconds at which the founding members were recorded, or `null` until then. */
+  foundedAtMs: number | null = null;
 
   get isSeeded(): boolean {
     return this.nextMember > 0;
@@ -66,7 +68,7 @@ export interface MemberState {
 export const clusterTable: Table<MemberState> = defineTable({
   name: 'cluster',
   prefix: 0x08,
-  fields: struct({ nextMember: uint, changedAt: uint, leaseReads: boolean }),
+  fields: struct({ nextMember: uint, changedAt: uint, leaseReads: boolean, foundedAtMs: nullable(uint) }),
   load: ({ cluster }, row) => Object.assign(cluster, row),
 });
 
@@ -103,6 +105,7 @@ export function memberSeed(state: MemberState, context: ApplyContext, { members 
     addMember(state, context, { ...founder, joinSecretHash: null });
     state.cluster.nextMember = founder.member + 1;
   }
+  state.cluster.foundedAtMs = context.wallTimeMs;
   markChanged(state, context);
 }
 

@@ -167,6 +167,10 @@ export class StateMachine {
     return this.#state.counters.incarnation;
   }
 
+  get foundedAtMs(): number | null {
+    return this.#state.cluster.foundedAtMs;
+  }
+
   /** Takes over the newer state of `loaded`, so that references to this machine stay valid. Discard `loaded`. */
   replaceWith(loaded: StateMachine): void {
     invariant(

@@ -117,7 +117,7 @@ class FanOut {
   }
 
   async follow(client: Client, from: number): Promise<void> {
-    for await (const batch of client.watch(key, { from, progressMs: null })) {
+    for await (const batch of await client.watch(key, { from, progressMs: null })) {
       if (batch.type === 'events') this.#onBatch(batch);
     }
   }

@@ -198,7 +198,7 @@ async function measureWrites({ client, endpoints, instances }: Run): Promise<Wri
   };
   const prefix = `conclave/instances/config/${name}@`;
   const { revision } = await client.list(prefix, { countOnly: true });
-  await using watcher = client.watch({ prefix }, { from: revision + 1 });
+  await using watcher = await client.watch({ prefix }, { from: revision + 1 });
   void (async () => {
     for await (const batch of watcher) count(batch);
   })();
@@ -222,7 +222,7 @@ async function release(
   const result = await setConfigs(client, [{ name, text: JSON.stringify(value) }]);
   if (!result.ok) throw new Error(`cannot propose ${value}`);
   const options = { from: result.revision, signal: AbortSignal.timeout(timeoutMs) };
-  for await (const batch of client.watch(`conclave/release/config/${name}`, options)) {
+  for await (const batch of await client.watch(`conclave/release/config/${name}`, options)) {
     const [event] = batch.type === 'events' ? batch.events : [];
     const record = event?.type === 'put' ? (event.entry.json() as Release) : null;
     if (record !== null && !isOpen(record)) return { state: record.state, endedMs: monotonicMs() };

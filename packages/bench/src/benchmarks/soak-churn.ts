@@ -84,7 +84,7 @@ async function putExpiringKey(client: Client): Promise<void> {
 }
 
 async function watchOneChange(client: Client): Promise<void> {
-  await using watcher = client.watch({ prefix: 'soak/fixed/1' });
+  await using watcher = await client.watch({ prefix: 'soak/fixed/1' });
   await watcher.next();
 }
 
@@ -94,5 +94,5 @@ async function visit(access: Access): Promise<void> {
   const session = await client.session();
   await client.put(uniqueName(), 'value', { session });
   await client.lock(uniqueName(), { session });
-  await client.watch(uniqueName(), { initial: 'snapshot' }).next();
+  await (await client.watch(uniqueName(), { initial: 'snapshot' })).next();
 }

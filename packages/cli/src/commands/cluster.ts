@@ -80,9 +80,9 @@ const set = command({
     if (!setsRetention && leaseReads === undefined)
       throw new UsageError('set requires at least one setting, such as --lease-reads on');
     await withClient(flags, async (connection) => {
-      const { call, client } = connection;
+      const { client, write } = connection;
       if (!flags.base64) for (const prefix of flags.extendedPrefix) await checkPrefix(connection, prefix);
-      const changed = await setCluster(client, { ...retention, ...given({ leaseReads }) }, call);
+      const changed = await setCluster(client, { ...retention, ...given({ leaseReads }) }, write);
       const line = setsRetention
         ? `settings ${changed ? 'updated' : 'unchanged'}`
         : `lease reads ${changed ? 'set to' : 'already'} ${flags.leaseReads}`;

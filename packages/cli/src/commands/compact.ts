@@ -22,9 +22,9 @@ export const compact: Command = command({
     // A warning would come too late, because the history cannot be brought back.
     if (process.env['CONCLAVE_NAMESPACE'])
       throw new UsageError('this discards the history of all namespaces: unset $CONCLAVE_NAMESPACE if you mean it');
-    await withClient(flags, async ({ call, client }) => {
+    await withClient(flags, async ({ call, client, write }) => {
       const revision = explicit ?? Math.max(1, (await client.status(call)).revision - (flags.keep ?? 0));
-      await compactHistory(client, revision, call);
+      await compactHistory(client, revision, write);
       report(flags, { compacted: revision }, `compacted history before revision ${revision}`);
     });
   },

@@ -53,7 +53,7 @@ export class DevSecurity {
     readonly directory: string;
   }): Promise<void> {
     if (await this.#hasValidToken(clientUrl)) return;
-    await using client = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`] });
+    await using client = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`], namespace: '' });
     const { token } = await createToken(client, principal, { roles: ['admin'], ttlMs: null, note: 'conclave dev' });
     await writeOutputFile(this.tokenFile, `${token}\n`);
   }
@@ -62,7 +62,9 @@ export class DevSecurity {
     const credentials = existsSync(this.tokenFile) ? (await readFile(this.tokenFile, 'utf8')).trim() : '';
     if (credentials === '') return false;
     try {
-      await (await connect({ endpoints: [clientUrl], ca: await readFile(this.ca), credentials })).close();
+      await (
+        await connect({ endpoints: [clientUrl], ca: await readFile(this.ca), credentials, namespace: '' })
+      ).close();
       return true;
     } catch (error) {
       if (ConclaveError.is(error, 'UNAUTHENTICATED')) return false;

@@ -22,7 +22,8 @@ export const elect: Command = command({
       child,
       environment: { CONCLAVE_ELECTION: name },
       name,
-      acquire: async (client, options) => client.election(parseKey(flags, name)).campaign(value, options),
+      acquire: async (client, { isTry: _isTry, ...options }) =>
+        client.election(parseKey(flags, name)).campaign(value, options),
       release: async (leadership, options) => leadership.resign(options),
     });
   },

@@ -4,6 +4,7 @@ import { ConclaveError } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
   assessJob,
+  describeSkipped,
   type Job,
   type JobName,
   type JobStatus,
@@ -137,13 +138,19 @@ function reportJobs(flags: OutputFlags, found: readonly Inspection[], text: stri
 
 function summaryRow(job: Inspection): Cell[] {
   const { cron, kind, name, running, runs, status } = job;
-  const times = [(running ?? runs[0])?.startedAt, cron?.next].map((time) => time?.toISOString() ?? null);
+  const times = [(running ?? runs.find(({ state }) => state !== 'skipped'))?.startedAt, cron?.next].map(
+    (time) => time?.toISOString() ?? null,
+  );
   return [name, cron?.schedule ?? kind, status.text, ...times, problemOf(job) ?? ''];
 }
 
 function detailRows({ cron, instances, kind, name, running, runs, status }: Inspection): Cell[][] {
   const start = ({ attempt, by, startedAt }: NonNullable<Job['running']>): string =>
     `${startedAt.toISOString()} on ${by}${attempt === 1 ? '' : `, attempt ${attempt}`}`;
+  const describe = (run: Job['runs'][number]): string => {
+    if (run.state === 'skipped') return describeSkipped(run);
+    return run.state === 'failed' ? `${start(run)}: ${run.error}` : start(run);
+  };
   return [
     ['job', name],
     ['schedule', cron === null ? kind : `${cron.schedule} (${cron.timezone})`],
@@ -151,6 +158,6 @@ function detailRows({ cron, instances, kind, name, running, runs, status }: Insp
     ['next run', cron?.next?.toISOString() ?? null],
     ['instances', instances?.count ?? null],
     ...(running === null ? [] : [['running', start(running)]]),
-    ...runs.map((run) => [run.state, run.state === 'failed' ? `${start(run)}: ${run.error}` : start(run)]),
+    ...runs.map((run) => [run.state, describe(run)]),
   ];
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type CompareFailed, ConclaveError, type DeleteDone, type Selector } from '@conclave/client';
-import { base64, type Connection, clientFlags, type KeyFlags, parseKey, reason, withClient } from '../client.ts';
+import { base64, clientFlags, type KeyFlags, parseKey, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, type FlagTable, given, integer, text, toggle, withDefault } from '../command-line/flag.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
@@ -51,7 +51,7 @@ export const put: Command = command({
   async run(flags, key, value) {
     const content = value === '-' ? new Uint8Array(readFileSync(0)) : value;
     const result = await withClient(flags, async (connection) => {
-      const options = { ...connection.call, ...given({ ifRevision: flags.ifRevision }) };
+      const options = { ...connection.write, ...given({ ifRevision: flags.ifRevision }) };
       const name = parseKey(flags, key);
       await checkNamespace(flags, connection);
       return connection.client.put(name, content, options);
@@ -141,8 +141,8 @@ export const remove: Command = command({
 
 type Deletion = Pick<DeleteDone, 'deleted' | 'revision'>;
 
-async function deleteAtOnce({ call, client }: Connection, selector: Selector): Promise<Deletion> {
-  return client.delete(selector, call).catch((cause: unknown) => {
+async function deleteAtOnce({ client, write }: WriteConnection, selector: Selector): Promise<Deletion> {
+  return client.delete(selector, write).catch((cause: unknown) => {
     if (!ConclaveError.is(cause, 'TOO_LARGE')) throw cause;
     throw new ConclaveError(cause.code, `${cause.message}. Nothing was deleted: pass --in-batches`, { cause });
   });
@@ -152,20 +152,20 @@ async function deleteAtOnce({ call, client }: Connection, selector: Selector): P
 const batchKeys = 1_000;
 
 /** `timeoutMs` applies to each request. */
-async function deleteInBatches({ call, client }: Connection, selector: Selector): Promise<Deletion> {
+async function deleteInBatches({ call, client, write }: WriteConnection, selector: Selector): Promise<Deletion> {
   const listKeys = async (range: Selector, limit: number, reverse = false): Promise<Uint8Array[]> =>
     (await client.list(range, { ...call, keysOnly: true, limit, reverse })).entries.map(({ keyBytes }) => keyBytes);
   // A fixed end keeps other writers from prolonging the loop.
   const [last] = await listKeys(selector, 1, true);
-  if (last === undefined) return client.delete(selector, call);
+  if (last === undefined) return client.delete(selector, write);
   let [from = last] = await listKeys(selector, 1);
   let deleted = 0;
   while (Buffer.compare(from, last) < 0) {
     const to = (await listKeys({ from, to: last }, batchKeys + 1))[batchKeys] ?? last;
-    deleted += (await client.delete({ from, to }, call)).deleted;
+    deleted += (await client.delete({ from, to }, write)).deleted;
     from = to;
   }
-  const rest = await client.delete(selector, call);
+  const rest = await client.delete(selector, write);
   return { deleted: deleted + rest.deleted, revision: rest.revision };
 }
 

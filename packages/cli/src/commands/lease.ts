@@ -21,7 +21,7 @@ const grant = command({
   flags: { ttlMs: required(duration('time to live', limits.minTtlMs, limits.maxLeaseTtlMs)), ...clientFlags },
   async run(flags) {
     const { ttlMs } = flags;
-    const id = await withClient(flags, async ({ call, client }) => grantLease(client, { ttlMs, ...call }));
+    const id = await withClient(flags, async ({ client, write }) => grantLease(client, { ttlMs, ...write }));
     report(flags, { id, ttlMs }, `${id}`);
   },
 });

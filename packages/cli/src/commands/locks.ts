@@ -182,7 +182,7 @@ const revoke = command({
   async run(flags, name) {
     const { kind, now } = flags;
     const fullName = parseFullName(flags, name);
-    await withClient(flags, async ({ call, client }) => {
+    await withClient(flags, async ({ call, client, write }) => {
       const inspectHolders = async (): Promise<LockInfo> => {
         const info = await inspectLock(client, fullName, { kind, ...call });
         if (info.holders.length === 0) await warnOfTypo({ call, client }, info);
@@ -191,7 +191,7 @@ const revoke = command({
       const fence = flags.fence ?? findOnlyFence(name, await inspectHolders());
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
       const { delayMs = 0, revoked = false } =
-        fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...call });
+        fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...write });
       const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
       if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
       if (!revoked) throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);

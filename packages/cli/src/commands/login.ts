@@ -68,10 +68,12 @@ export const logout: Command = command({
 });
 
 async function identify(target: Target): Promise<AccessInfo> {
-  await using client = await connect({ ...target, identity: 'idempotency-key' }).catch((error: unknown) => {
-    if (!ConclaveError.is(error, 'UNAUTHENTICATED')) throw error;
-    throw new AccessDenied(`you have signed in, but the cluster refused you: ${formatError(error.cause ?? error)}`);
-  });
+  await using client = await connect({ ...target, namespace: '', identity: 'idempotency-key' }).catch(
+    (error: unknown) => {
+      if (!ConclaveError.is(error, 'UNAUTHENTICATED')) throw error;
+      throw new AccessDenied(`you have signed in, but the cluster refused you: ${formatError(error.cause ?? error)}`);
+    },
+  );
   return await whoami(client);
 }
 

@@ -17,6 +17,7 @@ import {
   defaultTimeoutMs,
   parseTarget,
   reason,
+  type WriteConnection,
   withClient,
 } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
@@ -109,9 +110,9 @@ const update = command({
   async run(flags, operand) {
     const changes = given({ name: flags.name, clientUrl: flags.clientUrl, peerUrl: flags.peerUrl });
     if (Object.keys(changes).length === 0) throw new UsageError('update requires --name, --client-url or --peer-url');
-    await withClient(flags, async ({ call, client }) => {
+    await withClient(flags, async ({ call, client, write }) => {
       const id = resolveMember(operand, await listMembers(client, call));
-      const changed = await updateMember(client, id, changes, call);
+      const changed = await updateMember(client, id, changes, write);
       report(flags, { id, changed }, `member ${id} ${changed ? 'updated' : 'unchanged'}`);
     });
   },
@@ -163,7 +164,7 @@ const replace = command({
   flags: { name, ...changeFlags },
   async run(flags, operand, address) {
     await withClient(flags, async (connection) => {
-      const { call, client } = connection;
+      const { call, client, write } = connection;
       const members = await listMembers(client, call);
       const oldId = resolveMember(operand, members);
       const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
@@ -182,7 +183,7 @@ const replace = command({
         (await listMembers(client, call)).find(
           (record) => record.peerUrl === peerUrl && record.role !== 'removed' && record.id !== newId,
         ) ?? oldRecord;
-      await removeMember(client, replaced, call);
+      await removeMember(client, replaced, write);
       await waitForRole(flags, connection, replaced, 'removed');
       // Standard output holds only the token, so that it can be piped to the new server.
       if (flags.json) printJson({ id: newId, replaced });
@@ -206,11 +207,11 @@ export const member: Command = {
 
 async function changeRole(
   flags: ClientFlags & { readonly wait: boolean },
-  connection: Connection,
+  connection: WriteConnection,
   id: number,
   role: Role,
 ): Promise<void> {
-  const changed = await requestRole[role](connection.client, id, connection.call);
+  const changed = await requestRole[role](connection.client, id, connection.write);
   if (flags.wait) await waitForRole(flags, connection, id, role);
   const desired = `member ${id}: desired role ${changed ? 'set to' : 'is already'} ${role}`;
   report(flags, { id, changed }, flags.wait ? `member ${id} ${roleMessages[role]}` : desired);
@@ -219,11 +220,11 @@ async function changeRole(
 /** Returns the new member's ID. Prints the join token right away, so the member can be started during `--wait`. */
 async function register(
   flags: OutputFlags & { readonly name: string | undefined },
-  { call, client }: Connection,
+  { client, write }: WriteConnection,
   urls: Urls,
   role: 'voter' | 'learner',
 ): Promise<number> {
-  const { id, token } = await addMember(client, { ...urls, role, ...given({ name: flags.name }), ...call });
+  const { id, token } = await addMember(client, { ...urls, role, ...given({ name: flags.name }), ...write });
   report(flags, { id, token }, token);
   if (!flags.json) {
     printError(`Member ${id} added. Start it with: conclave server --data DIR --join TOKEN`);
@@ -233,11 +234,11 @@ async function register(
 }
 
 /** Refuses a member that still works, so that a mistyped ID cannot cost the cluster its majority. */
-async function removeStopped(connection: Connection, memberId: number): Promise<void> {
+async function removeStopped(connection: WriteConnection, memberId: number): Promise<void> {
   if (await isRunning(connection, memberId)) {
     throw new UsageError(`member ${memberId} is still running: stop it first, or give the new member other URLs`);
   }
-  await removeMember(connection.client, memberId, connection.call);
+  await removeMember(connection.client, memberId, connection.write);
 }
 
 async function isRunning({ call, client }: Connection, memberId: number): Promise<boolean> {

@@ -96,7 +96,7 @@ async function runJob(
   } catch (error) {
     if (error instanceof JobNotStartedError) throw error.cause;
     if (!ConclaveError.is(error)) throw error;
-    const gaveUp = interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && maxWaitMs !== undefined);
+    const gaveUp = interrupted.signal.aborted || error.code === 'LOCK_BUSY';
     if (!gaveUp) throw error;
     const cause = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';
     printError(`conclave once: ${name}: ${cause}, no outcome recorded`);

@@ -106,12 +106,12 @@ async function changeAndShow(
   limits: Readonly<Record<string, number | null>> | null,
 ): Promise<void> {
   await withClient(flags, async (connection) => {
-    const { call, client } = connection;
+    const { call, client, write } = connection;
     if (flags.prefix !== undefined && !flags.base64) await checkPrefix(connection, flags.prefix);
     if (target !== null && limits !== null) {
-      if (target.kind === 'prefix') await setQuota(client, { prefix: target.name, ...limits }, call);
-      else if (target.kind === 'principal') await setQuota(client, { principal: target.name, ...limits }, call);
-      else await setQuota(client, { cluster: true, ...limits }, call);
+      if (target.kind === 'prefix') await setQuota(client, { prefix: target.name, ...limits }, write);
+      else if (target.kind === 'principal') await setQuota(client, { principal: target.name, ...limits }, write);
+      else await setQuota(client, { cluster: true, ...limits }, write);
     }
     if (target?.kind === 'principal') await checkPrincipal(connection, target.name);
     const all = await listQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);

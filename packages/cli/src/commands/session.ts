@@ -61,9 +61,9 @@ export function revokeCommand(kind: Kind): Command {
     flags: { reason, ...clientFlags },
     async run(flags, operand) {
       const id = parseInteger('ID', operand, 1);
-      const revoked = await withClient(flags, async ({ call, client }) => {
+      const revoked = await withClient(flags, async ({ call, client, write }) => {
         checkKind(kind, id, await inspectLease(client, id, call));
-        return revokeLease(client, id, call);
+        return revokeLease(client, id, write);
       });
       if (revoked || flags.json) report(flags, { id, revoked }, `${kind} ${id} revoked`);
       if (!revoked) throw new NegativeResult(`${kind} ${id} not found`);

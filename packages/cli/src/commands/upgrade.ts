@@ -33,13 +33,13 @@ const finalize = command({
   json: '{level,changed}',
   flags: { yes, reason, ...clientFlags },
   async run(flags) {
-    await withClient(flags, async ({ call, client }) => {
+    await withClient(flags, async ({ call, client, write }) => {
       const { nextStep, phase, targetLevel: level } = assessUpgrade(await client.status({ timeoutMs: call.timeoutMs }));
       if (phase === 'mixed' || phase === 'unknown') throw new NegativeResult(`cannot finalize yet. ${nextStep}`);
       const question = `You cannot roll back afterward. Raise the cluster to level ${level}?`;
       if (phase === 'ready' && !flags.yes && !(await confirm(question)))
         throw new UsageError('not confirmed, so nothing changed: answer yes or pass --yes');
-      const changed = phase === 'ready' && (await finalizeUpgrade(client, level, call));
+      const changed = phase === 'ready' && (await finalizeUpgrade(client, level, write));
       report(flags, { level, changed }, `the cluster is ${changed ? 'now' : 'already'} at level ${level}`);
     });
   },

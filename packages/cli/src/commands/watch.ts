@@ -39,7 +39,7 @@ export const watch: Command = command({
       // Waiting for the check would make the watch miss changes. The watch reports any failure that matters.
       checkSelection(flags, connection, { key, prefix: flags.prefix }).catch(() => {});
       try {
-        for await (const batch of client.watch(selector, { ...start, signal })) {
+        for await (const batch of await client.watch(selector, { ...start, ...connection.call, signal })) {
           print(batch);
           await waitForReader(signal);
         }

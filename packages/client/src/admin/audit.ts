@@ -6,10 +6,10 @@ import {
   limits,
   type Revision,
 } from '@conclave/protocol';
-import { checkOptions, integer, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
+import { integer, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { ClientHandle, getCore } from '../client-handle.ts';
+import { beginCall, ClientHandle, getCore } from '../client-handle.ts';
 import { listKeyHistory } from '../history/key-history.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import { toText } from '../text.ts';
@@ -52,8 +52,8 @@ const trailRules: Rules<ListAuditEntriesOptions> = {
 /** Returns the administrative actions that have not been compacted, newest first. Requires `admin`. */
 export async function listAuditEntries(client: Client, options: ListAuditEntriesOptions = {}): Promise<AuditEntry[]> {
   const root = new ClientHandle(getCore(client), new KeySpace());
-  checkOptions(options, trailRules);
-  const { limit = 100, subject, ...call } = options;
+  const checked = beginCall(client, options, trailRules);
+  const { limit = 100, subject, ...call } = checked;
   const keys = (subject === undefined ? auditSubjects : [subject]).map(auditKey);
   const histories = await Promise.all(keys.map(async (key) => listKeyHistory(root, key, { ...call, limit })));
   const entries: AuditEntry[] = [];

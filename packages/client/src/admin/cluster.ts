@@ -1,9 +1,11 @@
 // Cluster-wide settings and compaction. Every function ignores the client's namespace.
 
 import type { Revision } from '@conclave/protocol';
-import { array, boolean, check, checkOptions, checkPart, integer, type Rules } from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions } from '../call.ts';
+import { array, boolean, check, checkPart, integer, type Rules } from '../argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
+import { beginCall } from '../client-handle.ts';
+import { failAfterWrite } from '../error.ts';
 import type { Key } from '../keys/key-space.ts';
 import { toBytes } from '../text.ts';
 import { perform } from './perform.ts';
@@ -40,11 +42,11 @@ const settingsRules: Rules<ClusterSettings> = {
 
 /** Returns the cluster-wide settings, as the connected member knows them. Works without a quorum. */
 export async function inspectCluster(client: Client, options: CallOptions = {}): Promise<ClusterInfo> {
-  checkOptions(options, callRules);
+  const call = beginCall(client, options, callRules);
   const history = { type: 'history', key: null, before: null, limit: 0 } as const;
-  const { oldest, retention } = await perform(client, history, { ...options, consistency: 'local' });
+  const { oldest, retention } = await perform(client, history, { ...call, consistency: 'local' });
   return {
-    leaseReads: (await client.status(options)).leaseReads,
+    leaseReads: (await client.status(call)).leaseReads,
     historyMs: retention.ageMs,
     historyRevisions: retention.revisions,
     historyBytes: retention.bytes,
@@ -61,6 +63,7 @@ export async function setCluster(
   settings: Partial<ClusterSettings>,
   options: WriteOptions = {},
 ): Promise<boolean> {
+  const call = beginCall(client, options, writeRules);
   checkPart('settings', settings, settingsRules);
   const { leaseReads } = settings;
   const retention = {
@@ -73,9 +76,10 @@ export async function setCluster(
   };
   const changed =
     Object.values(retention).some((value) => value !== null) &&
-    (await perform(client, { type: 'retentionSet', ...retention }, options)).changed;
+    (await perform(client, { type: 'retentionSet', ...retention }, call)).changed;
   if (leaseReads === undefined) return changed;
-  return (await perform(client, { type: 'clusterSet', leaseReads }, options)).changed || changed;
+  const setting = perform(client, { type: 'clusterSet', leaseReads }, call);
+  return (await (changed ? setting.catch(failAfterWrite) : setting)).changed || changed;
 }
 
 /** Discards the history before `revision`, including extended history and the audit trail. Keeps current values. */

@@ -94,7 +94,7 @@ test('a voter that returns ends a dispute, and a watch then continues', async (c
   const { cluster, followers, harness, member, operator } = fixture;
   const [wrong, absent] = followers;
   await cluster.kill(absent);
-  await using watch = operator.watch('k');
+  await using watch = await operator.watch('k');
   await harness.sleep(1_000);
   misapplyNextWrite(member(wrong));
   await operator.put('k', 'wrong');

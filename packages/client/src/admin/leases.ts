@@ -9,7 +9,7 @@ import {
 import { check, checkOptions, integer, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { getCore } from '../client-handle.ts';
+import { beginCall, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { perform } from './perform.ts';
 
@@ -85,9 +85,9 @@ export async function revokeLease(client: Client, lease: number, options: WriteO
  * no session has this ID.
  */
 export async function revokeSession(client: Client, session: number, options: WriteOptions = {}): Promise<boolean> {
-  checkOptions(options, writeRules);
-  const { reason: _reason, ...call } = options;
-  return (await inspectSession(client, session, call)) !== null && revokeLease(client, session, options);
+  const checked = beginCall(client, options, writeRules);
+  const { reason: _reason, ...call } = checked;
+  return (await inspectSession(client, session, call)) !== null && revokeLease(client, session, checked);
 }
 
 /** Returns a session, or `null` if no session has this ID. */
@@ -113,9 +113,10 @@ export async function inspectLease(
   lease: number,
   options: CallOptions = {},
 ): Promise<LeaseDetails | null> {
-  const info = await describeLease(client, lease, options);
+  const call = beginCall(client, options, callRules);
+  const info = await describeLease(client, lease, call);
   if (info === null) return null;
-  const [remainingMs = null] = await leaseTimesLeft(client, [lease], options);
+  const [remainingMs = null] = await leaseTimesLeft(client, [lease], call);
   return remainingMs === null ? null : { ...info, remainingMs };
 }
 
@@ -125,6 +126,7 @@ export async function describeLease(
   lease: number,
   options: CallOptions = {},
 ): Promise<LeaseInfo | null> {
+  checkOptions(options, callRules);
   check('lease', lease, leaseId);
   const result = await perform(client, { type: 'lease', lease }, options);
   return result.lease === null ? null : toLeaseInfo(result.lease);
@@ -179,6 +181,7 @@ export async function* listLeaseKeys(
   lease: number,
   options: CallOptions = {},
 ): AsyncGenerator<Uint8Array, void, void> {
+  checkOptions(options, callRules);
   check('lease', lease, leaseId);
   let after: Uint8Array | null = null;
   for (;;) {

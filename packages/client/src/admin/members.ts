@@ -13,7 +13,8 @@ import {
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { getCore } from '../client-handle.ts';
+import { beginCall, getCore } from '../client-handle.ts';
+import { failAfterWrite } from '../error.ts';
 import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */
@@ -62,6 +63,7 @@ export interface AddedMember {
  * recorded the initial members.
  */
 export async function listMembers(client: Client, options: CallOptions = {}): Promise<MemberInfo[]> {
+  checkOptions(options, callRules);
   const { members } = await perform(client, { type: 'members' }, options);
   return members.map(toMemberInfo);
 }
@@ -69,10 +71,10 @@ export async function listMembers(client: Client, options: CallOptions = {}): Pr
 /** Registers a new member. It joins when a server is started with the returned token. */
 export async function addMember(client: Client, options: AddMemberOptions): Promise<AddedMember> {
   const { random } = getCore(client).environment;
-  checkOptions(options, addRules);
-  check('clientUrl', options.clientUrl, url);
-  check('peerUrl', options.peerUrl, url);
-  const { clientUrl, name = null, peerUrl, role = 'voter', ...write } = options;
+  const checked = beginCall(client, options, addRules);
+  check('clientUrl', checked.clientUrl, url);
+  check('peerUrl', checked.peerUrl, url);
+  const { clientUrl, name = null, peerUrl, role = 'voter', ...write } = checked;
   const { reason: _reason, ...call } = write;
   const { clusterId } = await client.status(call);
   const members = await listMembers(client, call);
@@ -85,7 +87,7 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
     write,
   );
   // The first list is empty if the founding members were recorded between the two requests.
-  const known = members.length > 0 ? members : await listMembers(client, call);
+  const known = members.length > 0 ? members : await listMembers(client, call).catch(failAfterWrite);
   const others = known.filter((other) => other.role !== 'removed' && other.id !== member && hasValidUrls(other));
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }

@@ -1,13 +1,11 @@
 import { type ClientMutation, encodeOperation, isQuery, type Query, type Result } from '@conclave/protocol';
-import { check, checkOptions, object, type Rules } from '../argument.ts';
+import { check, checkOptions, object } from '../argument.ts';
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
 import type { ResultOf } from '../exchange/exchange.ts';
 import { type ReadOptions, readRules } from '../keys/read.ts';
-
-const performRules: Rules<WriteOptions & ReadOptions> = { ...readRules, ...writeRules };
 
 /** Sends a raw protocol operation. Ignores the client's namespace. */
 export async function perform<O extends ClientMutation | Query>(
@@ -17,7 +15,7 @@ export async function perform<O extends ClientMutation | Query>(
 ): Promise<ResultOf<O['type']>> {
   const core = getCore(client);
   check('operation', operation, object);
-  checkOptions(options, performRules);
+  checkOptions(options, isQuery(operation) ? readRules : writeRules);
   const result: Result = isQuery(operation)
     ? (await core.query<Query>(operation.type, operation, options)).result
     : await mutate<ClientMutation>(core, operation.type, operation, options);

@@ -17,6 +17,7 @@ import {
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
+import { failAfterWrite } from '../error.ts';
 import { toBytes } from '../text.ts';
 import { mutate } from './perform.ts';
 
@@ -141,7 +142,7 @@ async function change(
     checkSize('quota.prefix', prefix, 0, limits.maxQuotaPrefixBytes);
     const prefixes = changesOf(given, prefixRules).map((limit) => ({ prefix, ...limit }));
     let { counting } = await mutate(core, label, { ...noChanges, prefixes }, options);
-    while (counting) ({ counting } = await mutate(core, label, noChanges, options));
+    while (counting) ({ counting } = await mutate(core, label, noChanges, options).catch(failAfterWrite));
   } else if ('principal' in quota) {
     const { principal, ...given } = quota;
     check('quota.principal', principal, nameRule);

@@ -23,7 +23,7 @@ const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> =
   'election.campaign': async (client) => (await client.election('NAME').campaign('a')).proclaim('b'),
   'election.leader': async (client) => {
     await client.election('NAME').leader();
-    await client.election('NAME').observe()[Symbol.asyncIterator]().next();
+    await (await client.election('NAME').observe())[Symbol.asyncIterator]().next();
   },
   config: async (client) => client.config('NAME', z.number(), { default: 1 }),
   once: async (client) => once(client, 'NAME', () => {}),

@@ -25,7 +25,7 @@ import {
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { getCore } from '../client-handle.ts';
+import { beginCall, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { toBytes } from '../text.ts';
 import { toExpiry } from './expiry.ts';
@@ -305,7 +305,7 @@ export async function revokeToken(client: Client, id: string, options: WriteOpti
  */
 export async function setIssuer(client: Client, issuer: IssuerDefinition, options: WriteOptions = {}): Promise<void> {
   checkPart('issuer', issuer, issuerRules);
-  checkOptions(options, writeRules);
+  const call = beginCall(client, options, writeRules);
   const { bearerFile = null, ca = null, keys = null, signInScope = null, subjectClaim = null } = issuer;
   const discoveryUrl = `${issuer.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
   const keysUrl = issuer.keysUrl ?? (keys === null ? discoveryUrl : null);
@@ -319,8 +319,8 @@ export async function setIssuer(client: Client, issuer: IssuerDefinition, option
   if (ca?.includes('PRIVATE KEY') === true)
     throw new ConclaveError('INVALID_ARGUMENT', 'issuer.ca must not contain a private key');
   const record = { ...issuer, bearerFile, ca, keys, keysUrl, signInScope, subjectClaim };
-  await getCore(client).control('setIssuer', 'issuerCheck', { issuer: record }, options);
-  await change(client, 'setIssuer', [{ type: 'issuerSet', issuer: record }], options);
+  await getCore(client).control('setIssuer', 'issuerCheck', { issuer: record }, call);
+  await change(client, 'setIssuer', [{ type: 'issuerSet', issuer: record }], call);
 }
 
 /**

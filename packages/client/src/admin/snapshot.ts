@@ -19,7 +19,7 @@ export async function* saveSnapshot(client: Client, options: CallOptions = {}): 
     for (let chunk = 0; ; chunk++) {
       const { bytes } = await core.control('backup', 'backupRead', { chunk }, options, { retry: chunk === 0 });
       if (bytes === null) return;
-      yield bytes;
+      yield bytes.slice();
     }
   } finally {
     core.link.removeListener(listener);

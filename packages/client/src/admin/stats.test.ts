@@ -8,7 +8,7 @@ test('the samples and clients of every member are available through any member',
   const [first = '', second = ''] = harness.cluster.endpoints;
   const { client: worker } = await harness.client({ endpoints: [first], author: 'worker' });
   const { client: operator } = await harness.client({ endpoints: [second], identity: 'idempotency-key' });
-  const watcher = worker.watch({ prefix: 'k' })[Symbol.asyncIterator]();
+  const watcher = (await worker.watch({ prefix: 'k' }))[Symbol.asyncIterator]();
   void watcher.next();
   for (let i = 0; i < 10; i++) await worker.put('k', `${i}`);
   await worker.get('k');

@@ -38,13 +38,13 @@ const rolloutRule: Rule = {
   expected: 'the result of instance()',
   accepts: (value) => typeof (value as Partial<Rollout> | null)?.attach === 'function',
 };
-const setRules: Rules<ConfigSetOptions> = {
+export const configSetRules: Rules<ConfigSetOptions> = {
   ...callRules,
   cache: cacheRule,
   cacheAfterMs: milliseconds,
   rollout: rolloutRule,
 };
-const configRules: Rules<ConfigOptions<unknown>> = { ...setRules, default: checkedLater };
+const configRules: Rules<ConfigOptions<unknown>> = { ...configSetRules, default: checkedLater };
 /** `documentKey` checks the name. */
 const documentRules: Rules<ConfigDocument<unknown>> = {
   name: checkedLater,
@@ -73,7 +73,7 @@ export async function openConfigs<T>(
   options: ConfigSetOptions = {},
 ): Promise<Config<T>> {
   check('documents', documents, object);
-  checkOptions(options, setRules);
+  checkOptions(options, configSetRules);
   const fields = Object.entries<ConfigDocument<unknown>>(documents);
   for (const [field, document] of fields) {
     checkPart(`documents.${field}`, document, documentRules);

@@ -12,7 +12,7 @@ test('observe yields the current leader, then every new leader and value in orde
   const seen: (string | null)[] = [];
   const fences: number[] = [];
   const observed = (async () => {
-    for await (const leader of observer.election('scheduler').observe()) {
+    for await (const leader of await observer.election('scheduler').observe()) {
       seen.push(leader?.text() ?? null);
       if (leader !== null) fences.push(leader.fence);
       if (seen.length === 5) return;

@@ -1,16 +1,18 @@
 import { electionKey, type Fence, type LockName } from '@conclave/protocol';
 import { check, checkOptions, integer, object } from '../argument.ts';
-import { type CallOptions, callRules, signalRules, type WriteOptions, writeRules } from '../call.ts';
+import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from '../keys/read.ts';
 import { type Held, LockHandle } from '../lock/handle.ts';
-import { acquireHold, expectGranted, type HoldOptions, holdRules } from '../lock/lock.ts';
+import { acquireHold, type HoldOptions, holdRules } from '../lock/lock.ts';
+import { orBusy, planWait } from '../lock/wait.ts';
 import { makeLoggable } from '../loggable.ts';
+import { revoked } from '../session/loss.ts';
 import { toText, toValue } from '../text.ts';
-import { openWatch } from '../watch/watcher.ts';
+import { startWatch, type Watcher } from '../watch/watcher.ts';
 
 /** A leader election. Candidates lead one at a time, in the order in which they campaigned. */
 export interface Election {
@@ -26,10 +28,19 @@ export interface Election {
   /** Returns the first 1,000 waiting candidates in queue order. The leader is not included. */
   candidates(options?: CallOptions): Promise<readonly Candidate[]>;
   /**
-   * Yields the leader, then every change of leader or value, and `null` when there is none. Like a watch, it falls
-   * behind during an outage. `leader` asks a quorum.
+   * Follows the election. Resolves once it knows the current leader, so it reports every later change. Like a watch, it
+   * falls behind during an outage. `leader` asks a quorum.
    */
-  observe(options?: ObserveOptions): AsyncIterable<LeaderInfo | null>;
+  observe(options?: ObserveOptions): Promise<LeaderObserver>;
+}
+
+/**
+ * Yields the leader, then every change of leader or value, and `null` when there is none. Leaving the `for await` loop
+ * or calling `close` ends it.
+ */
+export interface LeaderObserver extends AsyncIterable<LeaderInfo | null>, AsyncDisposable {
+  /** Ends the iteration. Safe to call more than once. */
+  close(): Promise<void>;
 }
 
 /** The leader of an election, as observers see it. */
@@ -48,7 +59,9 @@ export interface LeaderInfo {
 
 /** Options for `Election.observe`. */
 export interface ObserveOptions {
-  /** Stops the iteration, which then throws `CANCELLED`. */
+  /** Time limit in milliseconds for the start, 0 to `Infinity`. Default: 30,000. */
+  readonly timeoutMs?: number;
+  /** Ends the observer: the call or the iteration throws `CANCELLED`. */
   readonly signal?: AbortSignal;
 }
 
@@ -93,10 +106,17 @@ export class ElectionHandle implements Election {
   }
 
   async campaign(value: string | Uint8Array, options: HoldOptions = {}): Promise<Leadership> {
-    const request = { claims: [{ mode: 'exclusive', name: this.#lock }], wait: true, value: toValue(value) } as const;
+    const request = { claims: [{ mode: 'exclusive', name: this.#lock }], value: toValue(value) } as const;
     checkOptions(options, holdRules);
-    const grant = await acquireHold(this.#core, `election ${this.name}`, request, options);
-    return new LeadershipHandle(this.#core, expectGranted(grant), this.name);
+    const label = `election ${this.name}`;
+    const grant = await acquireHold(
+      this.#core,
+      label,
+      request,
+      planWait(this.#core.environment, true, options),
+      options,
+    );
+    return new LeadershipHandle(this.#core, orBusy(grant, true, label), this.name);
   }
 
   async leader(options: ReadOptions = {}): Promise<LeaderInfo | null> {
@@ -112,23 +132,20 @@ export class ElectionHandle implements Election {
     return listCandidates(this.#core, this.#lock, options);
   }
 
-  async *observe(options: ObserveOptions = {}): AsyncGenerator<LeaderInfo | null, void, void> {
-    checkOptions(options, signalRules);
-    const { signal } = options;
-    const watcher = openWatch(this.#core, rootSpace, electionKey(this.#lock.name), {
-      initial: 'snapshot',
-      onCompacted: 'resync',
-      ...(signal !== undefined && { signal }),
-    });
-    try {
-      for await (const batch of watcher) {
-        if (batch.type === 'snapshot') yield toLeader(batch.entries[0] ?? null, batch.reason !== 'initial');
-        if (batch.type !== 'events') continue;
-        for (const event of batch.events) yield event.type === 'put' ? toLeader(event.entry, false) : null;
-      }
-    } finally {
-      await watcher.close();
-    }
+  async observe(options: ObserveOptions = {}): Promise<LeaderObserver> {
+    checkOptions(options, callRules);
+    const start = { initial: 'snapshot', onCompacted: 'resync' } as const;
+    const watcher = await startWatch(this.#core, rootSpace, electionKey(this.#lock.name), { ...options, ...start });
+    const close = async (): Promise<void> => watcher.close();
+    return { close, [Symbol.asyncDispose]: close, [Symbol.asyncIterator]: () => readLeaders(watcher) };
+  }
+}
+
+async function* readLeaders(watcher: Watcher): AsyncGenerator<LeaderInfo | null, void, void> {
+  for await (const batch of watcher) {
+    if (batch.type === 'snapshot') yield toLeader(batch.entries[0] ?? null, batch.reason !== 'initial');
+    if (batch.type !== 'events') continue;
+    for (const event of batch.events) yield event.type === 'put' ? toLeader(event.entry, false) : null;
   }
 }
 
@@ -140,7 +157,7 @@ class LeadershipHandle extends LockHandle implements Leadership {
     const operation = { type: 'proclaim', name, fence, value: toValue(value) } as const;
     const { written } = await this.core.mutate(`election ${this.name}`, operation, options, this.grant.session);
     if (written) return;
-    this.hold.end('the term has ended');
+    this.hold.end(revoked);
     throw this.signal.reason;
   }
 
@@ -155,13 +172,20 @@ class LeadershipHandle extends LockHandle implements Leadership {
     check('to.sequence', sequence, integer(1));
     checkOptions(options, callRules);
     this.assertHeld();
+    const label = `election ${this.name}`;
+    const deadline = toDeadline(this.core.environment, options);
     // Check the candidate first, because the release aborts the signal and cannot be undone.
     const candidates = await listCandidates(this.core, this.hold.name, options);
     this.assertHeld();
-    const isWaiting = candidates.some((candidate) => candidate.session === session && candidate.sequence === sequence);
-    if (isWaiting && (await this.releaseTo({ session, sequence }))) return;
-    const problem = isWaiting ? 'withdrew during the transfer, so the next candidate leads' : 'is not campaigning';
-    throw new ConclaveError('NOT_FOUND', `election ${this.name}: candidate ${session}:${sequence} ${problem}`);
+    const subject = `${label}: candidate ${session}:${sequence}`;
+    if (!candidates.some((candidate) => candidate.session === session && candidate.sequence === sequence))
+      throw new ConclaveError('NOT_FOUND', `${subject} is not campaigning`);
+    const outcome = 'unknown';
+    if (await waitFor(this.core.environment, this.releaseTo({ session, sequence }), { label, deadline, outcome }))
+      return;
+    throw new ConclaveError('NOT_FOUND', `${subject} withdrew during the transfer, so the next candidate leads`, {
+      outcome,
+    });
   }
 }
 

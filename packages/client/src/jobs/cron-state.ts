@@ -4,7 +4,7 @@
 import { checkOptions, integer } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { checkClient } from '../client-handle.ts';
+import { beginCall, checkClient } from '../client-handle.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
@@ -17,6 +17,7 @@ import {
   parseFields,
   parseOutcome,
   parseRunStart,
+  type RunEnd,
   type RunStart,
   writeGuarded,
 } from './run.ts';
@@ -41,11 +42,23 @@ export interface CronState {
   readonly running: (RunStart & { readonly firing: Date }) | null;
 }
 
-/** A finished run of a scheduled job. */
-export type CronRun = JobOutcome & {
-  /** The scheduled time of the run. */
+/** A finished run of a scheduled job, or a series of firings that did not run. */
+export type CronRun = (JobOutcome | SkippedFirings) & {
+  /** The scheduled time of the run, or of the last skipped firing. */
   readonly firing: Date;
 };
+
+/** Consecutive firings that were missed and not caught up. The other fields describe the instance that noticed. */
+export interface SkippedFirings extends RunEnd {
+  readonly state: 'skipped';
+  readonly firstFiring: Date;
+}
+
+/** Returns a text such as "the firing of 2027-01-02T03:00:00.000Z". */
+export function describeSkipped({ firing, firstFiring }: CronRun & SkippedFirings): string {
+  const [first, last] = [firstFiring.toISOString(), firing.toISOString()];
+  return first === last ? `the firing of ${last}` : `the firings from ${first} to ${last}`;
+}
 
 /** Returns `null` for a new job. */
 export async function readState(client: Client, path: string, call: CallOptions): Promise<CronState | null> {
@@ -127,7 +140,7 @@ export interface ListCronRunsOptions extends CallOptions {
   readonly limit?: number;
 }
 
-/** Returns the recent runs of a scheduled job on all instances, newest first. Skips invalid records. */
+/** Returns the recent runs and skipped firings of a scheduled job, newest first. Leaves out invalid records. */
 export async function listCronRuns(
   client: Client,
   name: string,
@@ -140,13 +153,20 @@ export async function listCronRuns(
   const { entries } = await client.list({ prefix }, { ...call, reverse: true, limit });
   return entries.flatMap((entry) => {
     try {
-      const outcome = parseOutcome(entry);
+      const outcome = parseSkipped(entry) ?? parseOutcome(entry);
       const firing = parseDate(entry, { firing: entry.key.slice(prefix.length) }, 'firing');
       return outcome === null ? [] : [{ ...outcome, firing }];
     } catch {
       return [];
     }
   });
+}
+
+function parseSkipped(entry: Entry): SkippedFirings | null {
+  const fields = parseFields(entry);
+  if (fields['state'] !== 'skipped') return null;
+  const start = parseRunStart(entry, fields);
+  return { ...start, endedAt: start.startedAt, state: 'skipped', firstFiring: parseDate(entry, fields, 'firstFiring') };
 }
 
 /** Deletes the oldest runs in excess of `keep`. */
@@ -162,15 +182,15 @@ export async function trimRuns(client: Client, lock: Lock, path: string, keep: n
  * Fix that clock first. The job resumes with the next firing from now. Returns `false` if there was nothing to repair.
  */
 export async function repairCron(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
-  checkClient(client);
+  const call = beginCall(client, options, callRules);
   const key = `jobs/cron/${escapeName(name)}`;
   for (;;) {
-    const entry = await client.get(key, options);
+    const entry = await client.get(key, call);
     if (entry === null) return false;
     const state = parseStateOrNull(entry);
     const last = now(client);
     if (state !== null && startedUntil(state) <= last) return false;
-    const unchanged = { ...options, ifRevision: entry.modRevision };
+    const unchanged = { ...call, ifRevision: entry.modRevision };
     const { ok } = await (state === null
       ? client.delete(key, unchanged)
       : client.put(key, serializeState({ ...state, last, running: null }), unchanged));

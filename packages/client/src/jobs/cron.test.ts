@@ -13,6 +13,8 @@ import {
   listCronRuns,
   repairCron,
 } from '../jobs.ts';
+import { readJobRecord } from './job-record.ts';
+import { assessJob } from './job-status.ts';
 import { now } from './run.ts';
 import { parseSchedule } from './schedule.ts';
 
@@ -120,7 +122,7 @@ test('catchUp latest runs only the most recent missed firing', async (context) =
 
 test('catchUp none skips missed firings, except within the grace period', async (context) => {
   const { firings, runs } = await runCatchUp(context, 'none');
-  assert.deepEqual([firings, runs], [[], []]);
+  assert.deepEqual([firings, runs.map(({ state }) => state)], [[], ['skipped']]);
   const late = await runCatchUp(context, 'none', { graceMs: hourMs });
   assert.deepEqual(late.firings, [late.last.getTime()]);
 });
@@ -516,4 +518,30 @@ test("a job's exception reaches onError, or else that of the client", async (con
   await using _default = cron(client, 'default', everySecond, fail);
   await until(() => errors.length > 0 && network.errors.length > 0);
   assert.deepEqual(new Set([...errors, ...network.errors]), new Set([exception]));
+});
+
+test('by default the latest missed firing runs, and the others are recorded and reported as skipped', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const { last, schedule } = hourly();
+  const before = (hours: number): Date => new Date(last.getTime() - hours * hourMs);
+  await recordMissed(client, 'job', schedule, last, 5);
+  await using _job = cron(client, 'job', schedule, () => {});
+  await until(async () => (await listCronRuns(client, 'job')).length === 2);
+  const [ran, skipped] = await listCronRuns(client, 'job');
+  assert.deepEqual([ran?.state, ran?.firing], ['done', last]);
+  assert.deepEqual(skipped?.state === 'skipped' && [skipped.firstFiring, skipped.firing], [before(4), before(1)]);
+  assert.match(network.warnings.join(), /^cron job: skipped the firings from \S+ to \S+, [^,]+$/);
+});
+
+test('a missed firing that a new schedule does not name is recorded, and fails a check', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const { last, schedule } = hourly();
+  await recordMissed(client, 'job', schedule, last, 1);
+  await using _job = cron(client, 'job', '0 12 * * *', () => assert.fail('no firing is due'));
+  await until(() => network.warnings.length > 0);
+  const job = (await readJobRecord(client, { kind: 'cron', name: 'job' }, 1, {})) ?? assert.fail('no record');
+  const { advice } = assessJob({ ...job, instances: null }, now(client).getTime());
+  assert.equal(advice, `No instance could start the firing of ${last.toISOString()} in time.`);
 });

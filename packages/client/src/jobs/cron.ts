@@ -1,15 +1,17 @@
 import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
-import { onAbort, sleep } from '../call.ts';
+import { onAbort, sleep, waitBriefly } from '../call.ts';
 import { callSafely, reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore, getInternals } from '../client-handle.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError, clientClosedError } from '../error.ts';
 import type { Lock } from '../lock/handle.ts';
+import type { WorkOptions } from '../lock/work.ts';
 import { toText } from '../text.ts';
 import {
   type CronRun,
   type CronState,
   defaultKeep,
+  describeSkipped,
   maxScheduleBytes,
   readState,
   runStep,
@@ -20,11 +22,12 @@ import {
 } from './cron-state.ts';
 import { registerLoop } from './duplicate-loops.ts';
 import {
+  describeStart,
   escapeName,
   executeRun,
   type JobContext,
+  type JobOutcome,
   now,
-  releaseQuietly,
   retryMs,
   runRules,
   writeGuarded,
@@ -38,8 +41,11 @@ export interface CronContext extends JobContext {
 }
 
 /** Options for `cron`. */
-export interface CronOptions {
-  /** Which firings to run that were missed, because no instance was up or a run was in progress. Default: `none`. */
+export interface CronOptions extends WorkOptions {
+  /**
+   * Which firings to run that were missed, because no instance was up or a run was in progress. The others are recorded
+   * as skipped, and reported to the client's `onWarning`. Default: `latest`.
+   */
   readonly catchUp?: 'none' | 'latest' | 'all';
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
@@ -59,10 +65,10 @@ export interface CronOptions {
   readonly maxAttempts?: number;
   /** Number of runs to keep in the history, 1 to 1,000. Default: 100. */
   readonly keep?: number;
-  /** Stops this instance and aborts its current run, which another instance then retries. */
+  /** Stops this instance and aborts its current run, which another instance retries. `close()` lets it finish. */
   readonly signal?: AbortSignal;
   /** Called when a run ends on this instance. `cause` is the job's exception, or `null`. Default: none. */
-  readonly onRun?: (run: CronRun, cause: unknown) => void;
+  readonly onRun?: (run: CronRun & JobOutcome, cause: unknown) => void;
   /** Gets the job's exceptions, and errors such as a lost lock. The instance continues. Default: the client's. */
   readonly onError?: (error: unknown) => void;
 }
@@ -70,8 +76,8 @@ export interface CronOptions {
 /** This instance's registration for a scheduled job. */
 export interface CronHandle extends AsyncDisposable {
   /**
-   * Stops scheduling on this instance, and waits until its current run has finished and is recorded. The job itself
-   * must therefore not await it. Never rejects.
+   * Stops scheduling on this instance, and lets its current run finish. The job itself must therefore not await it.
+   * Then waits up to two seconds for the cluster to record the run. Never rejects.
    */
   close(): Promise<void>;
 }
@@ -106,6 +112,7 @@ export function cron(
   check('schedule', schedule, shortText(maxScheduleBytes, 1));
   check('run', run, callback);
   checkOptions(options, cronRules);
+  if (getCore(client).isClosed) throw clientClosedError();
   return new CronInstance(client, name, parseSchedule(schedule, options.timezone ?? 'UTC'), run, { ...options });
 }
 
@@ -128,6 +135,8 @@ class CronInstance implements CronHandle {
   readonly #path: string;
   readonly #stopping = new AbortController();
   readonly #stopped: Promise<void>;
+  /** Resolves when the latest call of the job has ended. */
+  #jobEnded: Promise<unknown> = Promise.resolve();
   #hasReportedAhead = false;
 
   constructor(
@@ -156,7 +165,8 @@ class CronInstance implements CronHandle {
 
   async close(): Promise<void> {
     this.#stopping.abort();
-    await this.#stopped;
+    await this.#jobEnded;
+    await waitBriefly(getCore(this.#client).environment, this.#stopped);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -205,9 +215,9 @@ class CronInstance implements CronHandle {
           continue;
         }
         const due = this.#findDue(state, currentTime);
-        if (due?.runs === true) return await this.#execute(lock, state, due.firing);
-        if (due !== null) state = await this.#record(lock, { ...state, last: due.firing });
-        else if (this.#follows(state)) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
+        state = await this.#skipUntil(lock, state, due === null ? currentTime : new Date(due.getTime() - 1));
+        if (due !== null) return await this.#execute(lock, state, due);
+        if (this.#follows(state)) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
         else {
           // A changed schedule starts now. Its earlier times were never scheduled, so they were not missed.
           const last = currentTime > state.last ? currentTime : state.last;
@@ -216,7 +226,7 @@ class CronInstance implements CronHandle {
       }
       lock.signal.throwIfAborted();
     } finally {
-      await releaseQuietly(lock);
+      await lock[Symbol.asyncDispose]();
     }
   }
 
@@ -252,13 +262,13 @@ class CronInstance implements CronHandle {
     return isAhead;
   }
 
-  /** Returns the next due firing, and whether to run it or skip ahead to it. */
-  #findDue(state: CronState, currentTime: Date): { readonly firing: Date; readonly runs: boolean } | null {
+  /** Returns the firing to run now, or `null` if there is none. */
+  #findDue(state: CronState, currentTime: Date): Date | null {
     // The instance that started this run lost its lock before it recorded an outcome.
-    if (state.running !== null) return { firing: state.running.firing, runs: true };
+    if (state.running !== null) return state.running.firing;
     // This is the session that holds the job's lock.
     const { ttlMs } = getCore(this.#client).sessions.getImplicit(this.#options.ttlMs);
-    const { catchUp = 'none' } = this.#options;
+    const { catchUp = 'latest' } = this.#options;
     const { graceMs = catchUp === 'none' ? ttlMs + graceMarginMs : Number.POSITIVE_INFINITY } = this.#options;
     const schedules = [this.#schedule];
     // Until a change of schedule is recorded, only the firings that both schedules name can have been missed.
@@ -270,19 +280,37 @@ class CronInstance implements CronHandle {
     const expiredUntil = new Date(
       Math.max(state.last.getTime(), currentTime.getTime() - Math.max(minGraceMs, graceMs)),
     );
-    const firing = findFiring(schedules, catchUp === 'all' ? 'first' : 'last', expiredUntil, currentTime);
-    if (firing !== null) return { firing, runs: true };
-    const expired = findFiring(schedules, 'last', state.last, expiredUntil);
-    return expired === null ? null : { firing: expired, runs: false };
+    return findFiring(schedules, catchUp === 'all' ? 'first' : 'last', expiredUntil, currentTime);
+  }
+
+  /** Records and reports the firings of the stored schedule that have not run by `until`. Returns the new state. */
+  async #skipUntil(lock: Lock, state: CronState, until: Date): Promise<CronState> {
+    const schedule = this.#follows(state) ? this.#schedule : storedSchedule(state);
+    const firstFiring = schedule?.next(state.last) ?? null;
+    if (state.running !== null || firstFiring === null || firstFiring > until) return state;
+    const firing = schedule?.latest(until) ?? firstFiring;
+    const start = describeStart(this.#client, lock, this.#options, 1);
+    const skipped = { state: 'skipped', ...start, endedAt: start.startedAt, firstFiring, firing } as const;
+    await this.#finish(lock, state, skipped);
+    const message = `cron ${this.#name}: skipped ${describeSkipped(skipped)}, which no instance could start in time`;
+    getCore(this.#client).environment.warn?.(message);
+    await this.#trimHistory(lock);
+    return { ...state, last: firing };
+  }
+
+  async #trimHistory(lock: Lock): Promise<void> {
+    await trimRuns(this.#client, lock, this.#path, this.#options.keep ?? defaultKeep);
   }
 
   async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
-    const { keep = defaultKeep, onRun } = this.#options;
+    const { onRun } = this.#options;
     const { cause, outcome } = await executeRun(this.#client, {
       name: this.#name,
       label: `cron ${this.#name}`,
       lock,
       options: this.#options,
+      stopping: this.#stopping.signal,
+      onStart: (ended) => void (this.#jobEnded = ended),
       interrupted: state.running,
       begin: (start) => this.#record(lock, { ...state, running: { ...start, firing } }),
       undo: () => this.#record(lock, state),
@@ -294,11 +322,11 @@ class CronInstance implements CronHandle {
       () => onRun?.({ ...outcome, firing }, cause),
       (error) => getCore(this.#client).environment.report(error, `cron ${this.#name}: onRun`),
     );
-    await trimRuns(this.#client, lock, this.#path, keep);
+    await this.#trimHistory(lock);
   }
 
   /** Marks the run's firing as handled, and adds the run to the history unless the cluster refuses that. */
-  async #finish(lock: Lock, state: CronState, run: CronRun): Promise<CronRun> {
+  async #finish<Run extends CronRun>(lock: Lock, state: CronState, run: Run): Promise<Run> {
     const handled = { ...state, last: run.firing, running: null };
     try {
       await writeGuarded(this.#client, lock, [runStep(this.#path, run), stateStep(this.#path, handled)]);
@@ -306,7 +334,9 @@ class CronInstance implements CronHandle {
       if (!ConclaveError.is(error) || !['LIMIT_EXCEEDED', 'PERMISSION_DENIED'].includes(error.code)) throw error;
       await this.#record(lock, handled);
       const message = `cron ${this.#name}: the run of ${run.firing.toISOString()} is missing from the history`;
-      this.#handleError(new ConclaveError(error.code, `${message}: ${error.message}`, { cause: error }));
+      this.#handleError(
+        new ConclaveError(error.code, `${message}: ${error.message}`, { outcome: 'unknown', cause: error }),
+      );
     }
     return run;
   }

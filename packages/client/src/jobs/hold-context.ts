@@ -1,11 +1,14 @@
 import { onAbort } from '../call.ts';
-import type { Cancel } from '../environment.ts';
+import type { Cancel, Environment } from '../environment.ts';
+import type { ConclaveError } from '../error.ts';
 import type { Held } from '../lock/handle.ts';
-import type { Guard } from '../session/hold.ts';
+import type { Limitable } from '../lock/work.ts';
+import { type Guard, lostError } from '../session/hold.ts';
+import type { Loss } from '../session/loss.ts';
 
 /** The lock or leadership under which a function runs. It can be destructured. */
 export interface HoldContext {
-  /** Aborts before another instance can take over, or when the caller's signal aborts. */
+  /** Aborts before another instance can take over, when the caller's signal aborts, or after `maxHoldMs`. */
   readonly signal: AbortSignal;
   /** The fencing token, which is larger than that of any earlier holder. Send it with writes to other systems. */
   readonly fence: number;
@@ -17,30 +20,47 @@ export interface HoldContext {
   readonly guard: () => Guard;
 }
 
-/** Until `detach` is called, the context's signal follows later aborts of the hold's signal and of the caller's. */
-export function createHoldContext(
-  held: Held,
-  signal: AbortSignal | undefined,
-): { readonly context: HoldContext; readonly detach: Cancel } {
-  const controller = new AbortController();
-  const listeners = [held.signal, signal].map((source) => onAbort(source, () => controller.abort(source?.reason)));
-  return {
-    context: {
-      signal: controller.signal,
-      fence: held.fence,
-      remainingMs: () => held.remainingMs(),
-      assertHeld: () => held.assertHeld(),
-      guard: () => held.guard(),
-    },
-    detach: () => {
-      for (const stopListening of listeners) stopListening();
-    },
-  };
-}
+/**
+ * A function's view of a hold. It can end first, so that a job that has exceeded its time can still be recorded under
+ * the lock. Until `detach` is called, its signal follows later aborts of the hold's signal and of the caller's.
+ */
+export class HoldScope implements Limitable {
+  readonly context: HoldContext;
+  limitAtMs: number = Number.POSITIVE_INFINITY;
+  readonly #controller = new AbortController();
+  readonly #listeners: readonly Cancel[];
+  readonly #guard: Guard;
+  #abortError: ConclaveError | null = null;
 
-/** Whether the error only says that the signal aborted. Libraries throw the reason, wrap it, or throw an AbortError. */
-export function isAbortError(error: unknown, signal: AbortSignal): boolean {
-  if (!signal.aborted) return false;
-  const { cause, name } = Object(error) as Partial<Error>;
-  return error === signal.reason || cause === signal.reason || name === 'AbortError';
+  /** Throws LOCK_LOST if the hold has ended. */
+  constructor({ clock }: Environment, held: Held, signal: AbortSignal | undefined) {
+    this.#guard = held.guard();
+    this.#listeners = [held.signal, signal].map((source) =>
+      onAbort(source, () => this.#controller.abort(source?.reason)),
+    );
+    const guard = (): Guard => {
+      if (this.#abortError !== null) throw this.#abortError;
+      return held.guard();
+    };
+    this.context = {
+      signal: this.signal,
+      fence: held.fence,
+      remainingMs: () => Math.min(held.remainingMs(), Math.max(0, this.limitAtMs - clock.nowMs())),
+      assertHeld: () => void guard(),
+      guard,
+    };
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  abort(loss: Loss): void {
+    this.#abortError = lostError(this.#guard, loss);
+    this.#controller.abort(this.#abortError);
+  }
+
+  detach(): void {
+    for (const stopListening of this.#listeners) stopListening();
+  }
 }

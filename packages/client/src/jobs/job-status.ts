@@ -1,5 +1,5 @@
 // Tells people whether a job needs attention, on the dashboard and on the command line.
-import type { CronInfo } from './cron-state.ts';
+import { type CronInfo, type CronRun, describeSkipped } from './cron-state.ts';
 import type { JobOutcome } from './run.ts';
 
 export interface Job {
@@ -7,7 +7,7 @@ export interface Job {
   readonly cron: Omit<CronInfo, 'running'> | null;
   readonly running: Pick<JobOutcome, 'by' | 'attempt' | 'startedAt'> | null;
   /** Newest first. */
-  readonly runs: readonly JobOutcome[];
+  readonly runs: readonly (JobOutcome | CronRun)[];
   /** The sessions that hold or wait for the job's lock, in turn order. `null` if the user may not see the lock. */
   readonly instances: { readonly count: number; readonly sessions: readonly number[] } | null;
 }
@@ -52,5 +52,7 @@ export function assessJob({ cron, instances, running, runs: [last] }: Job, nowMs
       return { tone: 'warn', text: 'Overdue', advice: 'No instance has started the run that is due.' };
   }
   if (last === undefined) return { tone: '', text: 'Not run yet' };
+  if (last.state === 'skipped')
+    return { tone: 'warn', text: 'Skipped', advice: `No instance could start ${describeSkipped(last)} in time.` };
   return last.state === 'failed' ? { tone: 'bad', text: 'Failed' } : { tone: 'good', text: 'Succeeded' };
 }

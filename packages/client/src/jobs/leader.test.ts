@@ -112,7 +112,7 @@ test('a shutdown reports errors of the function, except for any form of abort', 
   const { client } = await harness.client();
   const cases: [Lead, string[]][] = [
     [async ({ signal }) => realSleep(60_000, null, { signal }), []],
-    [async ({ signal }) => client.watch('k', { signal }).next(), []],
+    [async ({ signal }) => (await client.watch('k', { signal })).next(), []],
     [failAtAbort(({ reason }) => reason), []],
     [failAtAbort(() => new DOMException('no cause', 'AbortError')), []],
     [failAtAbort(() => new Error('the flush failed')), ['the flush failed']],
@@ -308,7 +308,7 @@ test('invalid arguments reject the call instead of being retried', async (contex
     ['', untilAborted, {}, /name/],
     ['e', undefined, {}, /run must be a function, got undefined/],
     ['e', untilAborted, { ttlMs: 5 }, /ttlMs must be an integer from 1000 to 300000, got 5/],
-    ['e', untilAborted, { timeoutMs: 5 }, /timeoutMs must be omitted for runAsLeader, got 5/],
+    ['e', untilAborted, { timeoutMs: 5 }, /unknown option timeoutMs/],
     ['e', untilAborted, { value: new Uint8Array(2_000_000) }, /value/],
   ];
   for (const [name, run, options, message] of cases) {

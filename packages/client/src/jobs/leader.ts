@@ -1,5 +1,4 @@
-import { callback, check, checkOptions, type Rule, type Rules, textOrBytes } from '../argument.ts';
-import { bounds } from '../bounds.ts';
+import { callback, check, checkOptions, type Rules, textOrBytes } from '../argument.ts';
 import { onAbort, sleep, type WriteOptions } from '../call.ts';
 import { reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
@@ -7,12 +6,13 @@ import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
 import type { Election, Leadership } from '../election/election.ts';
 import type { Cancel } from '../environment.ts';
-import { ConclaveError, type ConclaveErrorCode, clientClosedError } from '../error.ts';
+import { ConclaveError, type ConclaveErrorCode, clientClosedError, withUnknownOutcome } from '../error.ts';
 import type { Key } from '../keys/key-space.ts';
 import type { ProofOptions } from '../lock/handle.ts';
 import { type HoldOptions, holdRules } from '../lock/lock.ts';
+import { isAbortError } from '../lock/work.ts';
 import { registerLoop } from './duplicate-loops.ts';
-import { createHoldContext, type HoldContext, isAbortError } from './hold-context.ts';
+import { type HoldContext, HoldScope } from './hold-context.ts';
 import { retryMs } from './run.ts';
 
 /** The argument of the function that `runAsLeader` calls for each term. */
@@ -38,13 +38,11 @@ export interface LeaderOptions extends Pick<HoldOptions, 'lockDelayMs' | 'priori
   readonly onError?: (error: unknown) => void;
 }
 
-/** Rejects the options of `campaign` that cannot apply to an endless series of terms. */
-const unsupported: Rule = { expected: 'omitted for runAsLeader', accepts: () => false };
-const leaderRules: Rules<HoldOptions & LeaderOptions> = {
-  ...holdRules,
-  session: unsupported,
-  timeoutMs: unsupported,
-  heldLocks: unsupported,
+const leaderRules: Rules<LeaderOptions> = {
+  signal: holdRules.signal,
+  ttlMs: holdRules.ttlMs,
+  priority: holdRules.priority,
+  lockDelayMs: holdRules.lockDelayMs,
   value: textOrBytes,
   onError: callback,
 };
@@ -89,6 +87,7 @@ class LeaderLoop {
   readonly #options: LeaderOptions;
   /** Whether the current campaign or term has had an error. */
   #hasFailed = false;
+  #hasLed = false;
 
   constructor(core: ClientCore, election: Election, lead: Lead, options: LeaderOptions) {
     this.#core = core;
@@ -117,38 +116,41 @@ class LeaderLoop {
 
   /** Returns `null` if the campaign was canceled, or failed for a reason that may pass. */
   async #campaign(): Promise<Leadership | null> {
+    const { onError: _onError, value = '', ...options } = this.#options;
     try {
-      return await this.#election.campaign(this.#options.value ?? '', this.#options);
+      return await this.#election.campaign(value, options);
     } catch (error) {
-      if (ConclaveError.is(error) && permanentCodes.has(error.code)) throw error;
+      if (ConclaveError.is(error) && permanentCodes.has(error.code))
+        throw this.#hasLed ? withUnknownOutcome(error) : error;
       if (!this.#isStopping) this.#report(error);
       return null;
     }
   }
 
   async #serveTerm(leadership: Leadership): Promise<void> {
-    const { context, detach } = createHoldContext(leadership, this.#options.signal);
+    let scope: HoldScope | undefined;
     try {
       // The process may have been paused or told to stop since the grant.
-      leadership.assertHeld();
-      if (!this.#isStopping) await this.#callLead(leadership, context);
+      scope = new HoldScope(this.#core.environment, leadership, this.#options.signal);
+      if (!this.#isStopping) await this.#callLead(leadership, scope.context);
       leadership.assertHeld();
     } catch (lost) {
       this.#report(lost);
     }
-    // Resigning aborts the signal, which stops whatever the function left running. It continues after a timeout.
-    await leadership.resign({ timeoutMs: bounds.closeTimeoutMs }).catch(() => {});
-    detach();
+    // Resigning aborts the signal, which stops whatever the function left running.
+    await leadership[Symbol.asyncDispose]();
+    scope?.detach();
   }
 
   /** Waits for the function however long it takes, because nothing can stop it. Never rejects. */
   async #callLead(leadership: Leadership, context: HoldContext): Promise<void> {
+    this.#hasLed = true;
     const { signal } = context;
     let cancelTimer: Cancel | undefined;
     const stopListening = onAbort(signal, () => {
       cancelTimer = this.#core.environment.timers.after(overdueMs, () => {
         const message = `the leader's function is still running ${overdueMs} ms after its signal aborted`;
-        this.#report(new ConclaveError('DEADLINE_EXCEEDED', message, { cause: signal.reason }));
+        this.#report(new ConclaveError('DEADLINE_EXCEEDED', message, { outcome: 'unknown', cause: signal.reason }));
       });
     });
     try {

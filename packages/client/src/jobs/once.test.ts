@@ -62,12 +62,7 @@ test('a result that cannot be recorded fails the job, and a corrupt record is re
   assert.match(large.state === 'failed' ? large.error : '', /at most 65536 bytes, got 70002/);
   const odd = await once(client, 'odd', () => () => 1);
   assert.match(odd.state === 'failed' ? odd.error : '', /not JSON/);
-  const controller = new AbortController();
-  const finishDespiteSignal = (): bigint => {
-    controller.abort();
-    return 1n;
-  };
-  const late = await once(client, 'late', finishDespiteSignal, { signal: controller.signal });
+  const late = await once(client, 'late', () => 1n);
   assert.match(late.state === 'failed' ? late.error : '', /succeeded, but its result cannot be recorded/);
   await client.put('jobs/once/damaged', '"running"');
   await assert.rejects(

@@ -1,10 +1,12 @@
 import { callback, check, checkOptions, type Rules } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
+import { type CallOptions, callRules, toCallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { Lock } from '../lock/handle.ts';
+import { planWait } from '../lock/wait.ts';
+import type { WorkOptions } from '../lock/work.ts';
 import { type Session, sessionRule } from '../session/session.ts';
 import {
   escapeName,
@@ -15,7 +17,6 @@ import {
   parseOutcome,
   parseRunStart,
   type RunStart,
-  releaseQuietly,
   runRules,
   writeGuarded,
 } from './run.ts';
@@ -24,7 +25,11 @@ import {
 const reservedBytes = 256;
 
 /** Options for `once`. */
-export interface OnceOptions extends CallOptions {
+export interface OnceOptions extends CallOptions, WorkOptions {
+  /** Cancels the wait, or interrupts the job. An interrupted job runs again, even if its function returns normally. */
+  readonly signal?: AbortSignal;
+  /** Milliseconds to wait for another instance's run, 0 to `Infinity`, as for a lock. Default: no limit. */
+  readonly timeoutMs?: number;
   /**
    * Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000.
    * Default: 15,000, or 60,000 in a large fleet.
@@ -53,8 +58,9 @@ export type OnceOutcome = JobOutcome & {
  * failure. Call `deleteOnce` to allow another run.
  *
  * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
- * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, not the job.
+ * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, and `maxHoldMs` the job.
  * A failure also reaches the client's `onError`. So does a refusal to record the outcome, and the call keeps trying.
+ * @throws `LOCK_BUSY` if another instance is still running the job after `timeoutMs`.
  * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
  * @throws `JobNotStartedError` if the job throws it.
  */
@@ -69,18 +75,22 @@ export async function once<T>(
   checkOptions(options, onceRules);
   const { session, signal, timeoutMs, ttlMs } = options;
   const key = recordKey(name);
-  const call = { ...(signal !== undefined && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
-  const stored = await client.get(key, call);
+  const { environment } = getCore(client);
+  const { deadline } = planWait(environment, true, options);
+  const read = async (): Promise<Entry | null> =>
+    client.get(key, toCallOptions(environment, planWait(environment, false, options).deadline));
+  const stored = await read();
   const recorded = stored && parseOutcome(stored);
   if (recorded !== null) return { ...recorded, ran: false, cause: null };
   const lock = await client.lock(key, {
-    ...call,
+    ...toCallOptions(environment, deadline),
+    ...(timeoutMs === 0 && { timeoutMs }),
     ...(ttlMs !== undefined && { ttlMs }),
     ...(session !== undefined && { session }),
   });
   try {
     // The previous lock holder may have finished the job.
-    const entry = await client.get(key);
+    const entry = await read();
     const record = entry && parseRecord(entry);
     if (record !== null && record.state !== 'running') return { ...record, ran: false, cause: null };
     const label = `once ${name}`;
@@ -89,6 +99,7 @@ export async function once<T>(
       label,
       lock,
       options,
+      stopping: signal,
       interrupted: record,
       begin: (start) => {
         const value = JSON.stringify({ state: 'running', ...start }) + ' '.repeat(reservedBytes);
@@ -97,11 +108,11 @@ export async function once<T>(
       undo: () => writeGuarded(client, lock, [entry === null ? { delete: key } : { put: key, value: entry.value }]),
       end: (result) => writeOutcome(client, lock, key, result),
       run,
-      onError: (error) => getCore(client).environment.report(error, label),
+      onError: (error) => environment.report(error, label),
     });
     return { ...outcome, ran, cause };
   } finally {
-    await releaseQuietly(lock);
+    await lock[Symbol.asyncDispose]();
   }
 }
 
@@ -129,6 +140,7 @@ function parseRecord(entry: Entry): OnceInfo {
  */
 export async function deleteOnce(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
   checkClient(client);
+  checkOptions(options, callRules);
   const { deleted } = await client.delete(recordKey(name), options);
   return deleted > 0;
 }

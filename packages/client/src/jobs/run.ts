@@ -1,15 +1,18 @@
-import { limits, processName } from '@conclave/protocol';
+import { brandClass, limits, processName } from '@conclave/protocol';
 import { abortSignal, check, checkSize, integer, type Rules, shortText } from '../argument.ts';
-import { sleep } from '../call.ts';
+import { createDeferred, sleep, waitBriefly } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
-import { ConclaveError, canceledError } from '../error.ts';
+import { ConclaveError, canceledError, withUnknownOutcome } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import { type TxnStep, txn } from '../keys/txn.ts';
 import { type Lock, sessionOf } from '../lock/handle.ts';
+import { isAbortError, maxHoldRule, runWithinLimit, type WorkOptions } from '../lock/work.ts';
+import { lostError } from '../session/hold.ts';
+import { revoked } from '../session/loss.ts';
 import { ttlRule } from '../session/session.ts';
 import { toBytes } from '../text.ts';
-import { createHoldContext, type HoldContext, isAbortError } from './hold-context.ts';
+import { type HoldContext, HoldScope } from './hold-context.ts';
 
 const maxResultBytes = 65_536;
 const maxErrorCharacters = 1_024;
@@ -36,6 +39,7 @@ export interface JobContext extends HoldContext {
 export class JobNotStartedError extends Error {
   override readonly name = 'JobNotStartedError';
 }
+brandClass(JobNotStartedError, 'job-not-started');
 
 /** The recorded outcome of a run: the job's return value or its error message. */
 export type JobOutcome =
@@ -52,16 +56,16 @@ export interface RunStart {
   readonly startedAt: Date;
 }
 
-interface RunEnd extends RunStart {
+export interface RunEnd extends RunStart {
   readonly endedAt: Date;
 }
 
 /** The options that `once` and `cron` have in common. */
-interface RunOptions {
+interface RunOptions extends WorkOptions {
   readonly ttlMs?: number;
   readonly by?: string;
   readonly maxAttempts?: number;
-  /** If the job throws after this signal aborts, no outcome is recorded. */
+  /** If this signal aborts before the job has ended, no outcome is recorded. */
   readonly signal?: AbortSignal;
 }
 
@@ -69,6 +73,7 @@ export const runRules: Rules<RunOptions> = {
   ttlMs: ttlRule,
   by: shortText(maxByBytes),
   maxAttempts: integer(1),
+  maxHoldMs: maxHoldRule,
   signal: abortSignal,
 };
 
@@ -79,6 +84,10 @@ export interface RunPlan {
   readonly label: string;
   readonly lock: Lock;
   readonly options: RunOptions;
+  /** Keeps the job from starting. Unlike the signal in `options`, it does not interrupt it. */
+  readonly stopping: AbortSignal | undefined;
+  /** Receives a promise of the job's end, when the job starts. */
+  readonly onStart?: (ended: Promise<unknown>) => void;
   /** The previous attempt, if it ended without an outcome. */
   readonly interrupted: RunStart | null;
   /** Records the start. It must take enough room that `end` can succeed at a full quota. */
@@ -108,39 +117,56 @@ export async function executeRun(
     plan.onError(new Error(`${plan.label}: ${error}`));
     return { outcome, cause: null, ran: false };
   }
+  const start = describeStart(client, lock, options, (interrupted?.attempt ?? 0) + 1);
+  await plan.begin(start);
+  // The process may have been paused or told to stop while it recorded the start.
+  if (plan.stopping?.aborted === true) {
+    await undoStart(client, plan);
+    throw canceledError(plan.stopping, plan.label);
+  }
+  try {
+    const ended = createDeferred();
+    plan.onStart?.(ended.promise);
+    const { cause, ...result } = await callJob(client, plan, start.attempt).finally(ended.resolve);
+    if (result.state === 'failed') plan.onError(cause);
+    const outcome = await recordOutcome(client, plan, { ...result, ...start, endedAt: now(client) });
+    return { outcome, cause, ran: true };
+  } catch (error) {
+    if (error instanceof JobNotStartedError) await undoStart(client, plan);
+    throw withUnknownOutcome(error);
+  }
+}
+
+export function describeStart(client: Client, lock: Lock, options: RunOptions, attempt: number): RunStart {
   const { session } = lock.guard().holder;
   const by = options.by ?? processName(getCore(client).sessions.find(session)?.metadata) ?? `session ${session}`;
-  const start = { by, fence: lock.fence, attempt: (interrupted?.attempt ?? 0) + 1, startedAt: now(client) };
-  await plan.begin(start);
-  const { cause, ...result } = await callJob(plan, start.attempt);
-  if (result.state === 'failed') plan.onError(cause);
-  const outcome = await recordOutcome(client, plan, { ...result, ...start, endedAt: now(client) });
-  return { outcome, cause, ran: true };
+  return { by, fence: lock.fence, attempt, startedAt: now(client) };
+}
+
+async function undoStart(client: Client, { undo }: RunPlan): Promise<void> {
+  await waitBriefly(getCore(client).environment, undo());
 }
 
 /** Rejects with LOCK_LOST, CANCELLED or JobNotStartedError if the run has no outcome. */
-async function callJob(plan: RunPlan, attempt: number): Promise<JobResult> {
-  const { label, lock, name, options, run, undo } = plan;
-  const { signal } = options;
-  // The process may have been paused or told to stop while it recorded the start.
-  lock.assertHeld();
-  if (signal?.aborted) {
-    await undo().catch(() => {});
-    throw canceledError(signal, label);
-  }
-  const { context, detach } = createHoldContext(lock, signal);
+async function callJob(client: Client, plan: RunPlan, attempt: number): Promise<JobResult> {
+  const { label, lock, name, run } = plan;
+  const { maxHoldMs, signal } = plan.options;
+  const { environment } = getCore(client);
+  const scope = new HoldScope(environment, lock, signal);
   try {
-    return toJobResult(await run({ ...context, name, attempt }));
+    const work = async (): Promise<unknown> => run({ ...scope.context, name, attempt });
+    const returned = await runWithinLimit(environment, scope, maxHoldMs, work);
+    // A job may react to its signal by returning early, so a return after an abort does not prove that it has finished.
+    scope.signal.throwIfAborted();
+    return toJobResult(returned);
   } catch (error) {
-    if (error instanceof JobNotStartedError) {
-      await undo().catch(() => {});
-      throw error;
-    }
-    if (!signal?.aborted) return { state: 'failed', error: describeError(error), cause: error };
-    if (!isAbortError(error, signal)) plan.onError(error);
-    throw canceledError(signal, label);
+    if (error instanceof JobNotStartedError) throw error;
+    const isInterrupted = signal?.aborted === true || lock.signal.aborted;
+    if (!isInterrupted) return { state: 'failed', error: describeError(error), cause: error };
+    if (!isAbortError(error, scope.signal)) plan.onError(error);
+    throw signal?.aborted === true ? canceledError(signal, label) : lock.signal.reason;
   } finally {
-    detach();
+    scope.detach();
   }
 }
 
@@ -163,7 +189,7 @@ async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome)
       if (error.code === 'PERMISSION_DENIED' && clock.nowMs() >= deniedUntilMs) throw error;
       if (error.code !== reportedCode) {
         const message = `${label}: the job has ended, and is waiting to record its outcome: ${error.message}`;
-        plan.onError(new ConclaveError(error.code, message, { cause: error }));
+        plan.onError(new ConclaveError(error.code, message, { outcome: 'unknown', cause: error }));
       }
       reportedCode = error.code;
     }
@@ -175,7 +201,8 @@ async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome)
 /** Applies the steps, or rejects with LOCK_LOST if another instance may have taken over the job. */
 export async function writeGuarded(client: Client, lock: Lock, steps: readonly TxnStep[]): Promise<void> {
   const { core, space } = getInternals(client);
-  const request = { if: [lock.guard()], then: steps };
+  const guard = lock.guard();
+  const request = { if: [guard], then: steps };
   // The client's default session may have a shorter TTL, which is too short for this process.
   const { ok } = await txn(core, space, request, { timeoutMs: writeTimeoutMs }, sessionOf(lock)).catch(
     (error: unknown) => {
@@ -183,7 +210,9 @@ export async function writeGuarded(client: Client, lock: Lock, steps: readonly T
       throw error;
     },
   );
-  if (!ok) throw new ConclaveError('LOCK_LOST', `the job's lock ${lock.name} was lost`);
+  if (ok) return;
+  lock.assertHeld();
+  throw lostError(guard, revoked);
 }
 
 export function now(client: Client): Date {
@@ -218,11 +247,6 @@ export function escapeName(name: string): string {
   const escaped = encodeURIComponent(name);
   checkSize('the URL-encoded name', toBytes(escaped, 'name'), 1, maxEscapedNameBytes);
   return escaped;
-}
-
-/** A release that times out continues in the background, and must not hide the job's outcome. */
-export async function releaseQuietly(lock: Lock): Promise<void> {
-  await lock.release().catch(() => {});
 }
 
 /** A stored job record. Any client can write these keys, so every field is validated. */

@@ -1,6 +1,5 @@
 import type { Relation, Revision, Txn, TxnResult } from '@conclave/protocol';
 import { checkOptions, type Rules } from '../argument.ts';
-import { bounds } from '../bounds.ts';
 import {
   type CallOptions,
   Condition,
@@ -10,11 +9,12 @@ import {
   onAbort,
   toCallOptions,
   toDeadline,
+  waitBriefly,
   waitFor,
   waitUntilSent,
 } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { asConclaveError, ConclaveError, clientClosedError, timeoutError } from '../error.ts';
+import { asConclaveError, ConclaveError, clientClosedError, timeoutError, withUnknownOutcome } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { ttlRule } from '../session/session.ts';
@@ -126,18 +126,15 @@ class AnnouncementHandle implements Announcement {
     try {
       await this.#changed.until(() => this.#finishedUpdates >= update, toDeadline(this.#core.environment, options));
     } catch (cause) {
-      const { code, message } = asConclaveError(cause);
-      if (code === 'DEADLINE_EXCEEDED')
+      if (ConclaveError.is(cause, 'DEADLINE_EXCEEDED'))
         throw timeoutError(`${this.#label}: timed out`, this.#core.link.lastError ?? this.#failure, 'unknown');
-      throw new ConclaveError(code, message, { outcome: 'unknown', cause });
+      throw withUnknownOutcome(cause);
     }
   }
 
   async close(): Promise<void> {
-    const { environment } = this.#core;
     this.#closed.abort(new ConclaveError('CANCELLED', `${this.#label}: the announcement is closed`));
-    const deadline = toDeadline(environment, { timeoutMs: bounds.closeTimeoutMs });
-    await waitFor(environment, this.#session.close(), { label: this.#label, deadline }).catch(() => {});
+    await waitBriefly(this.#core.environment, this.#session.close());
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -21,10 +21,7 @@ export interface KeyEntry {
 
 /** A key with its value and metadata at one revision. */
 export interface Entry extends KeyEntry {
-  /**
-   * Can be a view of a larger buffer, and watches of the same key can share it. Copy it with `slice()` to modify or
-   * transfer it, or to keep only a few values of a large list for long.
-   */
+  /** Has a buffer of its own, which you may modify or transfer. A mirror returns the same entry to all its readers. */
   readonly value: Uint8Array;
   /** Decodes the value as UTF-8. */
   text(): string;
@@ -43,18 +40,14 @@ class EntryView implements Entry {
   readonly lease: number | null;
   readonly value: Uint8Array;
 
-  constructor(
-    { createRevision, key, lease, modRevision, value, version }: KeyValue,
-    space: KeySpace,
-    isShared: boolean,
-  ) {
+  constructor({ createRevision, key, lease, modRevision, value, version }: KeyValue, space: KeySpace) {
     this.keyBytes = space.stripPrefix(key);
     this.createRevision = createRevision;
     this.modRevision = modRevision;
     this.version = version;
     this.lease = lease;
     // An entry without a value is only exposed as a KeyEntry.
-    this.value = value === null ? new Uint8Array(0) : isShared ? value : value.slice();
+    this.value = value === null ? new Uint8Array(0) : value.slice();
   }
 
   get key(): string {
@@ -78,20 +71,9 @@ class EntryView implements Entry {
 
 makeLoggable(EntryView.prototype);
 
-/** Below these sizes, a copy costs little. */
-const minSharedBytes = { value: 16_384, page: 262_144 };
-
-/** A large value that is most of its frame stays a view, because every 64 MB of copies cause a full collection. */
+/** Copies the bytes, because a decoded entry is a view of a frame that other receivers share. */
 export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {
-  const { value } = keyValue;
-  const isLarge = value !== null && value.length >= minSharedBytes.value;
-  return new EntryView(keyValue, space, isLarge && 2 * value.length > value.buffer.byteLength);
-}
-
-/** The values of a large page stay views of their frame, because a buffer for each would double the cost of a list. */
-export function toPage(keyValues: readonly KeyValue[], space: KeySpace): Entry[] {
-  const isShared = keyValues.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) >= minSharedBytes.page;
-  return keyValues.map((keyValue) => new EntryView(keyValue, space, isShared));
+  return new EntryView(keyValue, space);
 }
 
 export function toEntryOrNull(keyValue: KeyValue | null | undefined, space: KeySpace): Entry | null {

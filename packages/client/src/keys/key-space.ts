@@ -124,3 +124,13 @@ function isKey(selector: Selector): selector is Key {
 export function formatKey(key: Key): string {
   return typeof key === 'string' ? key : toText(key);
 }
+
+/** Returns a warning if the namespace is probably not the intended prefix, and otherwise `null`. */
+export function findNamespaceMistake(prefix: string): string | null {
+  if (/[\p{L}\p{N}]$/u.test(prefix))
+    return `namespace ${prefix} has no separator, so the key a is ${prefix}a. Did you mean ${prefix}/?`;
+  // Docker's --env-file keeps quotes and trailing spaces, and grants use a wildcard.
+  if (/['" *]$/.test(prefix))
+    return `namespace ${JSON.stringify(prefix)} is taken literally, including its last character`;
+  return null;
+}

@@ -58,7 +58,7 @@ test('a namespace adds its prefix to keys and locks, and strips it from returned
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const space = client.namespace('app/').namespace('one/');
-  const watcher = space.watch({ prefix: '' }, { initial: 'snapshot' });
+  const watcher = await space.watch({ prefix: '' }, { initial: 'snapshot' });
   await watcher.next();
   await space.put('k', 'v');
   await client.put('app/two/k', 'w');

@@ -4,7 +4,7 @@ import { toCallOptions, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { concatBytes } from '../text.ts';
-import { type Entry, type KeyEntry, toPage } from './entry.ts';
+import { type Entry, type KeyEntry, toEntry } from './entry.ts';
 import { type KeySpace, type Selector, toListSelector } from './key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from './read.ts';
 
@@ -112,7 +112,7 @@ async function* readPages(
       });
     const { count, entries, more } = result;
     ({ revision } = result);
-    yield { revision, entries: toPage(entries, space), more, count, stalenessMs };
+    yield { revision, entries: entries.map((entry) => toEntry(entry, space)), more, count, stalenessMs };
     remaining -= entries.length;
     const last = entries.at(-1)?.key;
     if (!more || last === undefined || remaining <= 0) return;

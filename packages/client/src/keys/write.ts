@@ -1,5 +1,5 @@
 import type { Delete, Put, Revision } from '@conclave/protocol';
-import { boolean, checkOptions, needsValue, type Rules, revisionNumber } from '../argument.ts';
+import { boolean, checkOptions, needsValue, type Rules, revisionNumber, unsupported } from '../argument.ts';
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
@@ -29,8 +29,14 @@ export interface PutOptions extends WriteOptions {
   readonly previous?: boolean;
 }
 
-const putRules: Rules<PutOptions> = {
+const noTtl = unsupported('to let a key expire, pass a session or a lease');
+const noGuard = unsupported('to write under a guard, use txn()');
+
+const putRules: Rules<PutOptions & { if: never; ttl: never; ttlMs: never }> = {
   ...writeRules,
+  if: noGuard,
+  ttl: noTtl,
+  ttlMs: noTtl,
   session: sessionRule,
   lease: leaseRule,
   ifRevision: needsValue(revisionNumber),
@@ -63,7 +69,12 @@ export interface DeleteOptions extends WriteOptions {
   readonly previous?: boolean;
 }
 
-const deleteRules: Rules<DeleteOptions> = { ...writeRules, ifRevision: needsValue(revisionNumber), previous: boolean };
+const deleteRules: Rules<DeleteOptions & { if: never }> = {
+  ...writeRules,
+  if: noGuard,
+  ifRevision: needsValue(revisionNumber),
+  previous: boolean,
+};
 
 /** The result of a successful delete. */
 export interface DeleteDone {
@@ -83,13 +94,6 @@ export async function put(
   options: PutOptions,
 ): Promise<PutDone | CompareFailed> {
   checkOptions(options, putRules);
-  // Users of other stores expect this option, and ignoring it would make the key permanent.
-  if ('ttlMs' in options || 'ttl' in options) {
-    throw new ConclaveError(
-      'INVALID_ARGUMENT',
-      'put has no TTL option: to let a key expire, pass a session or a lease',
-    );
-  }
   const operation: Put = {
     type: 'put',
     key: space.key(key),

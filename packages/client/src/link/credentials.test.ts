@@ -7,7 +7,7 @@ import { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { createToken, revokeToken, setRole, whoami } from '../admin.ts';
 import { createClient } from '../connect.ts';
-import type { Environment } from '../environment.ts';
+import type { Environment, Socket } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
 
 const unauthenticated = { code: 'UNAUTHENTICATED' };
@@ -160,11 +160,15 @@ test('a new token works at a member that has not applied it yet', async (context
 });
 
 /** Makes the first `count` attempts to connect to member 1 hang. */
-function withSilentAttempts({ environment }: TestNetwork, count: number): Environment {
-  const silent = { send: () => {}, close: () => {} };
+function withSilentAttempts({ environment }: TestNetwork, count: number, onAttempt = (): void => {}): Environment {
+  const openSilent = (): Socket => {
+    onAttempt();
+    return { send: () => {}, close: () => {} };
+  };
   return {
     ...environment,
-    openSocket: (url, events) => (url === 'wss://m1:1' && count-- > 0 ? silent : environment.openSocket(url, events)),
+    openSocket: (url, events) =>
+      url === 'wss://m1:1' && count-- > 0 ? openSilent() : environment.openSocket(url, events),
   };
 }
 
@@ -177,5 +181,8 @@ test('a refusal by one member is not reported while a slower one may still accep
   const options = { endpoints: harness.cluster.endpoints, credentials: (await issue()).token };
   await using client = await createClient(withSilentAttempts(network, 1), options);
   assert.equal((await whoami(client)).principal, 'app');
+  // The event loop is blocked for longer than the slow member's grace period.
+  const block = (): void => void (network.skippedMs += 2_200);
+  await using _blocked = await createClient(withSilentAttempts(network, 1, block), options);
   await assert.rejects(createClient(withSilentAttempts(network, Number.POSITIVE_INFINITY), options), unauthenticated);
 });

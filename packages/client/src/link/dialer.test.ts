@@ -167,6 +167,7 @@ class Scenario {
       members: this.#advertised.map((clientUrl, i) => ({ id: i + 1, name: '', clientUrl })),
       revision: 0,
       windowRequests: 1,
+      foundedAtMs: null,
       windowBytes: 1_024,
       maxFrameBytes: 1_024,
       sessions: [],

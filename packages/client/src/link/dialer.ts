@@ -152,17 +152,18 @@ export class Dialer {
     if (this.#timer !== null && this.#dueMs <= dueMs) return;
     this.#cancelTimer();
     this.#dueMs = dueMs;
-    this.#timer = timers.after(delayMs, () => {
+    const tryNext = (): void => {
       this.#timer = null;
       this.#isDeferred = false;
-      if (this.#pending.length === 0) this.#tryNext();
-      // After a process pause, a socket may already be open. Let its event run first.
-      else timers.soon(() => this.#tryNext());
-    });
+      this.#tryNext();
+    };
+    // The next attempt counts the pending ones as silent, so the delay is their timeout.
+    const isTimeout = this.#pending.length > 0;
+    this.#timer = isTimeout ? startTimeout(this.#environment, delayMs, tryNext, 0) : timers.after(delayMs, tryNext);
   }
 
   #tryNext(): void {
-    if (!this.#isActive || this.#handshaking !== null || this.#timer !== null) return;
+    if (!this.#isActive || this.#handshaking !== null) return;
     const nowMs = this.#environment.clock.nowMs();
     this.#checkSilentAttempts(nowMs);
     const isFull = this.#pending.length >= bounds.maxConnectionAttempts;

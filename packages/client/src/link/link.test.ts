@@ -52,6 +52,7 @@ const welcome: Welcome = {
   members: [],
   revision: 0,
   windowRequests: 1,
+  foundedAtMs: null,
   windowBytes: 1_024,
   maxFrameBytes: 1_024,
   sessions: [],
@@ -193,7 +194,7 @@ test('a lasting outage is reported to onError with its reason, ever more rarely,
 test('a client that only watches reports each lasting loss of the quorum once (etcd#8980)', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
-  await using _watch = client.watch('k');
+  await using _watch = await client.watch('k');
   const sleep = async (delayMs: number): Promise<void> =>
     new Promise((resolve) => void network.environment.timers.after(delayMs, resolve));
   const outage = async (durationMs: number): Promise<void> => {

@@ -13,13 +13,17 @@ import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
+import { Acceptance } from './acceptance.ts';
 import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
 import type { CredentialSource } from './credentials.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
 import { Move, type MoveListener } from './move.ts';
 
-/** The state of a client's connection. `connecting` occurs only before the first connection, and `closed` is final. */
+/**
+ * The state of a client's connection. `connecting` occurs only before the first connection, and `closed` is final.
+ * `reconnecting` lasts until the client has found a member with a quorum.
+ */
 export type ClientState = 'connecting' | 'ready' | 'reconnecting' | 'closed';
 
 /** A component that uses the link. Listeners are called in the order they were added. */
@@ -74,10 +78,11 @@ export class Link {
   #welcomedMs = 0;
   /** The welcome of the latest connection, even if that connection has ended. */
   #welcome: Welcome | null = null;
+  /** Tells apart clusters with the same ID and incarnation. `null` until a member has reported it. */
+  #foundedAtMs: number | null = null;
   #lastReceivedMs = 0;
   #principal: string | null = null;
-  /** The addresses tried with the latest credentials since the last welcome, and until when each may still accept. */
-  readonly #triedUrls = new Map<string, number>();
+  readonly #acceptance: Acceptance;
   #isUnauthenticated = false;
 
   constructor(environment: Environment, options: LinkOptions) {
@@ -85,6 +90,7 @@ export class Link {
     this.#options = options;
     options.credentials.checkEndpoints(options.endpoints);
     this.#endpoints = new Endpoints(options.endpoints, environment.random);
+    this.#acceptance = new Acceptance(environment);
     const { welcomeTimeoutMs } = options;
     this.#dialer = new Dialer(environment, this.#endpoints, { connect: (url) => this.#connect(url), welcomeTimeoutMs });
   }
@@ -196,6 +202,7 @@ export class Link {
   close(): void {
     if (this.#state === 'closed') return;
     this.#dialer.stop();
+    this.#acceptance.reset();
     this.#cancelMove();
     this.#closePrevious?.();
     this.#options.credentials.close();
@@ -207,9 +214,7 @@ export class Link {
 
   #connect(url: string, isMove = false): Connection {
     const { isLatest, token } = this.#options.credentials;
-    if (isLatest && !isMove && !this.#triedUrls.has(url)) {
-      this.#triedUrls.set(url, this.#environment.clock.nowMs() + bounds.credentialsGraceMs);
-    }
+    if (isLatest && !isMove) this.#acceptance.tried(url);
     let wasWelcomed = false;
     const connection: Connection = new Connection(this.#environment, url, {
       opened: () => {
@@ -241,22 +246,15 @@ export class Link {
       ended: (end) => {
         if (connection === this.#move?.connection) return this.#cancelMove();
         if (wasWelcomed && connection !== this.#connection) return;
-        // A member that is unreachable or has refused needs no more time.
-        const isSettled = end.kind !== 'left' || end.error?.code === 'UNAUTHENTICATED';
-        if (isSettled && this.#triedUrls.has(url)) this.#triedUrls.set(url, 0);
+        if (end.kind !== 'left' || end.error?.code === 'UNAUTHENTICATED') this.#acceptance.settled(url);
         this.#ended(connection, end);
         if (end.error?.code !== 'UNAUTHENTICATED') return;
         this.#options.credentials.replace();
-        // One member's refusal is not final: its clock may be wrong, or it alone may require credentials.
-        if (isLatest && !this.#mayStillBeAccepted()) this.#reportUnauthenticated(endError(url, end));
+        if (isLatest && !this.#acceptance.isPossible(this.#endpoints.count))
+          this.#reportUnauthenticated(endError(url, end));
       },
     });
     return connection;
-  }
-
-  #mayStillBeAccepted(): boolean {
-    const untilMs = Math.max(...this.#triedUrls.values());
-    return this.#triedUrls.size < this.#endpoints.count || this.#environment.clock.nowMs() < untilMs;
   }
 
   #reportUnauthenticated(error: ConclaveError): void {
@@ -279,12 +277,13 @@ export class Link {
       const reason = `the member has incarnation ${welcome.incarnation}, expected at least ${expected}`;
       return connection.end(endByClient(reason, bounds.backoffCapMs));
     }
+    this.#checkFounding(welcome);
     const { principal } = welcome.access;
     if (this.#options.credentials.isRenewable && principal !== (this.#principal ??= principal)) {
       // The cluster recognizes retries per principal, so a resent write could be applied twice (P4).
       throw new ProtocolError('UNAUTHENTICATED', `the credentials must be for ${this.#principal}, got ${principal}`);
     }
-    this.#triedUrls.clear();
+    this.#acceptance.reset();
     this.#isUnauthenticated = false;
     this.#options.credentials.connected(welcome);
     this.#dialer.welcomed(connection);
@@ -293,9 +292,21 @@ export class Link {
     this.#options.stateChanged('ready', null);
   }
 
+  /** Throws unless the member has this client's history. Founders that reuse a secret derive the same cluster ID. */
+  #checkFounding({ foundedAtMs, incarnation }: Welcome): void {
+    const expected = this.#foundedAtMs;
+    if (expected === null || foundedAtMs === expected || incarnation !== this.incarnation) return;
+    // The member may be a founder of the right cluster that has yet to catch up.
+    if (foundedAtMs === null) throw new ProtocolError('UNAVAILABLE', 'the member has no data yet');
+    const times = `founded at ${new Date(foundedAtMs).toJSON()}, not ${new Date(expected).toJSON()}`;
+    const message = `this is another cluster with the same ID, ${times}: check the endpoints, or restart the client`;
+    throw new ProtocolError('INVALID_ARGUMENT', message);
+  }
+
   #adopt(connection: Connection, welcome: Welcome, helloSentMs: number): void {
     this.#connection = connection;
     this.#welcome = welcome;
+    this.#foundedAtMs = welcome.foundedAtMs;
     this.#welcomedMs = this.#environment.clock.nowMs();
     this.#lastReceivedMs = this.#welcomedMs;
     this.#learn(welcome.members);
@@ -330,7 +341,10 @@ export class Link {
   #moveWelcomed(welcome: Welcome, helloSentMs: number, token: string | null): void {
     const move = this.#move;
     const { access, clusterId, leaderId, memberId } = welcome;
-    const isSameCluster = clusterId === this.#welcome?.clusterId && welcome.incarnation === this.incarnation;
+    const isSameCluster =
+      clusterId === this.#welcome?.clusterId &&
+      welcome.incarnation === this.incarnation &&
+      welcome.foundedAtMs === this.#foundedAtMs;
     const isSamePrincipal = this.#principal === null || access.principal === this.#principal;
     if (memberId !== move?.member || leaderId === null || !isSameCluster || !isSamePrincipal) return this.#cancelMove();
     move.welcomed(this.#listeners, () => {
@@ -362,7 +376,10 @@ export class Link {
   }
 
   #handleMessage(message: MemberMessage): void {
-    if (message.type === 'membersChanged') return this.#learn(message.members);
+    if (message.type === 'membersChanged') {
+      this.#foundedAtMs ??= message.foundedAtMs;
+      return this.#learn(message.members);
+    }
     if (message.type === 'moveSuggested') return this.#startMove(message.memberId);
     for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
   }

@@ -1,5 +1,6 @@
 import type { MemberMessage, Welcome } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
+import { startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Link, LinkListener } from './link.ts';
@@ -146,17 +147,15 @@ export class LivenessProbe implements LinkListener {
   }
 
   #schedule(): void {
-    const { clock, timers } = this.#environment;
     this.#timer?.();
     this.#isResting = this.#hasQuorum && this.#probedMs === null && !this.#timing.isWaiting();
-    this.#timer = timers.after(this.#isResting ? this.#restMs : this.#timing.checkEveryMs(), () => {
-      // After a process pause, responses may be waiting in the socket. Let them be read first.
-      const firedMs = clock.nowMs();
-      timers.soon(() => {
-        this.#check(firedMs);
-        this.reschedule();
-      });
-    });
+    const delayMs = this.#isResting ? this.#restMs : this.#timing.checkEveryMs();
+    const check = (firedMs: number): void => {
+      this.#check(firedMs);
+      this.reschedule();
+    };
+    // A probe is written at once, so a blocked event loop cannot have delayed it, and it needs no grace.
+    this.#timer = startTimeout(this.#environment, delayMs, check, 0);
   }
 
   get #restMs(): number {

@@ -40,7 +40,7 @@ test('a busy client moves to the leader, and its calls, watches and locks do not
   const states: string[] = [];
   client.on('state', (state) => states.push(state));
   const seen: number[] = [];
-  const watch = client.watch('k', { progressMs: null });
+  const watch = await client.watch('k', { progressMs: null });
   void (async () => {
     for await (const { revision } of watch) seen.push(revision);
   })();
@@ -73,7 +73,7 @@ test('a busy client moves to the leader, and its calls, watches and locks do not
 
 test('a quiet watch survives a move after its last position was compacted', async (context) => {
   const { client, harness } = await startOnFollower(context);
-  const next = client.watch('quiet', { progressMs: null })[Symbol.asyncIterator]().next();
+  const next = (await client.watch('quiet', { progressMs: null }))[Symbol.asyncIterator]().next();
   for (let i = 0; i < 3; i++) await client.put('k', 'v');
   await compact(client, (await client.put('k', 'v')).revision);
   await keepBusy(harness, client);
@@ -117,7 +117,7 @@ test('a client keeps its lock if its new member answers probes but does not resu
 
 test('a client stays after a single burst, and while it only watches or reads locally', async (context) => {
   const { client, harness, network } = await startOnFollower(context);
-  client.watch('k');
+  await client.watch('k');
   await Promise.all(Array.from({ length: 50 }, async () => client.get('k')));
   await repeat(harness, 1_000, async () => client.get('k', { consistency: 'local' }));
   assert.equal(network.connections.length, 1);

@@ -56,7 +56,7 @@ test('an abandoned upgrade leaves the lock shared, even if it races with the gra
   const { client: other } = await harness.client();
   const lock = await client.lock('l', shared);
   const reader = await other.lock('l', shared);
-  await assert.rejects(lock.upgrade({ timeoutMs: 50 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(lock.upgrade({ timeoutMs: 50 }), { code: 'LOCK_BUSY' });
   await until(async () => (await describeLock(client)).waiting === 0);
   // The upgrade was undone, so new readers are admitted again.
   await (await other.lock('l', shared)).release();

@@ -3,17 +3,23 @@
 import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
 import { check, checkOptions, type Rule, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, callRules, toDeadline, waitFor, waitUntilSent } from '../call.ts';
+import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
+import { sharedWeakMap } from '../copies.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
 import { makeLoggable } from '../loggable.ts';
 import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
+import { type Loss, revoked } from '../session/loss.ts';
 import { toBytes } from '../text.ts';
 import { type Conversion, convertLock, type Grant, releaseLock } from './request.ts';
+import { busyError, planWait } from './wait.ts';
 
-/** A granted lock, permit or leadership. It is held until `signal` aborts. Disposing of it releases it. */
+/**
+ * A granted lock, permit or leadership. It is held until `signal` aborts. Disposing of it releases it, waits up to two
+ * seconds for the cluster, and never throws.
+ */
 export interface Held extends AsyncDisposable {
   /** The full name, including any namespace prefix. For `lockAll`, the names joined by commas. */
   readonly name: string;
@@ -24,7 +30,7 @@ export interface Held extends AsyncDisposable {
   readonly fence: Fence;
   /**
    * Aborts on release or loss, with a `LOCK_LOST` error. This happens before the cluster grants the lock again, unless
-   * the process is paused or an operator revokes the lock without a delay.
+   * the process is paused or an operator revokes the lock without a delay. `details.cause` says why it ended.
    */
   readonly signal: AbortSignal;
   /** Whether another request has started waiting. A holder can use this to release early. */
@@ -86,6 +92,7 @@ export interface SingleLock extends Lock {
   /**
    * Makes a shared lock exclusive without releasing it. Waits, ahead of the queue, for the other holders to release.
    * There is no default timeout. After a timeout or cancellation the lock stays shared.
+   * @throws `LOCK_BUSY` if other holders remain after `timeoutMs`.
    * @throws `DEADLOCK` if another holder is already waiting to upgrade. One of the two must release.
    * @throws `LOCK_LOST` if the lock was released or lost.
    */
@@ -99,7 +106,7 @@ export interface SingleLock extends Lock {
   downgrade(options?: CallOptions): Promise<void>;
 }
 
-const grants = new WeakMap<Held, Grant>();
+const grants = sharedWeakMap<Held, Grant>('locks');
 
 export const heldLocksRule: Rule = {
   expected: 'an array of locks',
@@ -133,6 +140,7 @@ const proofsByHold = new WeakMap<Hold, Map<string, CachedProof>>();
 
 export class LockHandle implements Lock {
   readonly name: string;
+  limitAtMs: number = Number.POSITIVE_INFINITY;
   protected readonly core: ClientCore;
   protected readonly grant: Grant;
   protected readonly hold: Hold;
@@ -160,7 +168,13 @@ export class LockHandle implements Lock {
 
   remainingMs(): number {
     this.core.checkDeadlines();
-    return this.hold.remainingMs(this.core.environment.clock.nowMs());
+    const nowMs = this.core.environment.clock.nowMs();
+    return Math.min(this.hold.remainingMs(nowMs), Math.max(0, this.limitAtMs - nowMs));
+  }
+
+  /** Ends the hold locally, for all its handles. It must still be released. */
+  abort(loss: Loss): void {
+    this.hold.end(loss);
   }
 
   assertHeld(): void {
@@ -191,7 +205,7 @@ export class LockHandle implements Lock {
     const request = this.core.control(`proof of ${this.name}`, 'proofRequest', fields, call, { queue });
     const { jwt } = await request.finally(() => this.assertHeld());
     if (jwt === null) {
-      this.hold.end('revoked');
+      this.hold.end(revoked);
       throw this.signal.reason;
     }
     if (proofs.size >= bounds.maxCachedProofs) proofs.clear();
@@ -217,7 +231,7 @@ export class LockHandle implements Lock {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.release();
+    await waitBriefly(this.core.environment, this.releaseTo(null));
   }
 
   /** Calls `releaseLock` once. Later calls return the same promise. */
@@ -243,23 +257,31 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     if (heldLocks.includes(this.hold.holder.sequence)) {
       throw new ConclaveError('INVALID_ARGUMENT', `heldLocks must not include ${this.name}, the lock being upgraded`);
     }
-    await this.#convert({ mode: 'exclusive', wait: true, heldLocks }, options);
+    const isUpgraded = await this.#convert({ mode: 'exclusive', wait: true, heldLocks }, options);
+    if (!isUpgraded) throw busyError(`exclusive lock ${this.name}`);
   }
 
   async tryUpgrade(options: CallOptions = {}): Promise<boolean> {
+    checkOptions(options, callRules);
     return this.#convert({ mode: 'exclusive', wait: false, heldLocks: [] }, options);
   }
 
   async downgrade(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, callRules);
     await this.#convert({ mode: 'shared', wait: false, heldLocks: [] }, options);
   }
 
-  async #convert(conversion: Conversion, options: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules);
-    this.assertHeld();
-    const { mode, wait } = conversion;
+  async #convert({ heldLocks, mode, wait: mayWait }: Conversion, options: CallOptions): Promise<boolean> {
+    const { environment } = this.core;
     const label = `${mode} lock ${this.name}`;
-    const deadline = toDeadline(this.core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
+    const { deadline, wait } = planWait(environment, mayWait, options);
+    const conversion = { mode, wait, heldLocks: wait ? heldLocks : [] };
+    if (this.hold.reverting !== null) {
+      // The undoing ends in shared mode, so it may still complete a downgrade.
+      const outcome = mode === 'shared' ? 'unknown' : 'not-applied';
+      await waitFor(environment, this.hold.reverting, { label, deadline, outcome });
+    }
+    this.assertHeld();
     if (this.hold.isConverting) {
       throw new ConclaveError('INVALID_ARGUMENT', `${label}: another upgrade or downgrade is in progress`);
     }
@@ -272,7 +294,7 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
       if (isConverted) this.grant.isShared = mode === 'shared';
       return isConverted;
     } catch (error) {
-      await waitUntilSent(this.core.environment);
+      await waitUntilSent(environment);
       throw error;
     }
   }

@@ -195,7 +195,7 @@ test('a wait that is canceled or times out leaves no grant behind', async (conte
   const first = await cancelled;
   const second = await timedOut;
   assert.ok(ConclaveError.is(first, 'CANCELLED') && first.outcome === 'not-applied');
-  assert.ok(ConclaveError.is(second, 'DEADLINE_EXCEEDED') && second.outcome === 'not-applied');
+  assert.ok(ConclaveError.is(second, 'LOCK_BUSY') && second.outcome === 'not-applied');
   await until(async () => (await holderOf(client, 'l')).waiting === 0);
 
   // A grant that races with the cancellation is released.

@@ -3,17 +3,17 @@
 import { isBytes, type LockAcquire, type LockClaim, type LockName, limits } from '@conclave/protocol';
 import {
   array,
+  callback,
   check,
   checkedLater,
   checkOptions,
   checkPart,
   integer,
-  object,
   oneOf,
   type Rule,
   type Rules,
 } from '../argument.ts';
-import { type CallOptions, callRules, toDeadline, waitUntilSent } from '../call.ts';
+import { type CallOptions, callRules, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { encode } from '../exchange/exchange.ts';
@@ -27,16 +27,21 @@ import {
   type Lock,
   LockHandle,
   type LockMode,
-  type SingleLock,
   SingleLockHandle,
   toHeldLocks,
 } from './handle.ts';
 import { acquireReentrant } from './reentrant.ts';
 import { type Grant, requestLock } from './request.ts';
+import { type Acquired, orBusy, planWait, type WaitPlan } from './wait.ts';
+import { maxHoldRule, runWithLock, type WorkOptions } from './work.ts';
 
 /** Options for acquiring a lock, a permit or a leadership. */
 export interface HoldOptions extends CallOptions {
-  /** Time limit in milliseconds, 0 to `Infinity`. Default: none for calls that wait, and 30,000 for `try…` calls. */
+  /**
+   * How long to wait, in milliseconds, 0 to `Infinity`. The call then rejects with `LOCK_BUSY` if others are still
+   * ahead, or with `DEADLINE_EXCEEDED` if the cluster does not respond. 0 makes one attempt, which may take five
+   * seconds. Default: no limit for calls that wait, and 30,000 for `try…` calls.
+   */
   readonly timeoutMs?: number;
   /** The session that holds the lock. Default: a session that the client manages. */
   readonly session?: Session;
@@ -70,6 +75,9 @@ export interface LockOptions extends HoldOptions {
    */
   readonly owner?: object;
 }
+
+/** Options for `Client.withLock`. `signal` and `timeoutMs` apply only to the wait. */
+export interface WithLockOptions extends LockOptions, WorkOptions {}
 
 /** One lock in a call to `lockAll`: a name, or a name and a mode. The default mode is `exclusive`. */
 export type LockChoice = Key | { readonly name: Key; readonly mode?: LockMode };
@@ -112,14 +120,16 @@ const ownerRule: Rule = {
   accepts: (value) => (typeof value === 'object' && value !== null) || typeof value === 'function',
 };
 const lockRules: Rules<LockOptions> = { ...holdRules, mode: oneOf('exclusive', 'shared'), owner: ownerRule };
+const withLockRules: Rules<WithLockOptions> = { ...lockRules, maxHoldMs: maxHoldRule };
 const choiceRules: Rules<Exclude<LockChoice, Key>> = { name: checkedLater, mode: lockRules.mode };
 const permitRules: Rules<PermitOptions> = { ...holdRules, count: integer(1, limits.maxPermits) };
 
-/** Repeats the request until it yields a usable hold. Returns `null` if the lock is busy and `wait` is false. */
+/** Repeats the request until it yields a usable hold. Returns `null` if the lock is busy at the end of the wait. */
 export async function acquireHold(
   core: ClientCore,
   label: string,
-  { claims, value, wait }: Pick<LockAcquire, 'claims' | 'value' | 'wait'>,
+  { claims, value }: Pick<LockAcquire, 'claims' | 'value'>,
+  { deadline, wait }: WaitPlan,
   options: HoldOptions,
 ): Promise<Grant | null> {
   const { lockDelayMs = 0, priority = 0, session, ttlMs } = options;
@@ -129,7 +139,6 @@ export async function acquireHold(
   const operation: LockAcquire = { type: 'lockAcquire', claims, wait, value, lockDelayMs, heldLocks: [], priority };
   // Encoding validates the claims. Do it first, so that an invalid request opens no session.
   encode(operation);
-  const deadline = toDeadline(core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
   const call = core.selfWaits.begin(claims, wait);
   let grant: Grant | null = null;
   try {
@@ -156,72 +165,60 @@ export async function acquireHold(
   }
 }
 
-/** Narrows the result of a waiting request, which the cluster never reports as busy. */
-export function expectGranted<T>(granted: T | null): T {
-  if (granted === null) throw new ConclaveError('PROTOCOL', 'a waiting lock request was neither queued nor granted');
-  return granted;
-}
-
-export async function acquireLock(
+export async function acquireLock<MayWait extends boolean>(
   core: ClientCore,
   name: Uint8Array,
-  wait: boolean,
+  mayWait: MayWait,
   options: LockOptions,
-): Promise<SingleLock | null> {
+): Promise<Acquired<SingleLockHandle, MayWait>> {
   checkOptions(options, lockRules);
   const { mode = 'exclusive', owner, session, ttlMs } = options;
   const text = toText(name);
   const label = `lock ${text}`;
   const claims = [{ mode, name: { kind: 'lock', name } }] as const;
-  const acquire = (): Promise<Grant | null> => acquireHold(core, label, { claims, wait, value: null }, options);
+  const plan = planWait(core.environment, mayWait, options);
+  const acquire = (): Promise<Grant | null> => acquireHold(core, label, { claims, value: null }, plan, options);
   if (owner === undefined) {
     const grant = await acquire();
-    return grant && new SingleLockHandle(core, grant, text);
+    return orBusy(grant && new SingleLockHandle(core, grant, text), mayWait, label);
   }
   const holder = session === undefined ? `ttl ${ttlMs && roundTtl(ttlMs)}` : `session ${session.id}`;
   // Names are arbitrary bytes, and different names can decode to the same text.
   const key = `${holder} ${toLatin1(name)}`;
-  const deadline = toDeadline(core.environment, options, Number.POSITIVE_INFINITY);
-  return acquireReentrant(core, { owner, key, name: text, mode, wait, label, deadline, acquire });
+  return orBusy(
+    await acquireReentrant(core, { owner, key, name: text, mode, label, acquire, ...plan }),
+    mayWait,
+    label,
+  );
 }
 
-/** Runs `work` and releases the lock. Rejects with LOCK_LOST if the lock was lost before `work` finished. */
-export async function runWithLock<T>(lock: Lock, work: (lock: Lock) => Promise<T>): Promise<T> {
-  try {
-    const result = await work(lock);
-    throwIfLost(lock);
-    return result;
-  } catch (error) {
-    throwIfLost(lock, error);
-    throw error;
-  } finally {
-    // A release that times out continues in the background, and must not hide the result of the work.
-    await lock.release().catch(() => {});
-  }
+export async function withLock<T>(
+  core: ClientCore,
+  name: Uint8Array,
+  work: (lock: Lock) => Promise<T>,
+  options: WithLockOptions,
+): Promise<T> {
+  check('work', work, callback);
+  checkOptions(options, withLockRules);
+  const { maxHoldMs, ...lockOptions } = options;
+  return runWithLock(core.environment, await acquireLock(core, name, true, lockOptions), work, maxHoldMs);
 }
 
-/** Like `assertHeld`, but accepts a lock that the work released on purpose. */
-function throwIfLost(lock: Lock, workError?: unknown): void {
-  if (lock.remainingMs() > 0 || !lock.signal.aborted) return;
-  const lost = lock.signal.reason as ConclaveError;
-  if (lost.details['cause'] === 'released') return;
-  if (workError === undefined || workError === lost) throw lost;
-  throw new ConclaveError('LOCK_LOST', lost.message, { details: lost.details, cause: workError });
-}
-
-export async function acquireLocks(
+export async function acquireLocks<MayWait extends boolean>(
   core: ClientCore,
   space: KeySpace,
   names: readonly LockChoice[],
-  wait: boolean,
+  mayWait: MayWait,
   options: HoldOptions,
-): Promise<Lock | null> {
+): Promise<Acquired<Lock, MayWait>> {
   check('names', names, array);
   const claims = names.map((choice, index) => toClaim(space, choice, `names[${index}]`));
   checkOptions(options, holdRules);
   const text = claims.map(({ name }) => toText(name.name)).join(', ');
-  const grant = await acquireHold(core, `lock ${text}`, { claims, wait, value: null }, options);
-  return grant && new LockHandle(core, grant, text);
+  const label = `lock ${text}`;
+  const plan = planWait(core.environment, mayWait, options);
+  const grant = await acquireHold(core, label, { claims, value: null }, plan, options);
+  return orBusy(grant && new LockHandle(core, grant, text), mayWait, label);
 }
 
 function toClaim(space: KeySpace, choice: LockChoice, path: string): LockClaim {
@@ -240,7 +237,7 @@ export class SemaphoreHandle implements Semaphore {
   readonly #lock: LockName;
 
   constructor(core: ClientCore, name: Uint8Array, options: SemaphoreOptions) {
-    check('options', options, object);
+    checkOptions(options, { permits: checkedLater });
     check('permits', options.permits, integer(1, limits.maxPermits));
     this.name = toText(name);
     this.permits = options.permits;
@@ -249,17 +246,19 @@ export class SemaphoreHandle implements Semaphore {
   }
 
   async acquire(options: PermitOptions = {}): Promise<Lock> {
-    return expectGranted(await this.#acquire(true, options));
+    return this.#acquire(true, options);
   }
 
   async tryAcquire(options: PermitOptions = {}): Promise<Lock | null> {
     return this.#acquire(false, options);
   }
 
-  async #acquire(wait: boolean, options: PermitOptions): Promise<Lock | null> {
+  async #acquire<MayWait extends boolean>(mayWait: MayWait, options: PermitOptions): Promise<Acquired<Lock, MayWait>> {
     checkOptions(options, permitRules);
     const claims = [{ mode: 'permits', name: this.#lock, limit: this.permits, count: options.count ?? 1 }] as const;
-    const grant = await acquireHold(this.#core, `semaphore ${this.name}`, { claims, wait, value: null }, options);
-    return grant && new LockHandle(this.#core, grant, this.name);
+    const label = `semaphore ${this.name}`;
+    const plan = planWait(this.#core.environment, mayWait, options);
+    const grant = await acquireHold(this.#core, label, { claims, value: null }, plan, options);
+    return orBusy(grant && new LockHandle(this.#core, grant, this.name), mayWait, label);
   }
 }

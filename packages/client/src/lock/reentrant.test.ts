@@ -48,7 +48,7 @@ test('calls with the same owner share one request, and take it over if it is can
   await until(async () => (await describeLock(client)) === '1 hold, 1 wait');
   const second = client.lock('l', { owner });
   const third = client.lock('l', { owner });
-  await assert.rejects(client.lock('l', { owner, timeoutMs: 20 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(client.lock('l', { owner, timeoutMs: 20 }), { code: 'LOCK_BUSY' });
   assert.equal(await client.tryLock('l', { owner }), null);
   controller.abort();
   await assert.rejects(first, { code: 'CANCELLED' });

@@ -1,9 +1,11 @@
-import { checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, Condition, callRules, type Deadline, onAbort } from '../call.ts';
+import { type CallOptions, Condition, type Deadline, onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
-import { type LockMode, type SingleLock, SingleLockHandle } from './handle.ts';
+import { sharedWeakMap } from '../copies.ts';
+import { ConclaveError, canceledError } from '../error.ts';
+import { lostError } from '../session/hold.ts';
+import { released } from '../session/loss.ts';
+import { type LockMode, SingleLockHandle } from './handle.ts';
 import type { Grant } from './request.ts';
 
 interface ReentrantRequest {
@@ -30,18 +32,25 @@ interface CountedLock {
 /** The locks of one owner. While a lock is being acquired, its entry is a condition that other callers wait on. */
 type OwnedLocks = Map<string, CountedLock | Condition>;
 
-const ownersByClient = new WeakMap<ClientCore, WeakMap<object, OwnedLocks>>();
+const ownersByClient = sharedWeakMap<ClientCore, WeakMap<object, OwnedLocks>>('owners');
 
 /** Acquires a lock, or returns another handle if the owner already holds it. The cluster sees only one hold. */
-export async function acquireReentrant(core: ClientCore, request: ReentrantRequest): Promise<SingleLock | null> {
-  const { deadline, key, name, owner, wait } = request;
+export async function acquireReentrant(core: ClientCore, request: ReentrantRequest): Promise<SingleLockHandle | null> {
+  const { deadline, key, label, name, owner, wait } = request;
+  if (deadline.signal?.aborted === true) throw canceledError(deadline.signal, label);
   const owned = getOwnedLocks(core, owner);
   for (;;) {
     const entry = owned.get(key);
     if (entry === undefined) return acquireFirst(core, owned, request);
-    if (entry instanceof Condition) {
+    if ('until' in entry) {
       if (!wait) return null;
-      await entry.until(() => owned.get(key) !== entry, deadline);
+      try {
+        await entry.until(() => owned.get(key) !== entry, deadline);
+      } catch (error) {
+        // The owner's earlier call is still waiting, and the client knows of no outage.
+        if (ConclaveError.is(error, 'DEADLINE_EXCEEDED') && core.link.lastError === null) return null;
+        throw error;
+      }
     } else {
       core.checkDeadlines();
       if (entry.grant.hold.hasEnded) return acquireFirst(core, owned, request);
@@ -63,7 +72,7 @@ async function acquireFirst(
   core: ClientCore,
   owned: OwnedLocks,
   { acquire, key, label, name }: ReentrantRequest,
-): Promise<SingleLock | null> {
+): Promise<SingleLockHandle | null> {
   const pending = new Condition(core.environment, label);
   owned.set(key, pending);
   try {
@@ -97,7 +106,7 @@ class ReentrantHandle extends SingleLockHandle {
   readonly #counted: CountedLock;
   readonly #controller = new AbortController();
   readonly #stopListening: () => void;
-  #released: Promise<void> | null = null;
+  #released: Promise<boolean> | null = null;
 
   constructor(core: ClientCore, counted: CountedLock, name: string) {
     super(core, counted.grant, name);
@@ -128,24 +137,19 @@ class ReentrantHandle extends SingleLockHandle {
     await super.downgrade(options);
   }
 
-  override async release(options: CallOptions = {}): Promise<void> {
-    checkOptions(options, callRules);
-    this.#released ??= this.#release(options);
-    await this.#released;
-  }
-
-  async #release(options: CallOptions): Promise<void> {
-    const { fence, name } = this;
+  protected override releaseTo(): Promise<boolean> {
     // A lock that is past its deadline counts as lost, not as released.
     this.core.checkDeadlines();
     this.#stopListening();
-    this.#controller.abort(
-      new ConclaveError('LOCK_LOST', `lock ${name} (fence ${fence}) is no longer held: released`, {
-        details: { fence, name, cause: 'released' },
-      }),
-    );
-    if (--this.#counted.count > 0) return;
+    this.#controller.abort(lostError(this.hold, released));
+    this.#released ??= this.#release();
+    return this.#released;
+  }
+
+  async #release(): Promise<boolean> {
+    // After `maxHoldMs`, the other handles may belong to work that never ends.
+    if (--this.#counted.count > 0 && !this.hold.hasEnded) return true;
     this.#counted.forget();
-    await super.release(options);
+    return super.releaseTo(null);
   }
 }

@@ -84,7 +84,7 @@ test('a cancel is retried until it commits', { timeout: 20_000 }, async (context
     const waiting = client.lock('l', { timeoutMs: 200 });
     waiting.catch(() => {});
     await until(async () => (await countWaiters(other, 'l')) === 1);
-    await assert.rejects(waiting, { code: 'DEADLINE_EXCEEDED' });
+    await assert.rejects(waiting, { code: 'LOCK_BUSY' });
     await until(async () => (await countWaiters(other, 'l')) === 0);
     assert.equal(cancels.sent, 2, code);
   }
@@ -133,7 +133,7 @@ test('a hold that is not confirmed in time is canceled, although its session sta
     await client.put('mine', 'x', { session });
     return lock.signal.aborted;
   });
-  assert.match(String(lock.signal.reason), /not confirmed within the TTL/);
+  assert.match(String(lock.signal.reason), /not renewed within its TTL/);
   assert.equal(session.state, 'active');
   await until(async () => {
     await client.put('mine', 'x', { session });

@@ -12,13 +12,16 @@ import type {
   LockRequestId,
   LockState,
 } from '@conclave/protocol';
-import { Condition, type Deadline, noDeadline } from '../call.ts';
+import { bounds } from '../bounds.ts';
+import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call.ts';
 import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError } from '../error.ts';
+import { asConclaveError, ConclaveError, withUnknownOutcome } from '../error.ts';
 import { type Exchange, encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
 import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.ts';
 import type { GrantListener, SessionIdentity } from '../session/identity.ts';
+import { released, revoked } from '../session/loss.ts';
+import { busyError } from './wait.ts';
 
 /** The part of a client that sends lock requests. */
 interface Requester {
@@ -40,6 +43,8 @@ type Status = { readonly sentMs: number } & (
   | { readonly state: Exclude<LockState['state'], 'held'> }
 );
 
+type Poll = (deadline: Deadline) => Promise<Status>;
+
 /** Time limit for one attempt to confirm a grant, unless half the TTL is more. The session is checked in between. */
 const confirmTimeoutMs = 5_000;
 
@@ -55,6 +60,7 @@ const freshResponseTtlFraction = 1 / 2;
 class GrantWaiter implements GrantListener {
   /** The latest push of each type, to be replayed once the hold exists. */
   readonly pushes: Partial<Record<LockPush['type'], LockPush>> = {};
+  readonly #environment: Environment;
   readonly #changed: Condition;
   readonly #deadline: Deadline;
   #pushedFence: Fence = 0;
@@ -62,6 +68,7 @@ class GrantWaiter implements GrantListener {
 
   /** The wait fails when `lost` aborts. */
   constructor(environment: Environment, { deadline, label }: RequestOptions, lost: AbortSignal) {
+    this.#environment = environment;
     this.#changed = new Condition(environment, label, lost);
     this.#deadline = deadline;
   }
@@ -79,8 +86,27 @@ class GrantWaiter implements GrantListener {
     this.#changed.notify();
   }
 
-  /** Waits until the request leaves the queue. An upgrade passes `heldFence` to ignore the grant it already has. */
-  async waitForGrant(status: Status, poll: () => Promise<Status>, heldFence: Fence = 0): Promise<Status> {
+  /**
+   * Waits until the request leaves the queue. An upgrade passes `heldFence` to ignore the grant it already has.
+   *
+   * A busy lock and an outage are equally silent. At the deadline, `query` therefore gets a moment to ask a quorum. If
+   * that succeeds, the result may still be `queued`.
+   */
+  async waitForGrant(
+    status: Status,
+    query: Poll,
+    { heldFence = 0, poll = query }: { readonly heldFence?: Fence; readonly poll?: Poll },
+  ): Promise<Status> {
+    try {
+      return await this.#followQueue(status, poll, heldFence);
+    } catch (error) {
+      const { clock, linkError } = this.#environment;
+      if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || linkError?.()) throw error;
+      return query({ ...this.#deadline, atMs: clock.nowMs() + bounds.busyCheckMs });
+    }
+  }
+
+  async #followQueue(status: Status, poll: Poll, heldFence: Fence): Promise<Status> {
     while (status.state === 'queued') {
       await this.#changed.until(() => this.#pushedFence > heldFence || this.#mustPoll, this.#deadline);
       if (this.#pushedFence > heldFence) {
@@ -88,14 +114,14 @@ class GrantWaiter implements GrantListener {
         return { state: 'held', fence: this.#pushedFence, sentMs: status.sentMs, wasPushed: true };
       }
       this.#mustPoll = false;
-      status = await poll();
+      status = await poll(this.#deadline);
     }
     return status;
   }
 }
 
 /**
- * Sends one acquire and waits for its grant. Returns `busy` if the lock is taken and the request does not wait, and
+ * Sends one acquire and waits for its grant. Returns `busy` if the lock is taken at the end of the wait, and
  * `retry` if the grant was lost before it could be used.
  */
 export async function requestLock(
@@ -119,9 +145,15 @@ export async function requestLock(
   try {
     const initial = await send();
     const holder = { session: session.id, sequence: slot.sequence as number };
+    const query: Poll = (deadline) => queryStatus(requester, holder, { ...options, deadline });
     // Repeating the acquire returns its current state, as long as its sequence number is still open.
-    const poll = () => (session.ledger.isOpen(holder.sequence) ? send() : queryStatus(requester, holder, options));
-    const status = await waiter.waitForGrant(initial, poll);
+    const poll: Poll = (deadline) => (session.ledger.isOpen(holder.sequence) ? send() : query(deadline));
+    const status = await waiter.waitForGrant(initial, query, { poll });
+    if (status.state === 'queued') {
+      cancel();
+      await waitUntilSent(environment);
+      return 'busy';
+    }
     if (status.state !== 'held') return status.state === 'refused' ? 'busy' : 'retry';
 
     const { mode, name } = operation.claims[0] as LockClaim;
@@ -154,7 +186,10 @@ export async function requestLock(
 function toNotApplied(error: ConclaveError, { liveness }: SessionIdentity): ConclaveError {
   if (error.outcome === 'not-applied') return error;
   const { code } = liveness.hasEnded ? liveness.endedError() : error;
-  return new ConclaveError(code, error.message, { details: error.details, cause: error });
+  return new ConclaveError(code, error.message, {
+    details: error.details,
+    cause: code === 'CANCELLED' ? error.cause : error,
+  });
 }
 
 /** Returns a time at which the grant was still held, or `null` if it is lost. */
@@ -208,11 +243,12 @@ export async function convertLock(
     const { fence, outcome } = result;
     if (outcome === 'queued' && fence !== null) {
       // The cluster reports a waiting upgrade as held under its old fence.
-      const poll = async (): Promise<Status> => {
-        const current = await queryStatus(requester, hold.holder, options);
+      const query: Poll = async (deadline) => {
+        const current = await queryStatus(requester, hold.holder, { ...options, deadline });
         return current.state === 'held' && current.fence <= fence ? { state: 'queued', sentMs } : current;
       };
-      const status = await waiter.waitForGrant({ state: 'queued', sentMs }, poll, fence);
+      const status = await waiter.waitForGrant({ state: 'queued', sentMs }, query, { heldFence: fence });
+      if (status.state === 'queued') throw busyError(options.label);
       applyConversion(hold, status.state === 'held' ? status.fence : null);
     } else if (outcome !== 'refused') {
       applyConversion(hold, outcome === 'ended' ? null : fence);
@@ -226,11 +262,11 @@ export async function convertLock(
       hold.isConverting = false;
       throw asConclaveError(error);
     }
-    void revertToShared(grant, options.label);
+    hold.reverting = revertToShared(grant, options.label);
     const cause = asConclaveError(error);
     if (conversion.mode === 'exclusive') throw cause;
     // The downgrade continues in the background, even if this request was never sent.
-    throw new ConclaveError(cause.code, cause.message, { outcome: 'unknown', details: cause.details, cause });
+    throw withUnknownOutcome(cause);
   } finally {
     session.grantWaiters.delete(sequence);
   }
@@ -238,7 +274,7 @@ export async function convertLock(
 
 /** `fence` is `null` if the cluster no longer has the hold. */
 function applyConversion(hold: Hold, fence: Fence | null): void {
-  if (fence === null) hold.end('revoked');
+  if (fence === null) hold.end(revoked);
   else hold.advanceFence(fence);
 }
 
@@ -249,6 +285,7 @@ async function revertToShared({ hold, session }: Grant, label: string): Promise<
   const result = await cleanUp(session, operation, label);
   if (result !== null) applyConversion(hold, result.fence);
   hold.isConverting = false;
+  hold.reverting = null;
 }
 
 /**
@@ -263,7 +300,7 @@ export async function releaseLock(
   // A hold that is past its deadline stays lost, even if its timer has not fired yet.
   session.liveness.checkDeadlines();
   // Abort the signal before the cluster can grant the lock again.
-  hold.end('released', undefined, { cause: 'released' });
+  hold.end(released);
   const { fence } = hold;
   const { sequence } = hold.holder;
   if (hold.isConverting) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limitsSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
+import { connectedMember } from '../admin/members.ts';
 import { compact } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import type { MirrorChange } from './change.ts';
@@ -239,7 +240,7 @@ test('on a lagging member, mirror and config wait for the revision that the clie
   await client.put('config/limits', '{"perSecond":2}');
   for (const id of cluster.ids) if (id !== lagging) network.down.add(id);
   network.current?.cut();
-  await until(() => client.state === 'ready' && network.current?.memberId === lagging);
+  await until(() => connectedMember(client) === lagging);
   await assert.rejects(client.mirror({ prefix: 'config/' }, { timeoutMs: 300 }), { code: 'DEADLINE_EXCEEDED' });
   const opening = Promise.all([client.mirror({ prefix: 'config/' }), client.config('limits', limitsSchema)]);
   cluster.rejoin(lagging);

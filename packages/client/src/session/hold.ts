@@ -5,7 +5,8 @@ import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { toText } from '../text.ts';
-import { expiryAdvice, LocalLease } from './local-lease.ts';
+import { LocalLease } from './local-lease.ts';
+import type { Loss } from './loss.ts';
 import type { SessionTtl } from './session-ttl.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
@@ -42,6 +43,7 @@ export interface HoldOwner {
   readonly lease: LocalLease;
   addHold(hold: Hold): void;
   removeHold(hold: Hold): void;
+  explainExpiry(lease: LocalLease): Loss;
 }
 
 /**
@@ -59,6 +61,8 @@ export class Hold {
   readonly lease: LocalLease;
   /** Whether a mode change is in flight. The cluster may then already have a newer fence. */
   isConverting = false;
+  /** Set while a failed mode change is being undone. */
+  reverting: Promise<void> | null = null;
   /** The call that acquired the hold, if it is monitored. */
   call: LockCall | null = null;
   readonly #owner: HoldOwner;
@@ -120,7 +124,7 @@ export class Hold {
 
   checkDeadline(nowMs: number): void {
     if (!this.lease.isExpired(nowMs)) return;
-    this.end(`not confirmed within the TTL of ${this.lease.ttlMs} ms. ${expiryAdvice}`);
+    this.end(this.#owner.explainExpiry(this.lease));
     this.#onExpired();
   }
 
@@ -130,7 +134,7 @@ export class Hold {
       const { author, delayMs, reason } = push;
       const attribution = (author === null ? '' : ` by ${author}`) + (reason === null ? '' : `: ${reason}`);
       const next = delayMs === 0 ? 'another client may already hold it' : `the next grant is delayed by ${delayMs} ms`;
-      this.end(`revoked${attribution}; ${next}`, undefined, { delayMs });
+      this.end({ reason: `revoked${attribution}; ${next}`, details: { cause: 'revoked', delayMs } });
     } else if (!this.#isContended && (push.type === 'contended' || push.contended)) {
       this.#isContended = true;
       this.events.emit('contended');
@@ -138,17 +142,23 @@ export class Hold {
   }
 
   /** Ends the hold locally and aborts its signal. Sends nothing. */
-  end(reason: string, cause?: unknown, details?: ConclaveError['details']): void {
+  end(loss: Loss, cause?: unknown): void {
     if (this.hasEnded) return;
-    const { fence } = this;
-    this.#createError = () => {
-      const name = toText(this.name.name);
-      const message = `${this.name.kind} ${name} (fence ${fence}) is no longer held: ${reason}`;
-      return new ConclaveError('LOCK_LOST', message, { details: { fence, name, ...details }, cause });
-    };
+    const { fence, name } = this;
+    this.#createError = () => lostError({ fence, name }, loss, cause);
     this.#owner.removeHold(this);
     this.#controller?.abort(this.#createError());
   }
+}
+
+export function lostError(
+  { fence, name: lock }: Pick<Guard, 'fence' | 'name'>,
+  { details, reason }: Loss,
+  cause?: unknown,
+): ConclaveError {
+  const name = toText(lock.name);
+  const message = `${lock.kind} ${name} (fence ${fence}) is no longer held: ${reason}`;
+  return new ConclaveError('LOCK_LOST', message, { details: { fence, name, ...details }, cause });
 }
 
 /**

@@ -23,6 +23,7 @@ import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } fro
 import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
 import type { LocalLease } from './local-lease.ts';
+import type { Loss } from './loss.ts';
 import { SessionTtl } from './session-ttl.ts';
 
 export interface SessionOptions {
@@ -41,6 +42,7 @@ export interface GrantListener {
 /** The part of the client that renews its sessions. */
 interface SessionOwner {
   leaseStarted(lease: LocalLease): void;
+  explainExpiry(lease: LocalLease): Loss;
   closed(): void;
 }
 
@@ -83,6 +85,7 @@ export class SessionIdentity implements MutationSession {
     this.ttl = new SessionTtl(ttlMs);
     this.liveness = new SessionLiveness(environment, this.ttl, {
       leaseStarted: (lease) => owner.leaseStarted(lease),
+      explainExpiry: (lease) => owner.explainExpiry(lease),
       expired: () => this.#handleLocalExpiry(),
     });
     this.queue = new RequestQueue(

@@ -6,6 +6,7 @@ import type { Exchange } from '../exchange/exchange.ts';
 import { type Hold, verifyGuards } from './hold.ts';
 import type { SessionIdentity } from './identity.ts';
 import { intervalShare, type LocalLease } from './local-lease.ts';
+import { revoked } from './loss.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
 /** Limits the keepalives that slow responses bring forward, because those come from a cluster that is overloaded. */
@@ -166,7 +167,7 @@ export class KeepaliveLoop {
         if (ttlMs === null) find(lease)?.ended('expired');
         else find(lease)?.liveness.lease.confirm(sentMs);
       }
-      for (const index of result.lost) holds[index]?.end('revoked');
+      for (const index of result.lost) holds[index]?.end(revoked);
       for (const hold of holds) hold.lease.confirm(sentMs);
       // This checks the deadlines, so all of them must have moved first.
       for (const { lease, ttlMs } of result.leases)
@@ -197,7 +198,7 @@ export class KeepaliveLoop {
       } else {
         const [hold] = holds;
         // A mode change gives the hold a new fence, so a failed guard proves nothing if one overlapped the query.
-        if (hold?.isConverting === false && hold.fence === guards[0]?.fence) hold.end('revoked');
+        if (hold?.isConverting === false && hold.fence === guards[0]?.fence) hold.end(revoked);
       }
     } catch {
       // The deadlines stay as they are, and the next keepalive tries again.

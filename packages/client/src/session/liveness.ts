@@ -2,7 +2,8 @@ import { Emitter } from '../emitter.ts';
 import type { Clock, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Hold, HoldOwner } from './hold.ts';
-import { expiryAdvice, LocalLease } from './local-lease.ts';
+import { LocalLease } from './local-lease.ts';
+import type { Loss } from './loss.ts';
 import type { SessionTtl } from './session-ttl.ts';
 
 /**
@@ -24,6 +25,7 @@ export type SessionEvents = {
 interface LivenessListener {
   /** The session or one of its holds has got its first deadline. */
   leaseStarted(lease: LocalLease): void;
+  explainExpiry(lease: LocalLease): Loss;
   /** The session's deadline has passed, and all signals have aborted. */
   expired(): void;
 }
@@ -77,7 +79,7 @@ export class SessionLiveness implements HoldOwner {
 
   addHold(hold: Hold): void {
     this.#holds.add(hold);
-    if (this.hasEnded) hold.end('the session has ended', this.signal.reason);
+    if (this.hasEnded) this.#endWithSession(hold);
     else this.#listener.leaseStarted(hold.lease);
   }
 
@@ -114,10 +116,11 @@ export class SessionLiveness implements HoldOwner {
 
   end(state: 'expired' | 'closed' | 'fenced', error: ConclaveError | null): void {
     if (this.hasEnded) return;
-    const reason = error ?? new ConclaveError('SESSION_EXPIRED', `${this.label} was closed`);
+    const reason =
+      error ?? new ConclaveError('SESSION_EXPIRED', `${this.label} was closed`, { details: { cause: 'closed' } });
     // Abort the signals first, so that state listeners never see a live hold.
     this.#controller.abort(reason);
-    for (const hold of this.#holds) hold.end(reason.message, reason);
+    for (const hold of this.#holds) this.#endWithSession(hold);
     this.#setState(state, error);
   }
 
@@ -127,9 +130,18 @@ export class SessionLiveness implements HoldOwner {
     return new ConclaveError(cause.code, cause.message, { details: cause.details, cause });
   }
 
+  explainExpiry(lease: LocalLease): Loss {
+    return this.#listener.explainExpiry(lease);
+  }
+
+  #endWithSession(hold: Hold): void {
+    const error = this.signal.reason as ConclaveError;
+    hold.end({ reason: error.message, details: { cause: 'closed', ...error.details } }, error);
+  }
+
   #expire(): void {
-    const message = `${this.label} expired: not renewed within its TTL of ${this.lease.ttlMs} ms. ${expiryAdvice}`;
-    this.end('expired', new ConclaveError('SESSION_EXPIRED', message));
+    const { details, reason } = this.explainExpiry(this.lease);
+    this.end('expired', new ConclaveError('SESSION_EXPIRED', `${this.label} expired: ${reason}`, { details }));
     this.#listener.expired();
   }
 

@@ -1,9 +1,6 @@
 import { bounds } from '../bounds.ts';
 import type { SessionTtl } from './session-ttl.ts';
 
-export const expiryAdvice =
-  'The event loop was blocked or the cluster was unreachable. If that is expected, use a longer TTL';
-
 /**
  * The share of the TTL between keepalives. One can be lost without the session expiring. So can two turns of the event
  * loop that take a third of the TTL each: one before the keepalive is sent, and one before its response is read.

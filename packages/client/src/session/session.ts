@@ -1,7 +1,8 @@
 import { limits } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, object, type Rule, type Rules, shortText } from '../argument.ts';
-import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
+import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
+import { sharedWeakMap } from '../copies.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
 import type { SessionIdentity } from './identity.ts';
@@ -40,11 +41,14 @@ export interface Session extends AsyncDisposable {
   remainingMs(): number;
   /** Adds a listener for `state` changes. Returns a function that removes it. */
   on<E extends keyof SessionEvents>(event: E, listener: (...values: SessionEvents[E]) => void): Unsubscribe;
-  /** Waits for pending writes, then releases the session's locks and deletes its keys in one revision. */
+  /**
+   * Lets pending writes finish, then releases the session's locks and deletes its keys in one revision. Waits up to two
+   * seconds for that, and then continues in the background. Never rejects.
+   */
   close(): Promise<void>;
 }
 
-const internals = new WeakMap<Session, { readonly core: ClientCore; readonly identity: SessionIdentity }>();
+const internals = sharedWeakMap<Session, { readonly core: ClientCore; readonly identity: SessionIdentity }>('sessions');
 
 /** Accepts a session of any client. `getIdentity` checks that it belongs to the right one. */
 export const sessionRule: Rule = needsValue({
@@ -133,7 +137,7 @@ class SessionHandle implements Session {
   }
 
   async close(): Promise<void> {
-    await this.#identity.close();
+    await waitBriefly(this.#core.environment, this.#identity.close());
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

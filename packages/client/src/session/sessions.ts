@@ -8,12 +8,16 @@ import type { Link, LinkListener } from '../link/link.ts';
 import type { Hold } from './hold.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
+import type { LocalLease } from './local-lease.ts';
+import { explainExpiry, type Loss } from './loss.ts';
 import type { SleepDetector } from './sleep-detector.ts';
+
+type SessionLink = Pick<Link, 'isReady' | 'lacksQuorum' | 'lastReceivedMs' | 'leave' | 'patienceMs'>;
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
   readonly #environment: Environment;
-  readonly #link: Pick<Link, 'leave' | 'patienceMs'>;
+  readonly #link: SessionLink;
   readonly #exchange: Exchange;
   readonly #metadata: SessionOptions['metadata'];
   readonly #onCreated: () => void;
@@ -28,7 +32,7 @@ export class Sessions implements LinkListener {
 
   constructor(
     environment: Environment,
-    link: Pick<Link, 'leave' | 'patienceMs'>,
+    link: SessionLink,
     exchange: Exchange,
     sleepDetector: SleepDetector,
     metadata: SessionOptions['metadata'],
@@ -90,6 +94,7 @@ export class Sessions implements LinkListener {
     const options = { ttlMs, metadata: this.#environment.labelSession?.(given) ?? given };
     const session: SessionIdentity = new SessionIdentity(this.#environment, this.#exchange, options, {
       leaseStarted: (lease) => this.#keepalives.leaseStarted(lease),
+      explainExpiry: (lease) => this.#explainExpiry(lease),
       closed: () => {
         this.#sessions.delete(session);
         if (this.#sessions.size === 0) this.#keepalives.stop();
@@ -99,6 +104,18 @@ export class Sessions implements LinkListener {
     this.#keepalives.sessionAdded();
     this.#onCreated();
     return session;
+  }
+
+  #explainExpiry({ deadlineMs, ttlMs }: LocalLease): Loss {
+    const { isReady, lacksQuorum, lastReceivedMs } = this.#link;
+    const blockedMs = this.#sleepDetector.blockedSince(deadlineMs - ttlMs);
+    return explainExpiry({
+      ttlMs,
+      blockedMs,
+      lacksQuorum,
+      isConnected: isReady,
+      silentMs: deadlineMs - lastReceivedMs,
+    });
   }
 
   /** Returns the client's own session for this TTL. Opens a new one if there is none or the last one has ended. */

@@ -19,6 +19,8 @@ export class SleepDetector {
   #nowMs = 0;
   #wallMs = 0;
   #lastBlockedMs = 0;
+  /** The latest blocks of the event loop, oldest first. */
+  readonly #blocks: { readonly endMs: number; readonly blockedMs: number }[] = [];
 
   static of(environment: Environment): SleepDetector {
     const existing = detectors.get(environment.clock);
@@ -56,6 +58,13 @@ export class SleepDetector {
     return Math.max(this.#blockedMs, this.#lastBlockedMs);
   }
 
+  /** Returns how long the event loop has been blocked since `sinceMs`. Valid while there is a listener. */
+  blockedSince(sinceMs: number): number {
+    const blocks = [...this.#blocks, { endMs: this.#environment.clock.nowMs(), blockedMs: this.#blockedMs }];
+    const lengths = blocks.map(({ blockedMs, endMs }) => Math.max(0, Math.min(blockedMs, endMs - sinceMs)));
+    return Math.round(lengths.reduce((sum, lengthMs) => sum + lengthMs));
+  }
+
   get #blockedMs(): number {
     return this.#environment.clock.nowMs() - this.#nowMs - bounds.sleepCheckMs;
   }
@@ -72,6 +81,7 @@ export class SleepDetector {
     this.#schedule();
     // Smaller differences come from clock adjustments or from the time between the two readings.
     if (Math.max(sleptMs, blockedMs) < bounds.sleepCheckMs) return;
+    if (this.#blocks.push({ endMs: this.#nowMs, blockedMs }) > bounds.maxRememberedBlocks) this.#blocks.shift();
     for (const listener of this.#listeners) listener(sleptMs, blockedMs);
   }
 

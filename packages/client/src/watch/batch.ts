@@ -65,8 +65,6 @@ export class ReceivedEvents {
   readonly atMs: number;
   readonly #bytes: Uint8Array;
   #decoded: RevisionEvents | null = null;
-  /** Cached for the last namespace only, because most clients have just one. */
-  #batch: { readonly space: KeySpace; readonly batch: EventsBatch } | null = null;
 
   constructor(bytes: Uint8Array, atMs: number) {
     this.#bytes = bytes;
@@ -77,9 +75,9 @@ export class ReceivedEvents {
     return this.#events.revision;
   }
 
-  batchFor(space: KeySpace): EventsBatch {
-    if (this.#batch?.space !== space) this.#batch = { space, batch: toEventsBatch(this.#events, space) };
-    return this.#batch.batch;
+  /** Returns a new batch each time, because its receiver may change it. */
+  toBatch(space: KeySpace): EventsBatch {
+    return toEventsBatch(this.#events, space);
   }
 
   get #events(): RevisionEvents {

@@ -10,6 +10,7 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
+import { createDeferred } from '../call.ts';
 import { ConclaveError, fromBody } from '../error.ts';
 import { toEntry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
@@ -58,6 +59,7 @@ export class WatchStream {
   wireId: number | null = null;
   /** Called when the watch is closed or fails. */
   onEnded: (() => void) | null = null;
+  readonly #started = createDeferred<ConclaveError | null>();
   /** The last delivered revision, or `null` if there is none yet. */
   #position: Revision | null = null;
   #wasCreated = false;
@@ -82,6 +84,11 @@ export class WatchStream {
     this.#lastUpdateMs = wire.nowMs();
     if (options.start.at === 'snapshot') this.#snapshot = { reason: 'initial', revision: null, first: true };
     this.buffer = new BatchBuffer((bytes) => this.#returnCredit(bytes));
+  }
+
+  /** Resolves with `null` once no later change can be missed, or with the error if the watch fails before that. */
+  get started(): Promise<ConclaveError | null> {
+    return this.#started.promise;
   }
 
   get position(): Revision | null {
@@ -174,6 +181,8 @@ export class WatchStream {
     // Pin "now" to this revision, so that a reconnect resumes from here.
     if (this.#snapshot === null && this.#position === null && this.options.start.at === 'now') this.#advance(revision);
     this.#markUpdated();
+    // A reconnect would replace a snapshot that has not arrived with a later one.
+    if (this.#snapshot === null) this.#started.resolve(null);
   }
 
   /** Handles a revision or a fragment of one. `whole` is the shared decoding, valid only if there are no fragments. */
@@ -189,7 +198,7 @@ export class WatchStream {
     this.#lastUpdateMs = atMs;
     if (this.#position !== null && revision <= this.#position) return this.#returnCredit(bytes.length);
     this.#advance(revision);
-    this.buffer.add(received.batchFor(this.options.space), bytes.length);
+    this.buffer.add(received.toBatch(this.options.space), bytes.length);
   }
 
   /**
@@ -234,6 +243,7 @@ export class WatchStream {
       this.#snapshot.first = false;
     }
     this.buffer.add({ type: 'snapshot', revision, entries, first, last, reason }, bytes);
+    this.#started.resolve(null);
   }
 
   progress(revision: Revision): void {
@@ -274,6 +284,7 @@ export class WatchStream {
     this.onEnded?.();
     this.#wire.cancel(this);
     this.buffer.finish(error);
+    this.#started.resolve(error);
   }
 
   #advance(revision: Revision): void {

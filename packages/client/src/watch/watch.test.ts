@@ -12,7 +12,7 @@ test('a watch has no gaps or duplicates while members die and connections are cu
   const count = 300;
   const seen: number[] = [];
   const values: string[] = [];
-  const watcher = reader.watch({ prefix: 'k/' }, { from: 1 });
+  const watcher = await reader.watch({ prefix: 'k/' }, { from: 1 });
   const reading = (async () => {
     for await (const batch of watcher) {
       if (batch.type !== 'events') continue;
@@ -49,7 +49,7 @@ test('a slow reader has a bounded buffer and misses nothing', async (context) =>
   const { client: reader } = await harness.client();
   const maxBufferedBytes = 16_384;
   const valueBytes = 2_000;
-  const watcher = reader.watch({ prefix: 'k' }, { from: 1, maxBufferedBytes });
+  const watcher = await reader.watch({ prefix: 'k' }, { from: 1, maxBufferedBytes });
   const count = 100;
   for (let n = 0; n < count; n++) await writer.put('k', new Uint8Array(valueBytes).fill(n));
   await until(() => watcher.bufferedBytes >= maxBufferedBytes);
@@ -71,7 +71,7 @@ test('a slow reader has a bounded buffer and misses nothing', async (context) =>
 test('a watch delivers the complete snapshot first, even an empty one, and then events', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
-  const empty = client.watch({ prefix: 'nothing/' }, { initial: 'snapshot' });
+  const empty = await client.watch({ prefix: 'nothing/' }, { initial: 'snapshot' });
   const { value: nothing } = await empty.next();
   assert.deepEqual(nothing?.type === 'snapshot' && [nothing.entries.length, nothing.first, nothing.last], [
     0,
@@ -80,7 +80,11 @@ test('a watch delivers the complete snapshot first, even an empty one, and then 
   ]);
   await empty.close();
   await Promise.all(Array.from({ length: 50 }, (_, n) => client.put(`k/${`${n}`.padStart(2, '0')}`, `${n}`)));
-  const watcher = client.watch([{ prefix: 'k/0' }, 'k/42'], { initial: 'snapshot', previous: true, events: 'delete' });
+  const watcher = await client.watch([{ prefix: 'k/0' }, 'k/42'], {
+    initial: 'snapshot',
+    previous: true,
+    events: 'delete',
+  });
   const { value: snapshot } = await watcher.next();
   assert.equal(snapshot?.type, 'snapshot');
   assert.equal(snapshot?.type === 'snapshot' && snapshot.entries.length, 11);
@@ -97,7 +101,7 @@ test('a large snapshot arrives in several batches when maxBufferedBytes is small
   const { client } = await harness.client();
   const value = new Uint8Array(20_000);
   await Promise.all(Array.from({ length: 100 }, (_, n) => client.put(`k/${`${n}`.padStart(3, '0')}`, value)));
-  const watcher = client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
+  const watcher = await client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
   const keys: string[] = [];
   const firstLastFlags: string[] = [];
   for await (const batch of watcher) {
@@ -122,7 +126,7 @@ test('a snapshot that is overtaken by a compaction restarts without mixing in ol
   const value = new Uint8Array(20_000);
   const keys = Array.from({ length: 250 }, (_, n) => `k/${`${n}`.padStart(3, '0')}`);
   await Promise.all(keys.map((key) => client.put(key, value)));
-  const watcher = client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
+  const watcher = await client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
   const chunks: SnapshotBatch[] = [];
   const { value: initial } = await watcher.next();
   assert.ok(initial?.type === 'snapshot' && initial.first && !initial.last);
@@ -150,9 +154,9 @@ test('a watch from a compacted revision fails or resyncs, depending on onCompact
   await client.put('k', '1');
   const { revision } = await client.put('k', '2');
   await compact(client, revision);
-  const strict = client.watch('k', { from: 1 });
+  const strict = await client.watch('k', { from: 1 });
   await assert.rejects(strict.next(), { code: 'COMPACTED', details: { oldest: revision, revision: 1 } });
-  const lenient = client.watch('k', { from: 1, onCompacted: 'resync' });
+  const lenient = await client.watch('k', { from: 1, onCompacted: 'resync' });
   const { value: batch } = await lenient.next();
   assert.equal(batch?.type, 'snapshot');
   assert.deepEqual(batch?.type === 'snapshot' && [batch.reason, batch.entries[0]?.text()], ['compacted', '2']);
@@ -163,9 +167,9 @@ test('leaving the loop, calling close() or aborting the signal ends the watch on
   const { client } = await harness.client();
   const watches = (): number => harness.cluster.member(1)?.stats.counts.watches ?? -1;
   const controller = new AbortController();
-  const aborted = client.watch('k', { signal: controller.signal });
-  const closed = client.watch('k');
-  const iterated = client.watch('k', { from: 1 });
+  const aborted = await client.watch('k', { signal: controller.signal });
+  const closed = await client.watch('k');
+  const iterated = await client.watch('k', { from: 1 });
   await until(() => watches() === 3);
   await client.put('k', 'v');
   for await (const batch of iterated) if (batch.type === 'events') break;
@@ -194,8 +198,8 @@ test('a watch from a future revision delivers no earlier events or progress', as
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { revision } = await client.put('k', '1');
-  const later = client.watch('k', { from: revision + 3, progressMs: 100 });
-  const now = client.watch('k', { progressMs: 100 });
+  const later = await client.watch('k', { from: revision + 3, progressMs: 100 });
+  const now = await client.watch('k', { progressMs: 100 });
   // Both watches have the same interval, so progress on one shows that it was due on the other.
   for (const value of ['2', '3']) {
     await client.put('k', value);

@@ -1,6 +1,5 @@
 import { limits, type Revision, type WatchedEvents, wireLimits } from '@conclave/protocol';
 import {
-  abortSignal,
   boolean,
   check,
   checkOptions,
@@ -12,7 +11,7 @@ import {
   revisionNumber,
 } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { onAbort } from '../call.ts';
+import { callRules, type Deadline, onAbort, toDeadline, waitFor, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError, canceledError } from '../error.ts';
 import type { Entry, KeyEntry } from '../keys/entry.ts';
@@ -49,7 +48,9 @@ export interface WatchOptions {
    * 1 MiB.
    */
   readonly maxBufferedBytes?: number;
-  /** Ends the watch: the iteration throws `CANCELLED`. */
+  /** Time limit in milliseconds for the start of the watch, 0 to `Infinity`. Default: 30,000. */
+  readonly timeoutMs?: number;
+  /** Ends the watch: the call or the iteration throws `CANCELLED`. */
   readonly signal?: AbortSignal;
 }
 
@@ -63,7 +64,7 @@ const watchRules: Rules<WatchOptions> = {
   progressMs: orNull(integer(wireLimits.minProgressMs, wireLimits.maxProgressMs)),
   onCompacted: oneOf('throw', 'resync'),
   maxBufferedBytes: integer(limits.maxKeyBytes, wireLimits.maxCreditBytes),
-  signal: abortSignal,
+  ...callRules,
 };
 
 /**
@@ -81,6 +82,24 @@ export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<Watch
   close(): Promise<void>;
 }
 
+export async function startWatch(
+  core: ClientCore,
+  space: KeySpace,
+  selectors: Selector | readonly Selector[],
+  options: WatchOptions,
+): Promise<WatchHandle> {
+  const watcher = openWatch(core, space, selectors, options);
+  try {
+    await watcher.started(toDeadline(core.environment, options));
+    return watcher;
+  } catch (error) {
+    await watcher.close();
+    await waitUntilSent(core.environment);
+    throw error;
+  }
+}
+
+/** Does not wait for the start, so the watch must begin with a snapshot or at a given revision. */
 export function openWatch(
   core: ClientCore,
   space: KeySpace,
@@ -135,6 +154,11 @@ export class WatchHandle implements Watcher {
     this.#core = core;
     this.#stream = stream;
     stream.onEnded = onAbort(signal, () => stream.fail(canceledError(signal, 'watch')));
+  }
+
+  async started(deadline: Deadline): Promise<void> {
+    const error = await waitFor(this.#core.environment, this.#stream.started, { label: 'watch', deadline });
+    if (error !== null) throw error;
   }
 
   get bufferedBytes(): number {

@@ -1,4 +1,4 @@
-import type { Environment } from '@conclave/client/internal';
+import { type Environment, sharedWeakMap } from '@conclave/client/internal';
 
 /** The connections whose application has decrypted secrets. Its errors may quote them, so reports leave errors out. */
-export const secretHolders: WeakSet<Environment> = new WeakSet();
+export const secretHolders: WeakMap<Environment, true> = sharedWeakMap('secret-holders');

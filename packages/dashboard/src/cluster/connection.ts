@@ -1,5 +1,5 @@
 import { type Client, type ClientState, connect } from '@conclave/client';
-import { connectedMember, getCore } from '@conclave/client/internal';
+import { getCore } from '@conclave/client/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { credentials } from '../auth/token.ts';
 
@@ -43,10 +43,12 @@ export function clientIn(namespace: string): Client {
   return namespace === '' ? client : client.namespace(namespace);
 }
 
-const current = signal<Connection>({ state: client.state, member: null, sinceMs: Date.now() });
-client.on('state', (state) => {
-  current.value = { state, member: connectedMember(client), sinceMs: Date.now() };
-});
+// Unlike `client.state`, the link is ready without a quorum, when the pages still have much to show.
+const { link } = getCore(client);
+const readConnection = (): Connection => ({ state: link.state, member: link.member, sinceMs: Date.now() });
+const current = signal(readConnection());
+const update = (): void => void (current.value = readConnection());
+link.addListener({ connected: update, disconnected: update });
 
 export const connection: ReadonlySignal<Connection> = current;
 
@@ -58,11 +60,10 @@ setInterval(() => void checkQuorum(), quorumCheckMs);
 /** The client checks for a quorum only while it waits, and a page with only local reads never does. */
 async function checkQuorum(): Promise<void> {
   const core = getCore(client);
-  const pong =
-    client.state === 'ready'
-      ? await core.control('ping', 'ping', {}, { timeoutMs: pingTimeoutMs }, { retry: false }).catch(() => null)
-      : null;
-  isWithoutQuorum.value = core.link.lacksQuorum || pong?.hasQuorum === false;
+  const pong = link.isReady
+    ? await core.control('ping', 'ping', {}, { timeoutMs: pingTimeoutMs }, { retry: false }).catch(() => null)
+    : null;
+  isWithoutQuorum.value = link.lacksQuorum || pong?.hasQuorum === false;
 }
 
 /** Needs no permission, and stays true while the client looks for a member that has a quorum. */

@@ -1,6 +1,6 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import { client } from './connection.ts';
+import { connection } from './connection.ts';
 
 const count = signal(0);
 
@@ -10,13 +10,14 @@ export const tick: ReadonlySignal<number> = count;
 const periodMs = 1_000;
 
 setInterval(() => {
-  if (client.state === 'ready') count.value++;
+  if (connection.peek().state === 'ready') count.value++;
 }, periodMs);
-client.on('state', (state) => {
-  if (state === 'ready') refreshNow();
-});
 
 let requestedMs = 0;
+
+connection.subscribe(({ state }) => {
+  if (state === 'ready') refreshNow();
+});
 
 /** Refreshes all live queries and scans immediately, for example after a user action. */
 export function refreshNow(): void {

@@ -187,7 +187,7 @@ test('an older SDK, command line and member carry on when a newer member sends w
 
   await using client = await connect({ endpoints: [throughNewer], preferLeader: false });
   const { revision } = await client.put('key', 'value');
-  for await (const batch of client.watch('key', { from: revision })) {
+  for await (const batch of await client.watch('key', { from: revision })) {
     assert.deepEqual(batch.type === 'events' && batch.events.map(({ key, type }) => [type, key]), [['put', 'key']]);
     break;
   }

@@ -64,7 +64,7 @@ test('the largest value needs a raised quota, and stays readable after the quota
       )?.equals(value) === true,
   );
   assert.equal((await client.get('large'))?.value.length, value.length);
-  await using watcher = client.watch('large', { from: Number(header.revision) + 1, previous: true });
+  await using watcher = await client.watch('large', { from: Number(header.revision) + 1, previous: true });
   for await (const batch of watcher) {
     if (batch.type !== 'events') continue;
     assert.equal(batch.events[0]?.previous?.value.length, value.length);

@@ -55,7 +55,10 @@ test('SeaweedFS deletes a folder of 50,000 files with no election, while another
   assert.equal(await (await fetch(`${filer}/folder/file-${files - 1}`)).text(), content);
 
   const { term } = await client.status();
-  await using watcher = client.watch({ prefix: folderPrefix }, { from: (await client.put('other', '')).revision + 1 });
+  await using watcher = await client.watch(
+    { prefix: folderPrefix },
+    { from: (await client.put('other', '')).revision + 1 },
+  );
   const deletion = fetch(`${filer}/folder?recursive=true`, { method: 'DELETE' });
   const done = new AbortController();
   const finish = (): void => done.abort();

@@ -18,7 +18,7 @@ test('an election has one leader across full cluster restarts, and observers see
   const observed: number[] = [];
   const stopping = new AbortController();
   const observing = (async () => {
-    for await (const leader of election.observe({ signal: stopping.signal }))
+    for await (const leader of await election.observe({ signal: stopping.signal }))
       if (leader !== null) observed.push(leader.fence);
   })().catch(() => {});
   const [one, two] = [contest.startWorker('one'), contest.startWorker('two')];

@@ -146,10 +146,10 @@ test('after two of three members are lost, data and clients move from the surviv
   await using target = await RestoredCluster.create(cluster.directory.path);
   await using writer = await cluster.connect();
   await using client = await connect({ endpoints: [...cluster.endpoints, ...target.endpoints] });
-  await using watch = client.watch({ prefix: 'k/' }, { initial: 'snapshot' });
+  await using watch = await client.watch({ prefix: 'k/' }, { initial: 'snapshot' });
   const batches = watch[Symbol.asyncIterator]();
   assert.deepEqual(await describeNextBatch(batches), ['initial']);
-  await using strict = client.watch({ prefix: 'k/' }, { onCompacted: 'throw' });
+  await using strict = await client.watch({ prefix: 'k/' }, { onCompacted: 'throw' });
   const session = await client.session({ ttlMs: 10_000 });
   const leader = await cluster.leader();
   const old = cluster.directoryOf(leader);

@@ -37,7 +37,7 @@ async function useFeatures(client: Client, pauses: boolean): Promise<object> {
   await client.put('config/limit', '2');
 
   await using lock = await client.lock('tour');
-  const waiting = client.lock('tour', { timeoutMs: 20.5 });
+  const waiting = client.lock('tour', { timeoutMs: 2_000.5 });
   const waited = await waiting.catch((error: ConclaveError) => error.code);
   if (pauses) await nextValue(client, 'continue', (await client.put('paused', '')).revision);
   const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: 'guarded', value: 'yes' }] });
@@ -47,7 +47,7 @@ async function useFeatures(client: Client, pauses: boolean): Promise<object> {
 }
 
 async function nextValue(client: Client, key: string, from: number): Promise<string> {
-  for await (const batch of client.watch(key, { from })) {
+  for await (const batch of await client.watch(key, { from })) {
     const event = batch.type === 'events' ? batch.events[0] : undefined;
     if (event?.type === 'put') return event.entry.text();
   }

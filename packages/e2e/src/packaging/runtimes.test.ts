@@ -59,7 +59,7 @@ after(async () => {
 
 type Tour = (options: TourOptions) => Promise<unknown>;
 
-const expected = { watched: 100_000, limit: 2, waited: 'DEADLINE_EXCEEDED', guarded: true, job: 'done' };
+const expected = { watched: 100_000, limit: 2, waited: 'LOCK_BUSY', guarded: true, job: 'done' };
 const newNamespace = (): string => `${crypto.randomUUID()}/`;
 
 /** Declares the tests that every runtime must pass. */

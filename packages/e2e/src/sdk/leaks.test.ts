@@ -28,7 +28,7 @@ async function operate(client: Client, worker: number, iteration: number, signal
   else if (kind < 98) await client.get(key, { signal: AbortSignal.abort() }).catch(() => {});
   else if (kind < 99) await client.put(key, 'late', { timeoutMs: 1 }).catch(() => {});
   else {
-    const watcher = client.watch({ prefix: 'leaks/1' }, { initial: 'snapshot' });
+    const watcher = await client.watch({ prefix: 'leaks/1' }, { initial: 'snapshot' });
     await watcher.next();
     await watcher.close();
   }

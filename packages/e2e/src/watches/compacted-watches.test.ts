@@ -35,7 +35,7 @@ class SlowReader {
     for (;;) {
       try {
         const from = { from: this.#next, previous: true, progressMs: 200, maxBufferedBytes };
-        for await (const batch of client.watch({ prefix }, { ...options, ...from })) {
+        for await (const batch of await client.watch({ prefix }, { ...options, ...from })) {
           if (batch.type === 'progress') this.records.push({ op: 'wprogress', watch, rev: batch.revision });
           if (batch.type === 'events') {
             this.#batch++;

@@ -1,4 +1,6 @@
 // Records the events of a watch, and the final event history of a member to compare them with.
+
+import type { Watcher } from '@conclave/client';
 import { connect, type WatchBatch } from '@conclave/client';
 import type { HistoryRecorder } from '../history/recorder.ts';
 import { waitTimeoutMs } from '../processes/process-cluster.ts';
@@ -18,11 +20,11 @@ export class RecordedWatch {
     name: string,
     client: Awaited<ReturnType<typeof connect>>,
     prefix: string,
+    watcher: Watcher,
   ) {
     this.#recorder = recorder;
     this.name = name;
     recorder.append({ op: 'watch', watch: name, prefix, start_rev: 1 });
-    const watcher = client.watch({ prefix }, { from: 1, progressMs: 500 });
     this.#done = (async () => {
       for await (const batch of watcher) this.#record(batch);
     })();
@@ -41,7 +43,9 @@ export class RecordedWatch {
     endpoints: readonly string[],
     ca?: string,
   ): Promise<RecordedWatch> {
-    return new RecordedWatch(recorder, name, await connect({ endpoints, ca, timeoutMs: 10_000 }), prefix);
+    const client = await connect({ endpoints, ca, timeoutMs: 10_000 });
+    const watcher = await client.watch({ prefix }, { from: 1, progressMs: 500 });
+    return new RecordedWatch(recorder, name, client, prefix, watcher);
   }
 
   /** Revision up to which all events have been delivered. */
@@ -97,7 +101,7 @@ export async function recordFinalHistory(
   client.on('state', (state) => {
     hasFailedOver ||= state === 'reconnecting';
   });
-  for await (const batch of client.watch({ prefix }, { from: 1, progressMs: 500 })) {
+  for await (const batch of await client.watch({ prefix }, { from: 1, progressMs: 500 })) {
     if (hasFailedOver) throw new Error(`the dump of ${name} was interrupted`);
     if (batch.type === 'events' && batch.revision <= revision) {
       for (const event of batch.events) {

@@ -134,7 +134,7 @@ export class ClientConnection {
 
   #welcome(version: number, sessions: readonly SessionTtl[]): void {
     const { context, service } = this.#services;
-    const { clusterId, incarnation, leaderId, memberId, members, revision } = service.cluster;
+    const { clusterId, foundedAtMs, incarnation, leaderId, memberId, members, revision } = service.cluster;
     this.#state = 'open';
     this.#cancelHelloTimer();
     this.#socket.welcomed?.();
@@ -144,6 +144,7 @@ export class ClientConnection {
       tracing: context.traced !== undefined,
       clusterId,
       incarnation,
+      foundedAtMs,
       memberId,
       leaderId,
       members,

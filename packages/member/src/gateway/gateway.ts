@@ -18,7 +18,7 @@ export class Gateway implements Component {
   readonly #reports: MemberReports;
   #drain: Drain | null = null;
   #accepted = 0;
-  /** The member list last sent to clients, as JSON. */
+  /** The member list and founding time last sent to clients, as JSON. */
   #announcedMembers = '';
   #sweepTimer: Cancel | null = null;
 
@@ -58,12 +58,12 @@ export class Gateway implements Component {
   }
 
   membersChanged(): void {
-    const { leaderId, members } = this.#services.service.cluster;
-    const announced = JSON.stringify(members);
+    const { foundedAtMs, leaderId, members } = this.#services.service.cluster;
+    const announced = JSON.stringify([members, foundedAtMs]);
     if (announced === this.#announcedMembers) return;
     this.#announcedMembers = announced;
     for (const connection of this.#connections)
-      if (connection.isOpen) connection.notify({ type: 'membersChanged', leaderId, members });
+      if (connection.isOpen) connection.notify({ type: 'membersChanged', leaderId, members, foundedAtMs });
   }
 
   async drain(maxMs: number): Promise<void> {

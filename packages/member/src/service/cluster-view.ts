@@ -28,6 +28,10 @@ export class ClusterView {
     return this.#machine.incarnation;
   }
 
+  get foundedAtMs(): number | null {
+    return this.#machine.foundedAtMs;
+  }
+
   get revision(): Revision {
     return this.#machine.revision;
   }

@@ -1,6 +1,6 @@
 // Opening and closing a connection, and discovering members.
 
-import { memberId, Revision, requestId, shortString } from '../fields.ts';
+import { memberId, Revision, requestId, shortString, wallTimeMs } from '../fields.ts';
 import { limits, wireLimits } from '../limits.ts';
 import { SessionTtl } from '../operations/leases.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
@@ -53,6 +53,8 @@ export const Welcome = variant('welcome', 64, {
   /** One outcome per session in the `hello`, in order. */
   sessions: list(SessionTtl, wireLimits.maxSessionsPerConnection),
   access: Access,
+  /** When this incarnation recorded its founding members, or `null` if this member does not know yet. */
+  foundedAtMs: nullable(wallTimeMs),
 });
 
 /** Checks that the member is responsive. The response is `pong`. */
@@ -71,6 +73,8 @@ export interface MembersChanged extends Infer<typeof MembersChanged> {}
 export const MembersChanged = variant('membersChanged', 78, {
   leaderId: nullable(memberId),
   members: list(MemberAddress, wireLimits.maxMembers),
+  /** As in `welcome`. The message is also pushed when this becomes known. */
+  foundedAtMs: nullable(wallTimeMs),
 });
 
 /** Names a better member for this client: the leader, or one with fewer clients. The client is free to ignore it. */

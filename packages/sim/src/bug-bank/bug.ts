@@ -18,6 +18,8 @@ export type Precondition =
   | 'disks that stall for good'
   /** Whole members only: clients also use the HTTP and etcd APIs. */
   | 'adapters'
+  /** Whole members only: clients also use `withLock`, `once` and `cron`. */
+  | 'tasks'
   | 'writes that race with expiries'
   | 'lost revocations'
   | 'state mutations'

@@ -3,6 +3,7 @@ import { accessBugs } from './bugs/access.ts';
 import { adapterBugs } from './bugs/adapters.ts';
 import { batchBugs } from './bugs/batches.ts';
 import { configBugs } from './bugs/config.ts';
+import { contractBugs } from './bugs/contract.ts';
 import { divergenceBugs } from './bugs/divergence.ts';
 import { durabilityBugs } from './bugs/durability.ts';
 import { electionBugs } from './bugs/elections.ts';
@@ -26,6 +27,7 @@ export const bugs: readonly Bug[] = [
   ...wholeBugs,
   ...batchBugs,
   ...lockBugs,
+  ...contractBugs,
   ...stalledDiskBugs,
   ...divergenceBugs,
   ...upgradeBugs,

@@ -32,6 +32,7 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
     ({ lasting, members }) => members >= 3 && lasting?.faults.every((fault) => fault === 'stalledDisk') === true,
   ),
   adapters: memberPrecondition(({ clients }) => clients.adapterShare > 0),
+  tasks: memberPrecondition(({ clients }) => clients.taskShare > 0),
   'writes that race with expiries': memberPrecondition(
     ({ rogues }) => rogues.count > 0 && rogues.awakeMs < Number.POSITIVE_INFINITY,
   ),

@@ -4,6 +4,7 @@ import type { Random } from '@conclave/member/in-memory';
 import type { Outcome } from '@conclave/protocol';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
+import { expectedCodes } from './expected-codes.ts';
 import type { Call, CallResult, Item, MemberObserver } from './observer.ts';
 
 export type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
@@ -16,19 +17,6 @@ const timeoutShare = 0.2;
 const maxTimeoutMs = 3_000;
 const abortShare = 0.05;
 const maxAbortMs = 300;
-
-/** Errors that a correct application can receive while faults are injected. */
-const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
-  'CANCELLED',
-  'CLIENT_CLOSED',
-  'COMPACTED',
-  'DEADLINE_EXCEEDED',
-  'LOCK_LOST',
-  'NO_SPACE',
-  'OUTCOME_UNKNOWN',
-  'RESPONSE_FORGOTTEN',
-  'SESSION_EXPIRED',
-]);
 
 /** Returns `error` if faults or rules explain it or its code is in `extraCodes`. Throws a Violation otherwise. */
 export function expectedError(

@@ -8,6 +8,7 @@ import { EtcdLocks } from './invariants/etcd-locks.ts';
 import { ExactlyOnce } from './invariants/exactly-once.ts';
 import { Exclusion } from './invariants/exclusion.ts';
 import { Fences } from './invariants/fences.ts';
+import { FinishedJobs } from './invariants/finished-jobs.ts';
 import { GrantOrder } from './invariants/grant-order.ts';
 import { Guards } from './invariants/guards.ts';
 import { Holds } from './invariants/holds.ts';
@@ -15,6 +16,7 @@ import { InspectionChecker } from './invariants/inspections.ts';
 import { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import { LoggedTtl } from './invariants/logged-ttl.ts';
 import { Releases } from './invariants/releases.ts';
+import { SafeRetries } from './invariants/safe-retries.ts';
 import { SessionExpiry } from './invariants/session-expiry.ts';
 import { WatchChecker } from './invariants/watches.ts';
 import { LockHistory } from './lock-history.ts';
@@ -58,6 +60,8 @@ export class Checkers {
       new InspectionChecker(() => oracle.index),
       new EtcdLocks(),
       new LoggedTtl(),
+      new SafeRetries(),
+      new FinishedJobs(),
     ];
     observers.push(history, ...this.#invariants);
   }

@@ -12,6 +12,7 @@ import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';
 import { type Accept, SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { Delays } from './delays.ts';
+import { expectedCodes } from './expected-codes.ts';
 import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim, MemberObserver } from './observer.ts';
@@ -53,6 +54,8 @@ const meanPauseDelayMs = 2;
 const refusalDelayMs = 2;
 /** Delay before an application tries again after it had no valid token. */
 const tokenRetryMs = 20;
+/** The origins under which the SDK reports that a job, or a function that it has abandoned, has failed. */
+const workOrigins = /^once |maxHoldMs$/;
 
 /** A simulated process that runs the real SDK. It can pause, lose its connections, and be killed. */
 export class ClientProcess {
@@ -147,6 +150,7 @@ export class ClientProcess {
       openSocket: (url, events) => this.openSocket(url, events),
       report: (error, where) => {
         if (error instanceof ApplicationError) return;
+        if (workOrigins.test(where) && ConclaveError.is(error) && expectedCodes.has(error.code)) return;
         // Long outages are part of the simulation.
         if (!where.startsWith('reconnecting')) this.#fail(`${where}: ${String(error)}`);
       },

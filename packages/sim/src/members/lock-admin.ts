@@ -49,7 +49,7 @@ export class LockAdmin {
     const [claim] = hold?.claims ?? [];
     if (hold === null || claim === undefined) return;
     this.counts.lockRevocations++;
-    const [kind, name] = claim.lock.name.split('/') as [LockKind, string];
+    const [kind, name] = parseLockName(claim.lock.name);
     const { fence, sequence, session } = hold;
     const now = random.chance(immediateRevokeShare);
     const holder = random.chance(0.5) ? { holder: { session, sequence } } : {};
@@ -82,8 +82,13 @@ export class LockAdmin {
   }
 }
 
+function parseLockName(lock: string): [LockKind, string] {
+  const slash = lock.indexOf('/');
+  return [lock.slice(0, slash) as LockKind, lock.slice(slash + 1)];
+}
+
 async function fetchLockState(sdk: Client, lock: string, options: object): Promise<string> {
-  const [kind, name] = lock.split('/') as [LockKind, string];
+  const [kind, name] = parseLockName(lock);
   const { holders, queue } = await inspectLock(sdk, name, { ...options, kind });
   return formatLockState(
     holders.map(({ delayMs, ...holder }) => ({ ...holder, isDelayed: delayMs !== null })),

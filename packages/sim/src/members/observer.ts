@@ -67,9 +67,24 @@ export interface MemberObserver {
   /** A client has made or extended a claim, and would now act on it for `forMs`. */
   onTrust?(claim: Claim, forMs: number): void;
   onEtcdHold?(hold: EtcdHold): void;
+  /** The call that creates an election observer has resolved. */
+  onObserverStarted?(record: LeaderRecord): void;
   /** An election observer saw a leader. `gap` is set if the SDK reported that it may have missed some. */
   onLeaderObserved?(record: LeaderRecord, leader: ObservedLeader | null, gap: boolean): void;
+  onWorkStarted?(run: WorkRun): void;
+  /** The function has taken its last step. */
+  onWorkFinished?(run: WorkRun): void;
+  /** The SDK told an application that a job is done. `key` is that of the job's record. */
+  onJobDone?(key: string, result: unknown): void;
   onEnd?(): void;
+}
+
+/** One execution of the function that an application passed to `withLock`, `once` or `cron`. */
+export interface WorkRun {
+  /** The function returns this ID. */
+  readonly id: number;
+  /** Names the call and its retries. `null` for `cron`, which calls its function many times. */
+  readonly task: string | null;
 }
 
 /** An application's belief that it has a hold or a live session. It lasts until `signal` aborts. */

@@ -9,6 +9,8 @@ import { WatchReader, watchSettings } from './watch-reader.ts';
 const watchingShare = 0.6;
 const mirroringShare = 0.4;
 const observingShare = 0.4;
+/** Fraction of leaders after which the application replaces its observer. */
+const reopenShare = 0.1;
 
 export type Reader = WatchReader | MirrorReader;
 
@@ -26,21 +28,29 @@ export function startReaders(
     const watch = watchSettings(random, watchBufferBytes, revision);
     readers.push(new WatchReader(client, watch, random.fork('watch'), watches));
   }
-  if (random.chance(observingShare)) observeElection(client, 'l0', observers);
+  if (random.chance(observingShare)) observeElection(client, 'l0', random.fork('observer'), observers);
   const mirror = random.fork('mirror');
   if (mirror.chance(mirroringShare)) readers.push(new MirrorReader(client, mirror, watches));
   return readers;
 }
 
 /** Observes an election until the client closes, and reports each leader to the invariants. */
-function observeElection(client: ClientProcess, election: string, observers: readonly MemberObserver[]): void {
+function observeElection(
+  client: ClientProcess,
+  election: string,
+  random: Random,
+  observers: readonly MemberObserver[],
+): void {
   const record: LeaderRecord = { name: client.name, lock: `election/${election}`, positions: [] };
   client.loopUntilClosed(async () => {
     const sdk = await client.client();
-    for await (const leader of sdk.election(election).observe()) {
+    const leaders = await sdk.election(election).observe({ timeoutMs: Number.POSITIVE_INFINITY });
+    for (const observer of observers) observer.onObserverStarted?.(record);
+    for await (const leader of leaders) {
       const { fence, gap, session } = leader ?? { fence: 0, gap: false, session: null };
       const observed = leader === null ? null : { fence, session, value: leader.text() };
       for (const observer of observers) observer.onLeaderObserved?.(record, observed, gap);
+      if (random.chance(reopenShare)) return;
     }
   });
 }

@@ -36,6 +36,7 @@ import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
 import { closeClients, runUntilSettled } from './settling.ts';
 import { StaleLeader } from './stale-leader.ts';
+import { Tasks } from './tasks.ts';
 import { Upgrades } from './upgrades.ts';
 import { Workload } from './workload.ts';
 
@@ -62,6 +63,7 @@ export class MemberRun {
   readonly #checkers: Checkers;
   readonly #calls: Calls;
   readonly #holders: Holders;
+  readonly #tasks: Tasks;
   readonly #lockAdmin: LockAdmin;
   readonly #adapters: AdapterSimulation;
   readonly #workload: Workload;
@@ -118,6 +120,7 @@ export class MemberRun {
       calls: this.#calls,
       observers: this.#observers,
     });
+    this.#tasks = new Tasks(random.fork('task steps'), this.#observers);
     this.#lockAdmin = new LockAdmin({ clients, random: random.fork('admin'), calls: this.#calls, history });
     this.#adapters = new AdapterSimulation(random.fork('adapters'), {
       clusterId,
@@ -139,6 +142,7 @@ export class MemberRun {
       calls: this.#calls,
       adapters: this.#adapters,
       holders: this.#holders,
+      tasks: this.#tasks,
       lockAdmin: this.#lockAdmin,
       replace: (client) => this.#replace(client),
     });
@@ -462,7 +466,7 @@ export class MemberRun {
       repair: this.#repair?.counts ?? {},
       lasting: this.#lastingCounts,
       divergence: this.#divergence.counts,
-      load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
+      load: sumCounts([this.#calls, this.#holders, this.#tasks, this.#lockAdmin, this.#workload]),
       seen: {
         ...this.#checkers.counts,
         ...sumCounts(this.#endedClients),

@@ -90,6 +90,8 @@ export interface ClientSettings {
   /** Fraction of operations that acquire a lock, permit or leadership. */
   readonly intentShare: number;
   readonly intentKinds: readonly IntentKind[];
+  /** Fraction of those operations that pass a function to `withLock`, `once` or `cron` instead. */
+  readonly taskShare: number;
   /** Probability of acquiring a nested hold. Locks and permits add it to a base probability of 0.25. */
   readonly nestedShare: number;
   /** Probability that the holder of a single lock upgrades or downgrades it. */
@@ -273,6 +275,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       keys: random.pick([1, 3, 8]),
       locks: random.pick([1, 2, 2]),
       ...intentSettings(random.fork('intents')),
+      taskShare: new Random(seed).fork('tasks').pick([0, 0, 0, 0.3, 0.9]),
       displaceShare: random.fork('displacements').pick([0, 0, 0.2, 0.6]),
       ttlsMs: random.pick([[1_000], [1_000, 2_000], [1_500, 5_000]]),
       defaultTtlShare: defaultTtl === null ? 0 : 0.7,

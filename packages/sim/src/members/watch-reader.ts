@@ -23,6 +23,8 @@ const progressMs = 300;
 const maxBacklog = 100;
 /** Fraction of batches after which the application closes the watch and resumes it. */
 const reopenShare = 0.01;
+/** Fraction of watches that start from "now" instead. */
+const fromNowShare = 0.3;
 /** Fraction of batches after which it requests a progress notification for a nearby revision. */
 const progressRequestShare = 0.1;
 const maxAhead = 5;
@@ -56,6 +58,8 @@ export class WatchReader {
   #items: Item[] = [];
   #hasState: boolean;
   #isFinishing = false;
+  /** Whether a watch from "now" has yet to show where it began. On a lagging member, that is before `record.next`. */
+  #mayBeginEarlier = false;
 
   constructor(client: ClientProcess, settings: WatchSettings, random: Random, watches: WatchChecker) {
     this.#client = client;
@@ -77,9 +81,14 @@ export class WatchReader {
     const client = await this.#client.client();
     const { maxBufferedBytes, maxProcessingMs, onCompacted, selectors } = this.#settings;
     const from = this.#hasState ? ({ from: this.record.next } as const) : ({ initial: 'snapshot' } as const);
+    const isFromNow = this.#random.chance(fromNowShare);
     try {
-      const options = { ...from, maxBufferedBytes, onCompacted, progressMs, previous: true };
-      const watcher = client.watch(selectors, options);
+      const options = { ...(!isFromNow && from), maxBufferedBytes, onCompacted, progressMs, previous: true };
+      const watcher = await client.watch(selectors, { ...options, timeoutMs: Number.POSITIVE_INFINITY });
+      if (isFromNow) {
+        this.#watches.onWatchStarted(this.record);
+        this.#mayBeginEarlier = true;
+      }
       for await (const batch of watcher) {
         this.#handleBatch(batch);
         if (this.#random.chance(progressRequestShare))
@@ -97,6 +106,8 @@ export class WatchReader {
 
   #handleBatch(batch: WatchBatch): void {
     const { record } = this;
+    if (this.#mayBeginEarlier) record.next = Math.min(record.next, batch.revision + (batch.type === 'events' ? 0 : 1));
+    this.#mayBeginEarlier = false;
     switch (batch.type) {
       case 'events': {
         const { author, events, revision } = batch;

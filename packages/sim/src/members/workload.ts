@@ -13,6 +13,7 @@ import type { LockEntry } from './lock-history.ts';
 import type { CallResult, MemberObserver } from './observer.ts';
 import type { AppliedCommand, Oracle } from './oracle.ts';
 import type { ClientSettings } from './settings.ts';
+import type { Tasks } from './tasks.ts';
 
 const meanElectionPauseDelayMs = 150;
 
@@ -32,6 +33,7 @@ interface World {
   readonly calls: Calls;
   readonly adapters: AdapterSimulation;
   readonly holders: Holders;
+  readonly tasks: Tasks;
   readonly lockAdmin: LockAdmin;
   /** Kills the client and starts a new one. */
   readonly replace: (client: ClientProcess) => void;
@@ -111,7 +113,7 @@ export class Workload implements MemberObserver {
 
   async #runOperation(client: ClientProcess): Promise<unknown> {
     const { burstShare, compactShare, adminShare, intentShare } = this.#world.settings;
-    const { holders, lockAdmin, random } = this.#world;
+    const { lockAdmin, random } = this.#world;
     let roll = random.next();
     const isChosen = (share: number): boolean => {
       roll -= share;
@@ -120,8 +122,13 @@ export class Workload implements MemberObserver {
     if (isChosen(compactShare)) return this.#compact(client);
     if (isChosen(burstShare)) return this.#burst(client);
     if (isChosen(adminShare)) return lockAdmin.operate(client);
-    if (isChosen(intentShare)) return client.intents < maxIntents ? holders.hold(client) : this.#put(client);
+    if (isChosen(intentShare)) return client.intents < maxIntents ? this.#useLock(client) : this.#put(client);
     return this.#runKeyOperation(client);
+  }
+
+  async #useLock(client: ClientProcess): Promise<void> {
+    const { holders, random, settings, tasks } = this.#world;
+    return !client.isRestricted && random.chance(settings.taskShare) ? tasks.run(client) : holders.hold(client);
   }
 
   async #runKeyOperation(client: ClientProcess): Promise<unknown> {

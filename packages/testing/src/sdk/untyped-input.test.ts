@@ -64,7 +64,7 @@ for (const [call, message] of [
   [async () => once(client, 'job', untyped(undefined)), 'run must be a function, got undefined'],
   [
     async () => client.put('k', '', untyped({ ttlMs: 5_000 })),
-    'put has no TTL option: to let a key expire, pass a session or a lease',
+    'ttlMs must be omitted (to let a key expire, pass a session or a lease), got 5000',
   ],
   [async () => client.put('k', detachedBytes()), 'value must not have a detached buffer'],
   [async () => listKeyHistory(untyped({}), 'k'), 'client must be a client created by connect(), got an object'],

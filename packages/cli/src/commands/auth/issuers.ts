@@ -56,9 +56,9 @@ const set = command({
   async run(flags, name) {
     const { audience, bearerFile, keysCa: ca, keysFile: keys, keysUrl, signIn: signInScope, subjectClaim } = flags;
     const optional = given({ keys, keysUrl, ca, bearerFile, subjectClaim, signInScope });
-    await revokeAccess(flags, async ({ call, client }) => {
+    await revokeAccess(flags, async ({ call, client, write }) => {
       warnIfResembling('issuer', name, (await getAccessRules(client, call)).issuers);
-      await setIssuer(client, { name, issuer: flags.issuer, audience, rules: flags.rule, ...optional }, call);
+      await setIssuer(client, { name, issuer: flags.issuer, audience, rules: flags.rule, ...optional }, write);
       return { data: { issuer: name }, line: `issuer ${name} set`, lost: 'permissions', concerns: isOf(name) };
     });
   },
@@ -69,8 +69,8 @@ const remove = command({
   arguments: ['NAME'],
   flags: revocationFlags,
   async run(flags, name) {
-    await revokeAccess(flags, async ({ call, client }) => {
-      await deleteIssuer(client, name, call);
+    await revokeAccess(flags, async ({ client, write }) => {
+      await deleteIssuer(client, name, write);
       return { data: { issuer: name }, line: `issuer ${name} deleted`, lost: 'credentials', concerns: isOf(name) };
     });
   },

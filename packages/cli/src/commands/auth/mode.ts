@@ -57,7 +57,7 @@ function relax(mode: 'observe' | 'off', summary: string): Command {
     summary,
     flags: { reason, ...clientFlags },
     async run(flags) {
-      await withClient(flags, async ({ call, client }) => setAccessMode(client, mode, call));
+      await withClient(flags, async ({ client, write }) => setAccessMode(client, mode, write));
       report(flags, { mode }, `the mode is now ${mode}: clients without credentials can read and write everything`);
     },
   });
@@ -68,7 +68,7 @@ export const enforce: Command = command({
   flags: { yes, ...revocationFlags },
   async run(flags) {
     if (flags.json && !flags.yes) throw new UsageError('enforce --json requires --yes');
-    await revokeAccess(flags, async ({ call, client }) => {
+    await revokeAccess(flags, async ({ call, client, write }) => {
       const rules = await getAccessRules(client, call);
       if (!flags.json)
         printTable([
@@ -79,7 +79,7 @@ export const enforce: Command = command({
       if (!flags.yes && !(await confirm(question)))
         throw new UsageError('not confirmed, so nothing changed: answer yes or pass --yes');
       const changes = [{ type: 'modeSet', mode: 'enforce' }] as const;
-      const { succeeded } = await perform(client, { type: 'rulesSet', changes, ifIndex: rules.index }, call);
+      const { succeeded } = await perform(client, { type: 'rulesSet', changes, ifIndex: rules.index }, write);
       if (!succeeded) throw new Error('the access rules changed after they were listed: run the command again');
       // Host administrators may hold any lock, but the rules do not list them.
       const concerns = (owner: string): boolean => !owner.startsWith('host/');

@@ -31,9 +31,9 @@ const set = command({
   flags: { role: required(repeatable(text('ROLE', 'a role of the principal'))), ...revocationFlags },
   async run(flags, name) {
     const roles = flags.role;
-    await revokeAccess(flags, async ({ call, client }) => {
+    await revokeAccess(flags, async ({ call, client, write }) => {
       const { principals } = await getAccessRules(client, call);
-      await setPrincipal(client, name, roles, call);
+      await setPrincipal(client, name, roles, write);
       warnIfResembling('principal', name, principals);
       const line = `the roles of ${name} are now ${roles.join(', ')}`;
       return { data: { principal: name, roles }, line, lost: 'permissions', concerns: (owner) => owner === name };
@@ -50,7 +50,7 @@ function lockOut(summary: string, change: typeof blockPrincipal, outcome: string
     flags: revocationFlags,
     async run(flags, name) {
       await revokeAccess(flags, async (connection) => {
-        await change(connection.client, name, connection.call);
+        await change(connection.client, name, connection.write);
         if (name.includes('/')) await checkPrincipal(connection, name);
         const line = `${name} ${outcome}`;
         return { data: { principal: name }, line, lost: 'credentials', concerns: (owner) => isSame(owner, name) };
@@ -64,11 +64,11 @@ const unblock = command({
   arguments: ['NAME'],
   flags: { reason, ...clientFlags },
   async run(flags, name) {
-    const found = await withClient(flags, async ({ call, client }) => {
+    const found = await withClient(flags, async ({ call, client, write }) => {
       const all = (await getAccessRules(client, call)).blocked;
       const blocked = all.filter((other) => isSame(other, name));
       // The cluster refuses an unknown principal or issuer.
-      for (const each of new Set([name, ...blocked])) await unblockPrincipal(client, each, call);
+      for (const each of new Set([name, ...blocked])) await unblockPrincipal(client, each, write);
       if (blocked.length === 0) warnIfUnknown('blocked principal', name, all);
       return blocked;
     });

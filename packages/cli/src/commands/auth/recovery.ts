@@ -1,7 +1,7 @@
 import { ConclaveError } from '@conclave/client';
 import { listQuotas, setQuota } from '@conclave/client/admin';
 import { type AccessRules, getAccessRules, perform } from '@conclave/client/internal';
-import { type Connection, withClient } from '../../client.ts';
+import { type WriteConnection, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { required, toggle, type ValuesOf } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
@@ -30,7 +30,7 @@ export const recover: Command = command({
 
 async function regainAccess(
   flags: ValuesOf<typeof recoveryFlags>,
-  connection: Connection,
+  connection: WriteConnection,
   principal: string,
 ): Promise<void> {
   const { call, client } = connection;
@@ -64,17 +64,17 @@ function checkName(rules: AccessRules, principal: string): void {
 }
 
 /** The new token would be useless under a connection quota of 0, whether its principal's or the default. */
-async function allowConnections({ call, client }: Connection, principal: string): Promise<void> {
+async function allowConnections({ call, client, write }: WriteConnection, principal: string): Promise<void> {
   const { principals } = await listQuotas(client, { ...call, principal });
   if (!principals.some(({ limit, resource }) => resource === 'connections' && limit === 0)) return;
-  await setQuota(client, { principal, connections: minConnections }, call);
+  await setQuota(client, { principal, connections: minConnections }, write);
   printError(
     `raised the connections quota of ${principal} from 0 to ${minConnections}: review \`conclave quota list\``,
   );
 }
 
 /** Repeats until a read finds no admin, because an intruder may add credentials meanwhile. Returns those rules. */
-async function revokeAdmins({ call, client }: Connection): Promise<AccessRules> {
+async function revokeAdmins({ call, client, write }: WriteConnection): Promise<AccessRules> {
   for (let round = 0; round < maxRounds; round++) {
     const rules = await getAccessRules(client, call);
     if (describeAdminCredentials(rules).length === 0) return rules;
@@ -82,13 +82,13 @@ async function revokeAdmins({ call, client }: Connection): Promise<AccessRules> 
       .slice(0, maxDeletionsPerRound)
       .map((name) => ({ type: 'principalDelete', name }) as const);
     try {
-      if (changes.length > 0) await perform(client, { type: 'rulesSet', changes, ifIndex: null }, call);
+      if (changes.length > 0) await perform(client, { type: 'rulesSet', changes, ifIndex: null }, write);
       for (const issuer of rules.issuers) {
         const kept = issuer.rules.filter(({ roles }) => !includesAdmin(rules, roles));
         if (kept.length === issuer.rules.length) continue;
         // Not `setIssuer`: an intruder could store an issuer that its stricter checks reject.
         const change = { type: 'issuerSet', issuer: { ...issuer, rules: kept } } as const;
-        await perform(client, { type: 'rulesSet', changes: [change], ifIndex: null }, call);
+        await perform(client, { type: 'rulesSet', changes: [change], ifIndex: null }, write);
       }
     } catch (error) {
       if (!ConclaveError.is(error, 'NOT_FOUND')) throw error;

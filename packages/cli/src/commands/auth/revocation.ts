@@ -12,7 +12,15 @@ import {
   whoami,
 } from '@conclave/client/admin';
 import { type AccessRules, compileGrants, getAccessRules, perform } from '@conclave/client/internal';
-import { type ClientFlags, type Connection, clientFlags, isAccessError, reason, withClient } from '../../client.ts';
+import {
+  type ClientFlags,
+  type Connection,
+  clientFlags,
+  isAccessError,
+  reason,
+  type WriteConnection,
+  withClient,
+} from '../../client.ts';
 import { type FlagTable, toggle } from '../../command-line/flag.ts';
 import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../../output.ts';
 
@@ -53,12 +61,16 @@ export const revocationFlags: FlagTable<RevocationFlags> = {
 /** Connects and applies a change. Prints its result, followed by the lock requests that it affects. */
 export async function revokeAccess(
   flags: RevocationFlags,
-  change: (connection: Connection) => Promise<Revocation>,
+  change: (connection: WriteConnection) => Promise<Revocation>,
 ): Promise<void> {
   await withClient(flags, async (connection) => reportRevocation(flags, connection, await change(connection)));
 }
 
-async function reportRevocation(flags: RevocationFlags, connection: Connection, revocation: Revocation): Promise<void> {
+async function reportRevocation(
+  flags: RevocationFlags,
+  connection: WriteConnection,
+  revocation: Revocation,
+): Promise<void> {
   const ended = flags.now;
   if (!flags.json) printLine(revocation.line);
   const requests = await findAffected(connection, revocation).catch((error: unknown) => {
@@ -129,7 +141,7 @@ async function requestsOf({ call, client }: Connection, lock: LockListing): Prom
 
 /** Revokes sessions before holds, so that a freed lock does not pass to another affected request. */
 async function end(
-  { call, client }: Connection,
+  { call, client, write }: WriteConnection,
   { concerns, lost }: Revocation,
   requests: readonly LockRequest[],
 ): Promise<void> {
@@ -140,10 +152,10 @@ async function end(
       if (isSession && owner !== null && concerns(owner, [])) sessions.add(id);
     }
   }
-  for (const session of sessions) await revokeLease(client, session, call);
+  for (const session of sessions) await revokeLease(client, session, write);
   for (const { fence, kind, nameBytes, sequence, session } of requests) {
     if (fence === null) continue;
-    const options = { ...call, kind, holder: { session, sequence }, now: true };
+    const options = { ...write, kind, holder: { session, sequence }, now: true };
     if ((await revokeLock(client, nameBytes, { ...options, fence })).revoked) continue;
     // A downgrade changes the fence and needs no permission. It cannot be repeated, because an upgrade needs one.
     const { request } = await perform(client, { type: 'lockRequest', session, sequence }, call);

@@ -41,13 +41,13 @@ const set = command({
       if (scope !== undefined) warnIfOutsideNamespace(`the grant '${grant}'`, (prefix) => scope.startsWith(prefix));
     }
     await revokeAccess(flags, async (connection) => {
-      const { call, client } = connection;
+      const { call, client, write } = connection;
       warnIfResembling('role', name, (await getAccessRules(client, call)).roles);
       for (const grant of grants) {
         const prefix = /^\s*keys\s+\S+\s+(\S+\/)\s*$/.exec(grant)?.[1];
         if (prefix !== undefined) await checkPrefix(connection, prefix, true);
       }
-      await setRole(client, name, grants, call);
+      await setRole(client, name, grants, write);
       const concerns = (_owner: string, roles: readonly string[]): boolean => roles.includes(name);
       return { data: { role: name, grants }, line: `role ${name} set`, lost: 'permissions', concerns };
     });
@@ -59,7 +59,7 @@ const remove = command({
   arguments: ['NAME'],
   flags: { reason, ...clientFlags },
   async run(flags, name) {
-    await withClient(flags, async ({ call, client }) => deleteRole(client, name, call));
+    await withClient(flags, async ({ client, write }) => deleteRole(client, name, write));
     report(flags, { role: name }, `role ${name} deleted`);
   },
 });

@@ -2,7 +2,14 @@ import { stat } from 'node:fs/promises';
 import { createToken, revokeToken } from '@conclave/client/admin';
 import { getAccessRules } from '@conclave/client/internal';
 import { type OutputFile, openOutputFile } from '@conclave/trust/files';
-import { type ClientFlags, type Connection, clientFlags, reason, withClient } from '../../client.ts';
+import {
+  type ClientFlags,
+  type Connection,
+  clientFlags,
+  reason,
+  type WriteConnection,
+  withClient,
+} from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, type FlagTable, repeatable, text, withDefault } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
@@ -63,9 +70,9 @@ const revoke = command({
   arguments: ['ID'],
   flags: revocationFlags,
   async run(flags, id) {
-    await revokeAccess(flags, async ({ call, client }) => {
+    await revokeAccess(flags, async ({ call, client, write }) => {
       const principal = (await getAccessRules(client, call)).tokens.find((each) => each.id === id)?.principal;
-      await revokeToken(client, id, call);
+      await revokeToken(client, id, write);
       const line = `token ${id} of ${principal} revoked`;
       return { data: { id, principal }, line, lost: 'credentials', concerns: (owner) => owner === principal };
     });
@@ -108,13 +115,13 @@ export async function openTokenFile(path: string | undefined): Promise<OutputFil
 /** Creates a token and writes it to `file` or standard output. Returns the fields to print under `--json`. */
 export async function issueToken(
   flags: TokenFlags,
-  { call, client }: Connection,
+  { client, write }: WriteConnection,
   principal: string,
   roles: Roles,
   file: OutputFile | null,
 ): Promise<object> {
   const { note = '', ttlMs } = flags;
-  const { expiresAt, id, token: secret } = await createToken(client, principal, { ttlMs, note, ...roles, ...call });
+  const { expiresAt, id, token: secret } = await createToken(client, principal, { ttlMs, note, ...roles, ...write });
   await file?.write(Buffer.from(`${secret}\n`));
   await file?.commit();
   if (!flags.json) {

@@ -1,7 +1,7 @@
 import { unwrap } from '@conclave/client/internal';
 import { type DocumentChange, inspectRelease, type ReleaseStatus, setConfigs } from '@conclave/config';
 import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
-import { type Connection, reason } from '../../client.ts';
+import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
 import { exitCode, NegativeResult } from '../../exit.ts';
@@ -65,7 +65,7 @@ interface Proposal {
   readonly revision: number;
 }
 
-async function carryOut({ call, client }: Connection, changes: readonly Change[]): Promise<Proposal[]> {
+async function carryOut({ client, write }: WriteConnection, changes: readonly Change[]): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
   const last: DocumentChange[] = [];
   for (const { name, policy, stored, value } of changes) {
@@ -77,10 +77,10 @@ async function carryOut({ call, client }: Connection, changes: readonly Change[]
       last.push({ name, text: value.text, ifRevision: revisions.text });
     if (then.length === 0) continue;
     const request = { if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then };
-    if (!(await unwrap(client).root.txn(request, call)).ok) throw outdated(name);
+    if (!(await unwrap(client).root.txn(request, write)).ok) throw outdated(name);
   }
   if (last.length === 0) return proposals;
-  const result = await setConfigs(client, last, call);
+  const result = await setConfigs(client, last, write);
   if (!result.ok) throw outdated('a document');
   return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
 }

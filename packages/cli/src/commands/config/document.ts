@@ -4,7 +4,7 @@ import { ConclaveError, type Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { documentKey, findRepeatedField, suggestName, unwrap } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
-import { type ClientFlags, type Connection, clientFlags, withClient } from '../../client.ts';
+import { type ClientFlags, type Connection, clientFlags, type WriteConnection, withClient } from '../../client.ts';
 import type { FlagTable } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type NamespaceFlags, namespace } from '../../namespace.ts';
@@ -19,7 +19,10 @@ export interface DocumentFlags extends ClientFlags {
 export const documentFlags: FlagTable<DocumentFlags> = { namespace, ...clientFlags };
 
 /** Like `withClient`, but adds a hint to a refusal that a forgotten namespace would explain. */
-export async function withDocuments<T>(flags: DocumentFlags, work: (connection: Connection) => Promise<T>): Promise<T> {
+export async function withDocuments<T>(
+  flags: DocumentFlags,
+  work: (connection: WriteConnection) => Promise<T>,
+): Promise<T> {
   return withClient(flags, async (connection) =>
     work(connection).catch(async (error: unknown) => {
       if (flags.namespace || !ConclaveError.is(error, 'PERMISSION_DENIED')) throw error;
@@ -34,7 +37,7 @@ export async function withDocuments<T>(flags: DocumentFlags, work: (connection: 
 export async function withDocument<T>(
   flags: DocumentFlags,
   name: string,
-  work: (connection: Connection) => Promise<T>,
+  work: (connection: WriteConnection) => Promise<T>,
 ): Promise<T> {
   return withDocuments(flags, async (connection) => {
     await checkStoredName(flags, connection, name, (rest) => configKeys.document + rest);

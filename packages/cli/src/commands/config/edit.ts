@@ -14,7 +14,7 @@ import { isWindows } from '../../platform.ts';
 import { forwardSignals } from '../../signals.ts';
 import { formatChanges } from './differences.ts';
 import { documentFlags, formatCommand, parseJson, withDocument } from './document.ts';
-import { force, reportWrite, write } from './values.ts';
+import { force, reportWrite, writeDocument } from './values.ts';
 
 export const edit: Command = command({
   summary: 'Change the document in an editor, and then act like `config set`.',
@@ -36,7 +36,7 @@ export const edit: Command = command({
       printError(`editing ${name} in ${file}`);
       const written = await editUntilSaved(file, base, async (text) => {
         if (!flags.yes) await confirmChanges(base, text);
-        return write(flags, connection, { name, text, ifRevision });
+        return writeDocument(flags, connection, { name, text, ifRevision });
       }).catch((error: unknown) => {
         const retry = formatCommand(flags, 'set', name, '-', '--if-revision', ifRevision);
         printError(`your edit is kept. To try again: ${retry} < ${quoteForShell(file)}`);

@@ -135,10 +135,10 @@ async function changePolicy(
     return Object.keys(changed).length === 0 ? null : changed;
   };
   return withDocument(flags, name, async (connection) => {
-    const { call, client } = connection;
+    const { call, client, write } = connection;
     const stored = await inspectConfig(client, name, call);
     await checkPolicyNames(connection, name, stored, changeOrRemove(stored.policy) ?? {});
-    const result = await updatePolicy(client, name, changeOrRemove, call);
+    const result = await updatePolicy(client, name, changeOrRemove, write);
     if (stored.text === null && result.policy !== null) warnOnce(`${name} has a policy now, but no document yet`);
     return result;
   });

@@ -35,7 +35,7 @@ export async function followRelease({ client }: Connection, name: string, revisi
   if (ended !== null) return ended;
   const options = { from: revision + 1, keysOnly: true, progressMs } as const;
   let nextReadMs = 0;
-  for await (const batch of unwrap(client).root.watch(releaseKey(keyOf(client, name)), options)) {
+  for await (const batch of await unwrap(client).root.watch(releaseKey(keyOf(client, name)), options)) {
     const startedMs = performance.now();
     if (batch.type === 'progress' && startedMs < nextReadMs) continue;
     const status = await check(batch.revision);

@@ -65,7 +65,7 @@ export const approve: Command = command({
   async run(flags, name) {
     const result = await withDocument(flags, name, async (connection) => {
       const ifRevision = flags.ifRevision ?? (await askApprover(flags, connection, name));
-      return approveRelease(connection.client, name, { ...connection.call, ifRevision });
+      return approveRelease(connection.client, name, { ...connection.write, ifRevision });
     });
     if (!result.ok) {
       const review = formatCommand(flags, 'status', name);

@@ -22,8 +22,8 @@ export const roles: Command = command({
   },
   async run(flags) {
     const { namespace = '', rolePrefix: name } = flags;
-    const names = await withClient(flags, async ({ call, client }) =>
-      setNamespaceRoles(client, namespace, { ...call, name }),
+    const names = await withClient(flags, async ({ client, write }) =>
+      setNamespaceRoles(client, namespace, { ...write, name }),
     );
     const { app, editor, reviewer } = names;
     const all = `${app === null ? '' : `${app}, `}${editor} and ${reviewer}`;

@@ -28,7 +28,7 @@ export const rollback: Command = command({
     const { to } = flags;
     if (flags.force && to === undefined) throw new UsageError('--force requires --to N');
     await withDocument(flags, name, async (connection) => {
-      const options = { ...connection.call, ...given({ to }), force: flags.force };
+      const options = { ...connection.write, ...given({ to }), force: flags.force };
       const result = await rollbackConfig(connection.client, name, options).catch(async (error: unknown) => {
         if (to !== undefined || !ConclaveError.is(error, 'NOT_FOUND')) throw error;
         const undo = await formatUndo(flags, connection, name);

@@ -32,7 +32,7 @@ import { printError, report, warnOnce } from '../../output.ts';
 import { fileOf } from './directory.ts';
 import { type DocumentFlags, documentFlags, notFound, parseJson, withDocument } from './document.ts';
 import { documentsPrefix } from './listing.ts';
-import { force, reportWrite, write } from './values.ts';
+import { force, reportWrite, writeDocument } from './values.ts';
 
 const editFlags = {
   dir: {
@@ -98,7 +98,7 @@ export async function storeSchemaAndEncrypt(
   name: string,
   schema: Schema,
 ): Promise<{ readonly revision: number }> {
-  return withDocument(flags, name, async ({ call, client }) => {
+  return withDocument(flags, name, async ({ call, client, write }) => {
     const stored = await inspectConfig(client, name, call);
     const { key, policy, revisions } = stored;
     if (stored.text === null) throw notFound(flags, name);
@@ -114,7 +114,7 @@ export async function storeSchemaAndEncrypt(
       { put: key, value },
     ];
     const conditions = [...recordsUnchanged(stored), isAt(key, revisions.text)];
-    const { ok, revision } = await unwrap(client).root.txn({ if: conditions, then }, call);
+    const { ok, revision } = await unwrap(client).root.txn({ if: conditions, then }, write);
     if (!ok) throw new NegativeResult(`${name} has just changed, so nothing was written: run the command again`);
     for (const path of exposed)
       warnOnce(`the history and backups still have ${path} in plain text: change that secret`);
@@ -157,7 +157,7 @@ async function editSecrets(
     const edited = await editMarked(stored);
     if (edited === stored.text) return report(flags, { revision: null, proposed: false }, 'no changes');
     return withDocument(flags, name, async (connection) => {
-      const written = await write(flags, connection, { name, text: edited, ifRevision: stored.revisions.text });
+      const written = await writeDocument(flags, connection, { name, text: edited, ifRevision: stored.revisions.text });
       await reportWrite(flags, connection, name, written);
     });
   }

@@ -14,7 +14,9 @@ export const switchOff: Command = command({
   arguments: ['NAME', 'FLAG'],
   flags: { reason, ...documentFlags },
   async run(flags, name, flag) {
-    const result = await withDocument(flags, name, async ({ call, client }) => switchOffFlag(client, name, flag, call));
+    const result = await withDocument(flags, name, async ({ client, write }) =>
+      switchOffFlag(client, name, flag, write),
+    );
     const line = result.changed
       ? `switched off ${flag} in ${name} at revision ${result.revision}`
       : `${flag} is already off in ${name}`;

@@ -2,7 +2,7 @@ import { buffer } from 'node:stream/consumers';
 import { documentKey } from '@conclave/client/internal';
 import { type DocumentChange, deleteConfig, inspectRelease, setConfigs } from '@conclave/config';
 import { differences, readVersions } from '@conclave/config/internal';
-import { type Connection, reason } from '../../client.ts';
+import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
@@ -48,7 +48,11 @@ export const set: Command = command({
         ? parseJson('the document', await buffer(process.stdin))
         : parseJson('the document', Buffer.from(source), hint);
     await withDocument(flags, name, async (connection) => {
-      const written = await write(flags, connection, { name, text, ...given({ ifRevision: flags.ifRevision }) });
+      const written = await writeDocument(flags, connection, {
+        name,
+        text,
+        ...given({ ifRevision: flags.ifRevision }),
+      });
       await reportWrite(flags, connection, name, written);
     });
   },
@@ -60,8 +64,8 @@ export const remove: Command = command({
   arguments: ['NAME'],
   flags: { reason, ...documentFlags },
   async run(flags, name) {
-    const { deleted, revision } = await withDocument(flags, name, async ({ call, client }) =>
-      deleteConfig(client, name, call),
+    const { deleted, revision } = await withDocument(flags, name, async ({ client, write }) =>
+      deleteConfig(client, name, write),
     );
     if (!deleted) throw notFound(flags, name);
     report(flags, { name, revision }, `deleted ${name} at revision ${revision}`);
@@ -75,12 +79,12 @@ interface Written {
 }
 
 /** Writes or proposes a value. */
-export async function write(
+export async function writeDocument(
   flags: { readonly force: boolean },
-  { call, client }: Connection,
+  { client, write }: WriteConnection,
   change: DocumentChange,
 ): Promise<Written> {
-  const result = await setConfigs(client, [change], { ...call, force: flags.force });
+  const result = await setConfigs(client, [change], { ...write, force: flags.force });
   if (result.ok) return { revision: result.revision, proposed: result.proposed.length > 0 };
   const cause = change.ifRevision === 0 ? 'it exists already' : `it is not at revision ${change.ifRevision}`;
   throw new NegativeResult(`${change.name} was not written: ${cause}`);

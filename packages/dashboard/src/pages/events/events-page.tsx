@@ -182,8 +182,8 @@ function useFeed(prefix: string, generation: number): Feed {
         const now = await client.list(range, { countOnly: true, consistency: 'local', signal: abort.signal });
         if (abort.signal.aborted) return;
         const from = backfill ? { from: Math.max(1, now.revision - backfillRevisions) } : {};
-        const options = { keysOnly: true, progressMs: 1_000, signal: abort.signal, ...from };
-        for await (const batch of client.watch(range, options)) handleBatch(batch);
+        const options = { keysOnly: true, progressMs: 1_000, timeoutMs: Infinity, signal: abort.signal, ...from };
+        for await (const batch of await client.watch(range, options)) handleBatch(batch);
       } catch (error) {
         if (abort.signal.aborted) return;
         // The history we need was compacted, so continue from the current revision.

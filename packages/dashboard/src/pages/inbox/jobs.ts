@@ -67,7 +67,7 @@ async function readJob({ key, modRevision: revision }: KeyEntry, signal: AbortSi
     // A result can take 64 KiB, and would stay in the cache.
     return job === null
       ? null
-      : { id, revision, job: { ...job, runs: job.runs.filter(({ state }) => state === 'failed') } };
+      : { id, revision, job: { ...job, runs: job.runs.filter(({ state }) => state !== 'done') } };
   } catch (error) {
     if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
     return { id, revision, job: null };

@@ -1,5 +1,5 @@
 import { assessJob, type Job } from '@conclave/client/internal';
-import type { JobOutcome } from '@conclave/client/jobs';
+import type { CronRun, JobOutcome } from '@conclave/client/jobs';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { SessionLink, sessionText } from '../../cluster/sessions.tsx';
@@ -131,11 +131,35 @@ function Runs({ runs }: Pick<Job, 'runs'>): JSX.Element {
         <Segments label="Runs" options={options} value={filter} onChange={setFilter} />
       )}
       <ol class="rows runs">
-        {(filter === 'all' ? runs : failed).map((run) => (
-          <Run key={run.fence} run={run} />
-        ))}
+        {(filter === 'all' ? runs : failed).map((run) =>
+          run.state === 'skipped' ? (
+            <Skipped key={run.firing.toISOString()} run={run} />
+          ) : (
+            <Run key={run.fence} run={run} />
+          ),
+        )}
       </ol>
     </>
+  );
+}
+
+function Skipped({ run: { firing, firstFiring } }: { readonly run: CronRun & { state: 'skipped' } }): JSX.Element {
+  return (
+    <li>
+      <span class="warn">
+        <Icon name="close" />
+      </span>
+      <div>
+        <DateTime timeMs={firstFiring.getTime()} />
+        {firing > firstFiring ? (
+          <>
+            {' '}
+            to <DateTime timeMs={firing.getTime()} />
+          </>
+        ) : null}{' '}
+        <span class="muted">skipped, because no instance could start in time</span>
+      </div>
+    </li>
   );
 }
 

@@ -75,7 +75,7 @@ const lastRun: JobColumn = {
   name: 'Last run',
   width: '132px',
   cell: ({ running, runs }) => {
-    const run = running ?? runs[0];
+    const run = latestRun({ running, runs });
     return run === undefined ? '–' : <Ago timeMs={run.startedAt.getTime()} />;
   },
 };
@@ -104,7 +104,7 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
     {
       name: 'Run by',
       class: 'wide-only',
-      cell: ({ running, runs }) => <Instance by={(running ?? runs[0])?.by ?? ''} />,
+      cell: (job) => <Instance by={latestRun(job)?.by ?? ''} />,
     },
     { ...lastRun, name: 'Started' },
   ],
@@ -181,6 +181,10 @@ function JobRow({ columns, id, index, isSelected }: JobRowProps): JSX.Element {
       ))}
     </tr>
   );
+}
+
+function latestRun({ running, runs }: Pick<Job, 'running' | 'runs'>): NonNullable<Job['running']> | undefined {
+  return running ?? runs.find(({ state }) => state !== 'skipped');
 }
 
 /** Draws one bar per run, oldest first. Failures are taller, so they stand out without color. */

@@ -42,13 +42,14 @@ export function useEntry(name: string | null): LiveEntry | undefined {
         setLive({ entry, author: batch.author, reason: batch.reason, time: batch.time });
       }
     };
-    const watcher = client.watch(parseKey(name), { initial: 'snapshot', onCompacted: 'resync' });
+    const abort = new AbortController();
+    const options = { initial: 'snapshot', onCompacted: 'resync', timeoutMs: Infinity, signal: abort.signal } as const;
     const follow = async (): Promise<void> => {
-      for await (const batch of watcher) handleBatch(batch);
+      for await (const batch of await client.watch(parseKey(name), options)) handleBatch(batch);
     };
     // If the permission is revoked, the page replaces this panel.
     follow().catch(() => {});
-    return () => void watcher.close();
+    return () => abort.abort();
   }, []);
   return live;
 }

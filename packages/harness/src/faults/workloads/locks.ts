@@ -155,7 +155,7 @@ class ElectionObserver {
   constructor(client: Client, scope: Scope) {
     this.#scope = scope;
     scope.spawn(async (signal) => {
-      for await (const leader of client.election(subject).observe({ signal })) {
+      for await (const leader of await client.election(subject).observe({ signal })) {
         if (leader !== null) this.#fences.push(leader.fence);
       }
     });

@@ -88,16 +88,21 @@ export class Elections implements MemberObserver {
     return this.#states.get(election)?.at(-1) ?? null;
   }
 
+  /** The observer must begin with a state that exists by now, or it would miss a change. */
+  onObserverStarted(record: LeaderRecord): void {
+    record.positions = this.#statesOf(record.lock).map((_, position) => position - 1);
+  }
+
   onLeaderObserved(record: LeaderRecord, leader: ElectionState, gap: boolean): void {
     this.counts.observed++;
     const states = this.#statesOf(record.lock);
     const matchesAt = (position: number): boolean =>
       position < states.length && isSame(states[position] ?? null, leader);
-    const [first] = record.positions;
+    const [first = 0] = record.positions;
     // After a gap, the observer may see its last state again.
-    const mayJump = first === undefined || gap || (leader === null && this.#isCompacted);
+    const mayJump = gap || (leader === null && this.#isCompacted);
     const candidates = mayJump
-      ? Array.from(states.keys()).slice(first ?? 0)
+      ? Array.from(states.keys()).slice(Math.max(0, first))
       : record.positions.map((position) => position + 1);
     const positions = candidates.filter(matchesAt);
     const describeAt = (position: number): string => `#${position} (${formatState(states[position] ?? null)})`;

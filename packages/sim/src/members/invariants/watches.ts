@@ -22,7 +22,7 @@ export class WatchChecker implements MemberObserver {
   /** The current value of each key. */
   readonly #current = new Map<string, string>();
   #compacted = 0;
-  readonly counts = { delivered: 0 };
+  readonly counts = { delivered: 0, watchesFromNow: 0 };
 
   constructor(keys: LinearizableKeys) {
     this.#keys = keys;
@@ -45,6 +45,12 @@ export class WatchChecker implements MemberObserver {
       else this.#current.set(key, value);
     }
     this.#history.push({ revision: events.revision, changes: reported, author: events.author });
+  }
+
+  /** A watch from "now" has resolved, so it must deliver every revision that no member has applied yet. */
+  onWatchStarted(watch: WatchRecord): void {
+    this.counts.watchesFromNow++;
+    watch.next = (this.#history.at(-1)?.revision ?? 0) + 1;
   }
 
   /** Checks the events and advances the watch. The etcd API reports no `author`. */

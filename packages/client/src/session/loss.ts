@@ -1,0 +1,41 @@
+// Why a session or a hold has ended, for programs and for people. docs/reference/errors.md lists the causes.
+import type { SessionEndCause } from '@conclave/protocol';
+
+type LossCause = SessionEndCause | 'released' | 'time-limit' | 'event-loop-blocked' | 'unreachable' | 'no-quorum';
+
+export interface Loss {
+  /** Completes a message such as "lock a is no longer held: …". */
+  readonly reason: string;
+  readonly details: { readonly cause: LossCause; readonly [name: string]: number | string };
+}
+
+export const released: Loss = { reason: 'released', details: { cause: 'released' } };
+export const revoked: Loss = { reason: 'revoked', details: { cause: 'revoked' } };
+
+export function timeLimitReached(maxHoldMs: number): Loss {
+  return { reason: `the work reached its maxHoldMs of ${maxHoldMs}`, details: { cause: 'time-limit', maxHoldMs } };
+}
+
+/** What the client has seen since the last renewal. */
+interface Evidence {
+  readonly ttlMs: number;
+  readonly blockedMs: number;
+  readonly lacksQuorum: boolean;
+  /** Time since the last frame from any member. */
+  readonly silentMs: number;
+  readonly isConnected: boolean;
+}
+
+/** Explains why no renewal arrived within the TTL. */
+export function explainExpiry({ blockedMs, isConnected, lacksQuorum, silentMs, ttlMs }: Evidence): Loss {
+  const late = `not renewed within its TTL of ${ttlMs} ms, because`;
+  // A blocked process hears nothing either, so this comes first. A shorter block leaves time for a keepalive.
+  if (blockedMs >= ttlMs / 2) {
+    const reason = `${late} the event loop was blocked for ${blockedMs} ms. If that is expected, use a longer TTL`;
+    return { reason, details: { cause: 'event-loop-blocked', blockedMs } };
+  }
+  // A member that responds but renews nothing lacks a quorum, even if it has not noticed that yet.
+  if (lacksQuorum || (isConnected && silentMs < ttlMs / 2))
+    return { reason: `${late} no quorum of members confirmed it`, details: { cause: 'no-quorum' } };
+  return { reason: `${late} no member was reachable`, details: { cause: 'unreachable' } };
+}

@@ -1,0 +1,90 @@
+import type { Bug } from '../bug.ts';
+
+/** Bugs that leave the cluster intact but mislead the application. See docs/reference/contract.md. */
+const planted: readonly Bug[] = [
+  {
+    name: 'watch-resolves-before-start',
+    what: 'watch() resolves before a member has created the watch',
+    seenIn: 'Conclave before 1.0',
+    edits: [
+      {
+        file: 'client/src/watch/watcher.ts',
+        find: '    await watcher.started(',
+        replace: "    if (options.initial === 'snapshot') await watcher.started(",
+      },
+    ],
+  },
+  {
+    name: 'observer-resolves-before-start',
+    what: 'observe() resolves before it has read the current leader',
+    seenIn: 'Conclave before 1.0',
+    edits: [
+      {
+        file: 'client/src/watch/watcher.ts',
+        find: '    await watcher.started(',
+        replace: "    if (options.initial !== 'snapshot') await watcher.started(",
+      },
+    ],
+  },
+  {
+    name: 'lost-lock-says-not-applied',
+    what: 'withLock() invites a retry after it has lost the lock during the work',
+    seenIn: 'Conclave before 1.0',
+    onlyWith: 'tasks',
+    edits: [
+      {
+        file: 'client/src/error.ts',
+        find: "(code === 'LOCK_LOST' ? 'unknown' : 'not-applied')",
+        replace: "'not-applied'",
+      },
+    ],
+  },
+  {
+    name: 'inner-error-says-not-applied',
+    what: 'withLock() passes on the outcome of a call within the work',
+    seenIn: 'Conclave before 1.0',
+    onlyWith: 'tasks',
+    edits: [
+      {
+        file: 'client/src/lock/work.ts',
+        find: 'throw withUnknownOutcome(error);',
+        replace: 'throw error ?? withUnknownOutcome(error);',
+      },
+    ],
+  },
+  {
+    name: 'canceled-job-says-not-applied',
+    what: 'once() invites a retry after a shutdown has interrupted the job',
+    seenIn: 'the contract: not-applied means that a retry is safe',
+    onlyWith: 'tasks',
+    edits: [
+      {
+        file: 'client/src/jobs/run.ts',
+        find: 'throw withUnknownOutcome(error);',
+        replace: 'throw error ?? withUnknownOutcome(error);',
+      },
+    ],
+  },
+  {
+    name: 'aborted-job-counts-as-done',
+    what: 'a job that returns early because of its signal is recorded as done',
+    seenIn: 'Conclave before 1.0',
+    onlyWith: 'tasks',
+    edits: [{ file: 'client/src/jobs/run.ts', find: '    scope.signal.throwIfAborted();\n', replace: '' }],
+  },
+  {
+    name: 'time-limit-frees-without-abort',
+    what: "maxHoldMs releases a job's lock without aborting its signal",
+    seenIn: "ShedLock's lockAtMostFor, which does not stop the task",
+    onlyWith: 'tasks',
+    edits: [
+      {
+        file: 'client/src/lock/work.ts',
+        find: 'held.abort(timeLimitReached(maxHoldMs));',
+        replace: "reject(new ConclaveError('LOCK_LOST', 'too slow', { cause: timeLimitReached(maxHoldMs) }));",
+      },
+    ],
+  },
+];
+
+export const contractBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));
