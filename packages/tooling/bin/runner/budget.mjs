@@ -1,6 +1,7 @@
 // Fills a time budget with slow tests: those that always run, those of the current change, and the others in turn.
 import { findAffectedTests, findRunNumber } from './current-change.mjs';
 import { estimateSeconds, wallSecondsOf } from './recorded-times.mjs';
+import { hasLowPriority } from './stages.mjs';
 import { alwaysRun } from './suites.mjs';
 
 /** The length of a turn, in recorded time. More tests make more turns, and never a longer one. */
@@ -53,7 +54,7 @@ export function selectWithinBudget(paths, secondsLeft) {
 
 /** A test that hangs must time out and fail before the end of the budget stops it. */
 function limitSecondsOf(path) {
-  return 3 * 60 + 3 * wallSecondsOf(path);
+  return (hasLowPriority(path) ? 10 : 4) * 60 + 3 * wallSecondsOf(path);
 }
 
 /** Keeps neighbors together, because they share work such as packing. A longer test gets a turn of its own. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { root } from '../repository.mjs';
-import { phaseOf, stageOf } from './stages.mjs';
+import { hasLowPriority, phaseOf, stageOf } from './stages.mjs';
 
 const file = join(root, 'packages/tooling/test-times.json');
 /** @type {Record<string, [wallSeconds: number, cpuSeconds: number]>} */
@@ -18,16 +18,24 @@ export function wallSecondsOf(path) {
   return (recorded[path] ?? assumed)[0];
 }
 
+function cpuSecondsOf(path) {
+  return (recorded[path] ?? assumed)[1];
+}
+
 /** Returns the time that the files take if they run together. */
 export function estimateSeconds(paths) {
   const phases = [...new Set(paths.map(phaseOf))].map((phase) => paths.filter((path) => phaseOf(path) === phase));
-  return sum(phases.map((files) => Math.max(sum(files.map(shareOf)), ...files.map(wallSecondsOf))));
+  return sum(phases.map((files) => Math.max(sum(files.map(shareOf)), ...files.map(lengthOf))));
+}
+
+/** A file with a low priority waits for the CPU as long as others run, so its wall time overstates its length. */
+function lengthOf(path) {
+  return hasLowPriority(path) ? Math.min(wallSecondsOf(path), 2 * cpuSecondsOf(path)) : wallSecondsOf(path);
 }
 
 /** Returns the seconds by which a file lengthens a run of many. */
 function shareOf(path) {
-  const [wallSeconds, cpuSeconds] = recorded[path] ?? assumed;
-  return Math.max(wallSeconds / concurrentJobs, cpuSeconds / busyCores);
+  return Math.max(lengthOf(path) / concurrentJobs, cpuSecondsOf(path) / busyCores);
 }
 
 /** @param {readonly import('./test-processes.mjs').Usage[]} usages */

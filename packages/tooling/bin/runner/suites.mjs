@@ -7,7 +7,7 @@ const publicPackages = ['cli', 'client', 'config', 'openfeature', 'react', 'test
 const sandbox = e2e('deploy/sandbox', 'deploy/debian-root');
 
 export const alwaysRun = {
-  simulator: 'packages/sim/src/run.slow.test.ts',
+  simulator: 'packages/sim/src/members/run.slow.test.ts',
   P1: 'packages/e2e/src/failures/kill-members.test.ts',
   P2: 'packages/e2e/src/failures/stopped-leader.test.ts',
   P3: 'packages/e2e/src/failures/paused-holder.test.ts',
