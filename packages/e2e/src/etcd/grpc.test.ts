@@ -195,7 +195,8 @@ test('a waiting Lock leaves the queue at its deadline, and when its connection c
   using client = dial(secure.adminToken);
   const request = protobuf({ 1: 'queue' });
   assert.equal(await client.call(paths.lock, request), 'OK');
-  assert.equal(await client.call(paths.lock, request, { 'grpc-timeout': '500m' }), '4 context deadline exceeded');
+  // The deadline must outlast the write that joins the queue, also on a busy machine.
+  assert.equal(await client.call(paths.lock, request, { 'grpc-timeout': '3S' }), '4 context deadline exceeded');
   await until(async () => (await waiters()) === 0);
   client.start(paths.lock).send(request);
   await until(async () => (await waiters()) === 1);

@@ -37,8 +37,9 @@ async function useFeatures(client: Client, pauses: boolean): Promise<object> {
   await client.put('config/limit', '2');
 
   await using lock = await client.lock('tour');
-  const waiting = client.lock('tour', { timeoutMs: 2_000.5 });
-  const waited = await waiting.catch((error: ConclaveError) => error.code);
+  // This wait needs a timer. On a slow machine, it can end before the cluster has said that the lock is busy.
+  await client.lock('tour', { timeoutMs: 20.5 }).catch(() => {});
+  const waited = await client.lock('tour', { timeoutMs: 0 }).catch((error: ConclaveError) => error.code);
   if (pauses) await nextValue(client, 'continue', (await client.put('paused', '')).revision);
   const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: 'guarded', value: 'yes' }] });
 

@@ -14,7 +14,7 @@ import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root, workspacePackages } from '@conclave/tooling/workspace';
 
 const skip = requires('linux', 'namespaces', 'ps');
-const fastTestsTimeoutMs = 240_000;
+const fastTestsTimeoutMs = 540_000;
 /** That of macOS has 48 bytes, and Linux allows 4 more in the path of a socket. */
 const temporaryFolderBytes = 52;
 

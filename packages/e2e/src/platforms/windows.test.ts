@@ -122,7 +122,7 @@ describe('on Windows', { skip: requires('wine', 'npm') }, () => {
     await conclave('put a b --ca .conclave/secure/certs/ca.crt --token-file .conclave/secure/admin.token');
   });
 
-  // Stand-ins replace pnpm and the bundle that it builds, because the native build tools do not run under Wine 8.
+  // Stand-ins replace pnpm and the bundle that it builds. Only the hosted workflow runs the real build on Windows.
   test('in a clone, npm start installs, builds and starts dev, and npm test names WSL', async () => {
     const manifests = ['package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml', 'packages/cli/package.json'];
     for (const path of [...manifests, 'packages/tooling/bin', 'packages/cli/bin'])

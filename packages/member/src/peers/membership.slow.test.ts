@@ -240,6 +240,8 @@ test('a removed member redirects its clients and causes no election', async (con
 test('a leader change is not broadcast to clients', async (context) => {
   const fixture = await Fixture.start(context, 3);
   await fixture.waitForConfiguration([1, 2, 3]);
+  // Members announce the founding of the cluster once.
+  await fixture.cluster.sleep(2_000);
   const leader = fixture.cluster.leader ?? 0;
   const clients = fixture.cluster.ids.map((id) => new RawClient(fixture.cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
