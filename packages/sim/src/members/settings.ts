@@ -226,8 +226,9 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     electionMs,
     distanceMs: random.fork('distance').pick([0, 0, 0, 0, 0, 1, 10, electionMs >= 400 ? 50 : 0]),
     keptLog: { entries: random.fork('log').pick([1, 20, 200, 65_536]), bytes: 67_108_864 },
-    leaseCheckpoints: checkpointSchedule(random.fork('checkpoints')),
     // The promises about lasting faults assume the limits of production.
+    leaseCheckpoints:
+      lasting === null ? checkpointSchedule(random.fork('checkpoints')) : defaultTuning.leaseCheckpoints,
     tuning: lasting === null ? { ...randomTuning(rare), ...(defaultTtl !== null && { defaultTtl }) } : defaultTuning,
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
     fullAtBytes:
