@@ -215,6 +215,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   const adapterShare = new Random(seed).fork('adapters').pick([0, 0, 0, 0.2, 0.7]);
   // The pools must still hold a list of all keys, and a few etcd calls of each client.
   const tinyBudgetBytes = (adapterShare === 0 ? 524_288 : 3_145_728) + 256 * maxValueBytes;
+  const distanceMs = random.fork('distance').pick([0, 0, 0, 0, 0, 1, 10, electionMs >= 400 ? 50 : 0]);
   return {
     members: founders,
     operator: {
@@ -224,11 +225,11 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     },
     heartbeatMs,
     electionMs,
-    distanceMs: random.fork('distance').pick([0, 0, 0, 0, 0, 1, 10, electionMs >= 400 ? 50 : 0]),
+    distanceMs,
     keptLog: { entries: random.fork('log').pick([1, 20, 200, 65_536]), bytes: 67_108_864 },
     // The promises about lasting faults assume the limits of production.
     leaseCheckpoints:
-      lasting === null ? checkpointSchedule(random.fork('checkpoints')) : defaultTuning.leaseCheckpoints,
+      lasting === null ? checkpointSchedule(random.fork('checkpoints'), distanceMs) : defaultTuning.leaseCheckpoints,
     tuning: lasting === null ? { ...randomTuning(rare), ...(defaultTtl !== null && { defaultTtl }) } : defaultTuning,
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
     fullAtBytes:
@@ -355,7 +356,12 @@ function intentSettings(
   };
 }
 
-function checkpointSchedule(random: Random): LeaseCheckpointSchedule {
-  const schedule = { aboveTtlMs: 1_000, everyMs: random.between(50, 500), quietAfterMs: random.pick([1_000, 60_000]) };
+/**
+ * The interval exceeds six round trips, as production's ten seconds do. A renewal that has cleared one checkpoint would
+ * otherwise meet the next, and never be confirmed.
+ */
+function checkpointSchedule(random: Random, distanceMs: number): LeaseCheckpointSchedule {
+  const everyMs = random.between(50, 500) + 12 * distanceMs;
+  const schedule = { aboveTtlMs: 1_000, everyMs, quietAfterMs: random.pick([1_000, 60_000]) };
   return random.chance(0.7) ? schedule : { ...schedule, aboveTtlMs: Number.POSITIVE_INFINITY };
 }
