@@ -9,6 +9,8 @@ export function configSettingsFor(seed: number, members: number | null, faultPha
   return {
     ...settings,
     fullAtBytes: null,
+    // All instances are one client, whose share of the pool must hold a watch of each on every document.
+    memoryBudgetBytes: Math.max(settings.memoryBudgetBytes, 2_097_152),
     lasting: null,
     mutatesState: false,
     // Heartbeats and lease checkpoints would otherwise be most of a run's events.
