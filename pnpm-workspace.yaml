@@ -43,6 +43,7 @@ catalog:
   etcd3: 1.1.2
   fast-check: 4.10.2
   github-slugger: 2.0.0
+  ioredis: 5.11.1
   jose: 6.3.0
   knip: 6.44.2
   linkedom: 0.18.15
@@ -63,6 +64,7 @@ catalog:
   publint: 0.3.25
   react: 19.3.1
   react-dom: 19.3.1
+  redlock: 5.0.0-beta.2
   reflect-metadata: 0.2.2
   rolldown: 1.4.0
   sorted-btree: 2.1.0

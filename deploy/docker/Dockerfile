@@ -20,10 +20,8 @@ COPY --from=build /packed /packed
 RUN tar -xzf /packed/conclave-cli-*.tgz --directory packages/cli --strip-components 1 --no-same-owner
 
 FROM $BASE_IMAGE
-# A larger young generation reduces garbage collection under load (docs/operations/running.md).
-ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=32
-# Without these, glibc keeps the buffers of a past flood, and they count against the memory limit.
-ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=262144
+# These make V8 collect garbage less often, and glibc return freed memory (docs/operations/running.md).
+ENV NODE_OPTIONS=--max-semi-space-size=32 MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=262144
 COPY --from=install /opt/conclave /opt/conclave
 # Any other user ID can use the volumes through group 0, which is the default group of an unknown user.
 RUN ln -s /opt/conclave/packages/cli/bin/conclave.js /usr/local/bin/conclave \

@@ -4,7 +4,7 @@ name: conclave
 x-member: &member
   image: ghcr.io/OWNER/REPOSITORY:1.0.0-rc.2
   restart: unless-stopped
-  stop_grace_period: 15s
+  stop_grace_period: 30s
   mem_limit: 1g
   read_only: true
   cap_drop: [ALL]

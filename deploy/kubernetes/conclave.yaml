@@ -219,7 +219,7 @@ spec:
               memory: 2Gi
             requests:
               cpu: 500m
-              memory: 512Mi
+              memory: 1Gi
           volumeMounts:
             - { name: data, mountPath: /data }
             # No subPath: such a mount does not receive a renewed certificate.

@@ -30,7 +30,7 @@ storage:
   size: 10Gi
   className: ''
 resources:
-  requests: { cpu: 500m, memory: 512Mi }
+  requests: { cpu: 500m, memory: 1Gi }
   limits: { memory: 2Gi }
 
 antiAffinity: required
@@ -74,5 +74,5 @@ backup:
     size: 50Gi
     className: ''
   resources:
-    requests: { cpu: 100m, memory: 512Mi }
+    requests: { cpu: 100m, memory: 1Gi }
     limits: { memory: 2Gi }

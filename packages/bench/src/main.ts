@@ -1,15 +1,18 @@
 // Entry point for `npm run bench` and `npm run bench:etcd`.
+
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
 import { formatContention, measureContention } from './benchmarks/contend.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
+import { formatLimits, measureLimits } from './benchmarks/fleet-limits.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
 import { formatPutCost, measurePutCost } from './benchmarks/put-cost.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
+import { formatSecurity, measureSecurity } from './benchmarks/security.ts';
 import { formatSoak, measureSoak } from './benchmarks/soak.ts';
 import { canSave, drawCharts, saveReport } from './charts.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
@@ -21,6 +24,8 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--directory DIR] [--json] [--save]
+       npm run bench -- fleet --limits [--clients N] [--minutes N] [--keys N] [--memory-mib N] [--directory DIR]
+       npm run bench -- security [--only TEXT] [--rounds N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
@@ -29,7 +34,7 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- put-cost --baseline DIR [--rounds N] [--seconds N] [--json]
        npm run bench -- etcd-api [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json]
        npm run bench -- kubernetes [--keys N] [--rounds N] [--etcd PATH] [--directory DIR] [--json]
-       npm run bench:etcd -- [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json] [--save]
+       npm run bench:etcd -- [--quick] [--only TEXT] [--rounds N] [--etcd PATH] [--directory DIR] [--json] [--save]
        npm run bench -- charts`;
 
 /** A git-ignored directory on the same disk as the working copy. */
@@ -70,14 +75,30 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
-  fleet: async ({ clients, directory, 'ttl-ms': ttl }) => {
-    const ttlMs = ttl === undefined ? null : parseInteger('ttl-ms', ttl, 1_000, 300_000);
+  fleet: async (values) => {
+    const { clients, directory } = values;
+    const ttlMs = parseOptionalInteger('ttl-ms', values['ttl-ms'], 1_000, 300_000);
+    if (values.limits) {
+      const row = {
+        clients: parseInteger('clients', clients ?? '3000', 12, 10_000),
+        keys: parseOptionalInteger('keys', values.keys, 1_000, 10_000_000),
+        memoryMiB: parseOptionalInteger('memory-mib', values['memory-mib'], 512, 65_536),
+      };
+      const minutes = parseInteger('minutes', values.minutes ?? '10', 1, 1_440);
+      return toOutcome(await measureLimits({ ...row, directory, progress, minutes, ttlMs }), formatLimits);
+    }
     const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
     return toOutcome(await measureFleet({ directory, progress, sizes, ttlMs }), formatFleet);
   },
+  security: async (values) => {
+    const { directory, only } = values;
+    const rounds = parseInteger('rounds', values.rounds ?? '5', 1, 1_000);
+    const seconds = parseSeconds(values.seconds ?? '0.5');
+    return toOutcome(await measureSecurity({ directory, progress, only, rounds, seconds }), formatSecurity);
+  },
   soak: async (values) => {
     const { directory } = values;
-    const minutes = parseInteger('minutes', values.minutes, 1, 10_080);
+    const minutes = parseInteger('minutes', values.minutes ?? '60', 1, 10_080);
     const rate = parseInteger('rate', values.rate, 5, 100_000);
     return toOutcome(await measureSoak({ directory, progress, minutes, rate }), formatSoak);
   },
@@ -121,11 +142,10 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const rounds = parseInteger('rounds', values.rounds ?? '3', 1, 100);
     return toOutcome(await measureKubernetes({ directory, progress, etcd, objects, rounds }), formatKubernetes);
   },
-  etcd: async ({ directory, etcd, only, quick }) => {
-    const comparison = await compareWithEtcd({ directory, progress, quick, only, etcd });
-    // Put the rows first in the JSON output.
-    const { rows, ...others } = comparison;
-    return { report: { rows, ...others }, text: formatComparison(comparison), isMet: rows.every(({ met }) => met) };
+  etcd: async (values) => {
+    const { directory, etcd, only, quick } = values;
+    const rounds = parseOptionalInteger('rounds', values.rounds, 1, 100);
+    return toOutcome(await compareWithEtcd({ directory, progress, quick, only, etcd, rounds }), formatComparison);
   },
 };
 
@@ -140,7 +160,8 @@ async function main(): Promise<number> {
     await drawCharts();
     return 0;
   }
-  if (values.save && !canSave(name)) throw new CannotRunError(`--save needs a benchmark that has a chart\n${usage}`);
+  if (values.save && (values.limits || !canSave(name)))
+    throw new CannotRunError(`--save needs a benchmark that has a chart\n${usage}`);
   const command = Object.hasOwn(commands, name) && positionals.length === 1 ? commands[name] : undefined;
   if (command === undefined) throw new CannotRunError(usage);
   const { isMet, report: results, text } = await command(values);
@@ -161,7 +182,9 @@ interface Flags {
     readonly connections?: string;
     readonly sessions: string;
     readonly clients?: string;
-    readonly minutes: string;
+    readonly minutes?: string;
+    readonly limits: boolean;
+    readonly 'memory-mib'?: string;
     readonly rate: string;
     readonly rounds?: string;
     readonly 'ttl-ms'?: string;
@@ -187,7 +210,9 @@ function parseFlags(): Flags {
         connections: { type: 'string' },
         sessions: { type: 'string', default: '10000' },
         clients: { type: 'string' },
-        minutes: { type: 'string', default: '60' },
+        minutes: { type: 'string' },
+        limits: { type: 'boolean', default: false },
+        'memory-mib': { type: 'string' },
         rate: { type: 'string', default: '2000' },
         rounds: { type: 'string' },
         'ttl-ms': { type: 'string' },
@@ -217,6 +242,10 @@ function parseInteger(flag: string, text: string, low: number, high: number): nu
   const number = Number(text);
   if (Number.isInteger(number) && number >= low && number <= high) return number;
   throw new CannotRunError(`--${flag} must be an integer from ${low} to ${high}, got ${text}\n${usage}`);
+}
+
+function parseOptionalInteger(flag: string, text: string | undefined, low: number, high: number): number | null {
+  return text === undefined ? null : parseInteger(flag, text, low, high);
 }
 
 try {

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { MemoryStorage } from '@openfeature/flagd-core';
 import type { Problem } from './review.ts';
 import { validate } from './validate.ts';
 import { Validator } from './validator.ts';
+import { ValidatorMemory } from './validator-memory.ts';
 
 const sale = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off' };
 const isStaff = { ends_with: [{ var: 'email' }, '@example.com'] };
@@ -80,9 +82,10 @@ const refused: Readonly<Record<string, readonly [document: unknown, path: string
     '/$evaluators/a/if/1',
     /one of \/flags\/sale\/variants/,
   ],
+  'a list of evaluators': [withRule({}, [isStaff]), '/$evaluators', /must be an object/],
   'a broken evaluator': [withRule({ if: [{ $ref: 'a' }, 'on'] }, { a: { in: [] } }), '/$evaluators/a/in', /fewer/],
   'an evaluator that flagd would change': [withRule({}, { a: { in: ['$$', 'SECRET'] } }), '/$evaluators/a', /\$\$/],
-  'a reference that flagd cannot find': [withRule({ if: [{ $ref: '"' }, 'on'] }, { '"': isStaff }), '', /be loaded/],
+  'a name that flagd would misread': [withRule({}, { 'a","b":"c': isStaff }), '/$evaluators/a","b":"c', /quotes/],
 };
 
 for (const [name, [document, path, message]] of Object.entries(refused)) {
@@ -94,8 +97,15 @@ for (const [name, [document, path, message]] of Object.entries(refused)) {
   });
 }
 
+test("flagd's parser never gets evaluators to insert", async (context) => {
+  const { mock } = context.mock.method(MemoryStorage.prototype, 'setConfigurations');
+  assert.equal(await check(accepted['a shared rule']), null);
+  assert.notEqual(mock.callCount(), 0);
+  for (const call of mock.calls) assert.doesNotMatch(call.arguments[0], /\$evaluators|\$ref/);
+});
+
 test('flagd works in the child process, which cannot generate code', async () => {
-  const validator = new Validator(512 * 2 ** 20);
+  const validator = new Validator(512 * 2 ** 20, new ValidatorMemory(() => 2 ** 30));
   after(() => validator.stop());
   const inChild = async (value: Uint8Array | null): Promise<Problem | null> =>
     validator.validate({ schema: 'flagd', value }, { client: 'test', isWanted: () => true });

@@ -31,12 +31,14 @@ export function validateFlags(value: unknown): Problem | null {
   const document = { value, path: '' };
   const evaluators = field(document, '$evaluators');
   try {
+    if (evaluators.value !== undefined && !isObject(evaluators.value))
+      throw new FlagError(evaluators, 'must be an object');
     for (const evaluator of children(evaluators)) checkEvaluator(evaluator);
     for (const flag of children(field(document, 'flags'))) checkFlag(flag, evaluators);
-    checkCost(value);
-    // The parser copies evaluators into the flags, and would report their problems at paths that do not exist.
-    parseStrictly({ flags: {}, $evaluators: evaluators.value });
-    parseStrictly(value);
+    const expanded = expand(value);
+    // Evaluators come first, because the paths of their copies do not exist in the stored document.
+    for (const evaluator of children(evaluators)) parseEvaluator(evaluator);
+    parseStrictly(expanded);
     return null;
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
@@ -44,16 +46,19 @@ export function validateFlags(value: unknown): Problem | null {
   }
 }
 
-function checkCost(document: unknown): void {
+function expand(document: unknown): unknown {
   try {
-    expandFlags(document);
+    return expandFlags(document);
   } catch (error) {
     throw new FlagError({ path: '' }, (error as Error).message);
   }
 }
 
+/** Applications may give the stored document to flagd itself, which inserts evaluators by replacing text. */
 function checkEvaluator(evaluator: Place): void {
-  // flagd-core inserts an evaluator with `String.replaceAll`, which gives these sequences a meaning.
+  if (JSON.stringify(evaluator.path) !== `"${evaluator.path}"`)
+    throw new FlagError(evaluator, 'must have a name without quotes, backslashes or control characters');
+  // flagd-core uses `String.replaceAll`, which gives these sequences a meaning.
   if (/\$[$&'`]/.test(JSON.stringify(evaluator.value)))
     throw new FlagError(evaluator, "must not contain $$, $&, $' or $`: move this rule into the flag");
   checkRule(evaluator, null);
@@ -142,7 +147,14 @@ interface ParserIssue {
   readonly params: { readonly allowedValues?: readonly string[] };
 }
 
-function parseStrictly(document: unknown): void {
+/** Parses an evaluator as the rule of a flag. */
+function parseEvaluator({ path, value }: Place): void {
+  const flag = { state: 'ENABLED', variants: { on: true }, defaultVariant: 'on', targeting: value };
+  parseStrictly({ flags: { flag } }, (parsedPath) => path + parsedPath.slice('/flags/flag/targeting'.length));
+}
+
+/** The document must have no `$evaluators`, because the parser inserts them by replacing text, without any bound. */
+function parseStrictly(document: unknown, toStoredPath = (parsedPath: string): string => parsedPath): void {
   // The parser only warns about a rule that it cannot load.
   const refuse = (): never => {
     throw new Error('unusable rule');
@@ -153,12 +165,15 @@ function parseStrictly(document: unknown): void {
     new MemoryStorage(logger, { disableDynamicCodeGeneration: true }).setConfigurations(text, true);
   } catch (error) {
     const list = /\[.*/s.exec((error as Error).message)?.[0];
-    if (list === undefined) throw new FlagError({ path: '' }, 'cannot be loaded by flagd');
+    if (list === undefined) throw new FlagError({ path: toStoredPath('') }, 'cannot be loaded by flagd');
     // Every alternative of the schema reports an issue. The deepest one belongs to the alternative that was meant.
     const depth = ({ instancePath }: ParserIssue): number => instancePath.split('/').length;
     const issue = (JSON.parse(list) as ParserIssue[]).reduce((a, b) => (depth(b) > depth(a) ? b : a));
     const allowed = issue.params.allowedValues?.join(', ');
-    throw new FlagError({ path: issue.instancePath }, allowed ? `must be one of ${allowed}` : issue.message);
+    throw new FlagError(
+      { path: toStoredPath(issue.instancePath) },
+      allowed ? `must be one of ${allowed}` : issue.message,
+    );
   }
 }
 

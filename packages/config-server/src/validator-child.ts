@@ -1,18 +1,41 @@
 // The child process of `Validator`. It sends one answer for each question.
+import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { describeChanges, summarizeChanges } from '@conclave/config/internal';
 import { validate } from './validate.ts';
-import type { Answer, Question } from './validator.ts';
+import type { Answer, Assignment, Question } from './validator.ts';
 
+/** A process can fill about 1 MiB per millisecond, so it exceeds its reservation by little. */
+const watchIntervalMs = 5;
+
+// The limit of the heap covers neither V8's compiler of regular expressions nor one huge string. While a schema keeps
+// this thread busy, only another one can notice those, or that the member was killed.
+const watchdog = new Worker(
+  `let timer;
+  require('node:worker_threads').parentPort.on('message', (maxResidentBytes) => {
+    if (maxResidentBytes === null) return clearInterval(timer);
+    timer = setInterval(() => {
+      if (process.ppid !== ${process.ppid}) process.kill(process.pid, 'SIGKILL');
+      if (process.memoryUsage.rss() > maxResidentBytes) process.kill(process.pid, 'SIGABRT');
+    }, ${watchIntervalMs});
+  });`,
+  { eval: true, execArgv: [] },
+);
+await once(watchdog, 'online');
+watchdog.unref();
 const startBytes = process.memoryUsage.rss();
-/** The limit of the heap does not cover V8's compiler of regular expressions, so the whole process has one too. */
-const maxResidentBytes = startBytes + Number(process.argv[2]) * 2 ** 20;
-// While a schema keeps this thread busy, only another one can notice that limit, or that the member was killed.
-const watchdog = `setInterval(() => {
-  if (process.ppid !== ${process.ppid}) process.kill(process.pid, 'SIGKILL');
-  if (process.memoryUsage.rss() > ${maxResidentBytes}) process.kill(process.pid, 'SIGABRT');
-}, 50)`;
-new Worker(watchdog, { eval: true, execArgv: [] }).unref();
+
+function limitResidentBytes(bytes: number | null): void {
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
+  watchdog.postMessage(bytes);
+}
+
+async function run({ question, reservedBytes }: Assignment): Promise<void> {
+  limitResidentBytes(process.memoryUsage.rss() + reservedBytes);
+  const result = await answer(question);
+  limitResidentBytes(null);
+  send(result);
+}
 
 async function answer(question: Question): Promise<Answer['result']> {
   if ('validation' in question) return validate(question.validation);
@@ -24,6 +47,6 @@ function send(result: Answer['result']): void {
   process.send?.({ result, grownBytes: process.memoryUsage.rss() - startBytes } satisfies Answer);
 }
 
-process.on('message', (question: Question) => void answer(question).then(send));
+process.on('message', (assignment: Assignment) => void run(assignment));
 // The time limit of the first validation starts with this message.
 send(null);

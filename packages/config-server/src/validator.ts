@@ -4,9 +4,10 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { FairQueue, type ReviewRequest } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
+import { memoryShortage, minReservationBytes, type ValidatorMemory } from './validator-memory.ts';
 import type { Comparison } from './webhooks/change-summary.ts';
 
-export const validatorLimits = {
+const validatorLimits = {
   /** Time for one validation. A value of 1 MiB takes about a second on a busy machine. */
   validationMs: 3_000,
   /** A client keeps its turn for this long, so that a write of many documents waits for a slow schema only once. */
@@ -31,8 +32,13 @@ const childProgram = isSource
   ? `import ${JSON.stringify(new URL('validator-child.ts', import.meta.url))};`
   : readFileSync(new URL('validator-child.js', import.meta.url));
 
-/** A message to the child. */
 export type Question = { readonly validation: Validation } | { readonly comparison: Comparison };
+/** A message to the child. */
+export interface Assignment {
+  readonly question: Question;
+  /** The resident memory that it may gain until it answers. */
+  readonly reservedBytes: number;
+}
 /** A message from the child. A validation results in its problem, and a comparison in its summary. */
 export interface Answer {
   readonly result: Problem | string | null;
@@ -60,6 +66,7 @@ export class Validator {
   /** The member's pool of reviews bounds it, and each webhook waits for at most one job. */
   readonly #queue = new FairQueue<Job>();
   readonly #heapMib: number;
+  readonly #memory: ValidatorMemory;
   #child: ChildProcess | null = null;
   #isBusy = false;
   /** How long the child has worked in the current turn. */
@@ -67,9 +74,10 @@ export class Validator {
   #grownBytes = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
-  constructor(memoryBudgetBytes: number) {
+  constructor(memoryBudgetBytes: number, memory: ValidatorMemory) {
     const { heapShare, maxHeapMib } = validatorLimits;
     this.#heapMib = Math.min(maxHeapMib, Math.floor((memoryBudgetBytes * heapShare) / 2 ** 20));
+    this.#memory = memory;
   }
 
   /** Implements `Validate`. */
@@ -92,7 +100,7 @@ export class Validator {
   async #work(): Promise<void> {
     this.#isBusy = true;
     clearTimeout(this.#idleTimer);
-    for (let job = this.#queue.takeOne(null); job !== null; job = this.#nextAfter(job)) {
+    for (let job = this.#queue.takeOne(); job !== null; job = this.#nextAfter(job)) {
       await this.#run(job).then(job.resolve, job.reject);
       // The review adds its next document meanwhile.
       await yieldToEventLoop();
@@ -108,28 +116,35 @@ export class Validator {
     for (const job of waiting) this.#queue.add(client, job);
     if (next !== undefined) return next;
     this.#spentMs = 0;
-    return this.#queue.takeOne(null);
+    return this.#queue.takeOne();
   }
 
   async #run({ isWanted, question }: Job): Promise<Answer['result']> {
-    const { startupMs, validationMs } = validatorLimits;
+    const { otherMib, validationMs } = validatorLimits;
     if (!isWanted()) throw new ProtocolError('UNAVAILABLE', 'the request has ended');
-    if (this.#child?.connected !== true) {
-      this.#child = spawnChild(this.#heapMib);
-      const started = await this.#nextAnswer(this.#child, startupMs);
-      if (typeof started === 'string')
-        throw new ProtocolError('UNAVAILABLE', `the validator did not start: ${started}`);
-    }
-    this.#child.send(question);
+    const child = this.#child?.connected === true ? this.#child : await this.#start();
+    const wantedBytes = Math.max(0, (this.#heapMib + otherMib) * 2 ** 20 - this.#grownBytes);
+    using reservation = this.#memory.reserve(wantedBytes);
+    child.send({ question, reservedBytes: reservation.bytes } satisfies Assignment);
     const startMs = performance.now();
-    const answer = await this.#nextAnswer(this.#child, validationMs);
+    const answer = await this.#nextAnswer(child, validationMs);
     this.#spentMs += performance.now() - startMs;
     if (typeof answer !== 'string') return answer.result;
-    // V8 aborts when its heap is full. Any other end is not the schema's fault.
+    // The child aborts when its heap or its reservation is full. Any other end is not the schema's fault.
     if (answer !== 'timeout' && answer !== 'SIGABRT')
       throw new ProtocolError('UNAVAILABLE', `the validator stopped: ${answer}`);
+    if (answer === 'SIGABRT' && reservation.bytes < wantedBytes) throw memoryShortage();
     const limit = answer === 'timeout' ? `${validationMs} ms` : `${this.#heapMib} MiB`;
     throw new ProtocolError('LIMIT_EXCEEDED', `checking the value against its schema takes more than ${limit}`);
+  }
+
+  async #start(): Promise<ChildProcess> {
+    using _reservation = this.#memory.reserve(minReservationBytes);
+    const child = spawnChild(this.#heapMib);
+    this.#child = child;
+    const started = await this.#nextAnswer(child, validatorLimits.startupMs);
+    if (typeof started === 'string') throw new ProtocolError('UNAVAILABLE', `the validator did not start: ${started}`);
+    return child;
   }
 
   /** Resolves with the child's message. If there is none, stops the child and resolves with the reason. */
@@ -172,8 +187,6 @@ function spawnChild(heapMib: number): ChildProcess {
     '--max-semi-space-size=4',
     '--disallow-code-generation-from-strings',
     '--input-type=module',
-    '-',
-    `${heapMib + validatorLimits.otherMib}`,
   ] as const;
   const child = spawn(program, args, {
     env: {},

@@ -27,8 +27,6 @@ export interface Liveness {
   readonly silenceMs: number;
 }
 
-/** Work that Node.js does for each stream outside the scheduler's tasks. */
-const streamCostMs = 0.02;
 const unlimited = 0xffff_ffff;
 
 const serverOptions: ServerOptions & Record<'streamResetBurst' | 'streamResetRate', number> = {
@@ -96,7 +94,6 @@ export class GrpcConnection {
       stream.on('error', ignore);
       // Sending GOAWAY closes this stream, and the client may then repeat the call.
       if (this.#lastStreamId !== null && (stream.id ?? 0) > this.#lastStreamId) return;
-      const startedMs = performance.now();
       const isOpen = !stream.closed && !stream.destroyed;
       const isHttp = isOpen && !isGrpc(headers);
       // With header compression, a hundred bytes can stand for half a megabyte.
@@ -106,8 +103,6 @@ export class GrpcConnection {
       const method = isOpen && !isHttp ? serveCall(connection, socket, stream, headers, rawHeaders) : null;
       // Only a new connection can present a renewed certificate.
       if (isHttp && hasCertificate) stream.on('close', () => stream.sentHeaders?.[':status'] === 401 && this.goAway());
-      // Node.js emits this event after the task that parsed the headers.
-      member.admission.throttle.charge(flow, 'input', streamCostMs + performance.now() - startedMs);
       if (isHttp || (stream.writableEnded && !stream.destroyed)) {
         refusals.add(etcdLimits.callOverheadBytes);
         stream.on('close', refusalClosed);

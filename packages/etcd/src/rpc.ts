@@ -1,4 +1,4 @@
-import { type Account, costMs, type Task } from '@conclave/member';
+import { type Account, type Task } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Encoded, Requests, Responses, UnaryHandler } from './call.ts';
 import { CallContext, type CallOwner, responseHeader } from './call-context.ts';
@@ -267,9 +267,6 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     this.#unsent = [];
     this.#onWritten = [];
     this.#isWriting = true;
-    // A client is not charged for watch events, because it does not control their size.
-    if (this.#requests === null)
-      this.login?.client.charge(batch.reduce((sum, { length }) => sum + length, 0) * costMs.sentByte);
     this.#wire.write(batch, () => {
       if (this.#isClosed) return;
       this.#isWriting = false;

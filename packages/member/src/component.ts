@@ -18,6 +18,8 @@ export interface Component {
   snapshotInstalled?(index: Index): void;
   /** Called when the member table or the Raft configuration may have changed. */
   membersChanged?(): void;
+  /** Called every `sweepMs` to enforce deadlines, which is cheaper than a timer for each. */
+  sweep?(nowMs: number): void;
   /** Cancels timers and fails pending requests. `reason` is the error to send to clients. */
   stop?(reason: ProtocolError): void;
 }

@@ -1,7 +1,7 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type { AlarmKind, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
+import type { AlarmKind, ErrorCode, Flow, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
 import type { ReviewSubject } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
@@ -37,12 +37,25 @@ export interface Host {
   checkKeyFile?(): Promise<string | null>;
 }
 
-/** Measures the process's memory as a share of what it may take. At 1 the process dies. */
+/** Measures the process's memory. */
 export interface HostMemory {
-  /** Returns the share that is in use, including garbage. Called ten times a second. */
+  /** Returns the share of the heap that objects, buffers and garbage take. At 1 the process dies. */
   usedShare(): number;
-  /** Collects garbage, and resolves with the share that is still in use. */
-  collect(): Promise<number>;
+  /**
+   * Resolves with the share that is still in use after a garbage collection. Unless it is urgent, the host may wait for
+   * one that the runtime starts by itself.
+   */
+  collect(priority?: 'urgent'): Promise<number>;
+  /** Returns the memory that the system charges to the process, and the limit at which it kills the process. */
+  resident(): { readonly usedBytes: number; readonly limitBytes: number };
+}
+
+/** The connections of the client port, including those that have not reached the member yet. */
+export interface HostConnections {
+  /** Returns them in the order in which the host would rather close them. */
+  list(): readonly { readonly flow: Flow; close(): void }[];
+  /** While capped, the host admits only a few more connections than it had when the cap began. */
+  setCapped(isCapped: boolean): void;
 }
 
 export interface ProcessUsage {
@@ -246,8 +259,9 @@ export interface Environment {
   readonly host?: Host;
   /** If omitted, nothing corrects a wrong estimate of the state's memory. */
   readonly memory?: HostMemory;
-  /** Temporarily caps client connections near their present number (`hold`), or at half of it (`halve`). */
-  readonly limitConnections?: (action: 'hold' | 'halve') => void;
+  readonly connections?: HostConnections;
+  /** Frees the memory of the processes that validate configuration. They start again on demand. */
+  readonly stopValidators?: () => void;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
   /**

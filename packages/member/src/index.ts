@@ -5,9 +5,9 @@ export { clientIdentity } from './access/client-identity.ts';
 export type { ClientCertificate } from './access/credential.ts';
 export { CredentialsError, quote } from './access/credentials-error.ts';
 export { type Admission, createAdmission } from './admission/admission.ts';
-export { costMs } from './admission/cost.ts';
 export { FairQueue } from './admission/fair-queue.ts';
 export { admissionLimits, baselineBytes, connectionsWithin, memoryBudgets } from './admission/limits.ts';
+export { measureSpareMemory } from './admission/memory-controller.ts';
 export type { Account, Pool } from './admission/pool.ts';
 export type { Task, TaskKind } from './admission/scheduler.ts';
 export {
@@ -20,6 +20,7 @@ export {
   type Environment,
   type FenceClaims,
   type Host,
+  type HostConnections,
   type HostMemory,
   type LeaderDuty,
   type Logger,

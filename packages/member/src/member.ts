@@ -20,8 +20,9 @@ import { assertLevelSupported, FailedCommandError, UnsupportedLevelError } from 
 import type { Applicant } from './access/access-control.ts';
 import { type Admission, createAdmission } from './admission/admission.ts';
 import { memoryBudgets } from './admission/limits.ts';
+import { MemoryController } from './admission/memory-controller.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
-import type { Channel, ClientSocket, Clock, Environment, PeerConnection, Timers } from './environment.ts';
+import type { Cancel, Channel, ClientSocket, Clock, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { LeaderRole } from './leader/leader.ts';
@@ -79,6 +80,7 @@ export class Member {
   readonly #leaderRole: LeaderRole;
   readonly #repairs: Repairs;
   readonly #components: Component[];
+  #sweepTimer: Cancel | null = null;
   #isStopped = false;
 
   /** Loads the member from disk. Rejects if the log and the state are inconsistent, or with `StateTooLargeError`. */
@@ -109,11 +111,7 @@ export class Member {
 
     const peers = new Peers(context, storeUuid);
     const replication = new Replication(context, raft, peers);
-    const admission = createAdmission(
-      { ...context, isEnabled: settings.throttle ?? true, broadcast: (report) => peers.broadcast(report) },
-      settings.memoryBudgetBytes ?? memoryBudgets.default,
-      tuning,
-    );
+    const admission = createAdmission(context, settings.memoryBudgetBytes ?? memoryBudgets.default, tuning);
     const watches = new WatchHub(context, admission.scheduler, (): boolean => service.hasQuorum);
     const parts = { admission, peers, replication, watches };
     const service = new RequestService(context, { ...parts, stats: () => this.stats, unready: () => this.#refusal });
@@ -123,25 +121,19 @@ export class Member {
     });
     const leaderRole = new LeaderRole(context, replication, service.writes, peers);
     const repairs = new Repairs(context, peers, replication, service.writes);
-    this.stats = new Stats(context, { ...parts, service, leaderRole, repairs });
-    peers.messenger.on('usage', (peer, report) => admission.throttle.receive(peer, report));
-    replication.memory.onPressure = (isHigh) => admission.setPressure(isHigh);
-    replication.memory.onGrowth = () => this.shedClients();
+    const memory = new MemoryController(context, {
+      admission,
+      capacity: replication.capacity,
+      isReplacingState: () => replication.isWaitingForState,
+      quietHolders: () => service.quietHolders,
+      suspendOwnClients: () => leaderRole.suspendOwnClients(),
+    });
+    this.stats = new Stats(context, { ...parts, service, leaderRole, memory, repairs });
     replication.attach(service.writes, gateway.flusher);
 
     // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.
     // The service precedes the watches, so a watch that an entry forbids does not receive that entry's events.
-    this.#components = [
-      peers,
-      leaderRole,
-      replication,
-      admission.throttle,
-      service,
-      gateway,
-      watches,
-      repairs,
-      this.stats,
-    ];
+    this.#components = [peers, leaderRole, replication, memory, service, gateway, watches, repairs, this.stats];
     this.service = service;
     this.admission = admission;
     this.clock = environment.clock;
@@ -194,6 +186,14 @@ export class Member {
 
   start(): void {
     for (const component of this.#components) component.start?.();
+    this.#scheduleSweep();
+  }
+
+  #scheduleSweep(): void {
+    this.#sweepTimer = this.timers.after(bounds.sweepMs, () => {
+      for (const component of this.#components) component.sweep?.(this.clock.nowMs());
+      if (!this.#isStopped) this.#scheduleSweep();
+    });
   }
 
   /** Tells the peers that this member is about to stop, so that they neither count on it nor send it clients. */
@@ -237,22 +237,8 @@ export class Member {
 
   #halt(reason: ProtocolError): void {
     this.#isStopped = true;
+    this.#sweepTimer?.();
     for (const component of this.#components) component.stop?.(reason);
-  }
-
-  /** Shrinks the pools of memory for a while, because the process is close to its limit. */
-  shrinkPools(): void {
-    this.#replication.memory.applyPressure();
-  }
-
-  /**
-   * Frees memory that no pool counts: closes half of the client connections, and stops the leader's own clients. The
-   * other clients wait a moment, or they would take more before that memory has been collected.
-   */
-  shedClients(): void {
-    this.admission.scheduler.pause(bounds.shedPauseMs);
-    this.#context.limitConnections?.('halve');
-    this.#leaderRole.suspendOwnClients();
   }
 
   /** Accepts a client. Pass its frames to `receive` on the result, and call `closed` when the socket closes. */

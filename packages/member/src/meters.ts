@@ -33,8 +33,6 @@ export class Meters {
   };
   /** Events sent, once for each watch. */
   events = 0;
-  /** Total time that clients were held back by the throttle. */
-  throttledMs = 0;
   /** Batches that this member proposed as leader, their writes, and how often it lingered. See `BatchPacer`. */
   readonly batches = { count: 0, writes: 0, lingers: 0 };
   /** Configuration releases, which only the leader counts. */

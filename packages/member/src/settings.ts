@@ -42,8 +42,6 @@ export interface MemberSettings {
    * - `enforced`: only what the rules grant. A cluster that this member founds starts in the mode `enforce`
    */
   readonly access?: 'open' | 'insecure' | 'enforced';
-  /** Set to false to never throttle a dominant client (docs/internals/overload.md). */
-  readonly throttle?: boolean;
   /** Memory from which the limits of the pools follow (`admission/limits.ts`). */
   readonly memoryBudgetBytes?: number;
   /** Memory for the replicated state, by its estimate. Default: `bounds.defaultStateCapacityBytes`. */
@@ -78,10 +76,6 @@ export const bounds = {
 
   /** About what a member gets from the default budget. */
   defaultStateCapacityBytes: 671_088_640,
-  /** Interval for measuring the memory of the process. */
-  memorySampleMs: 100,
-  /** About the time in which V8 frees the buffers of the connections that a member has shed. */
-  shedPauseMs: 300,
   /** Time for which a leader that is short of memory stops its own clients. Automatic rollbacks wait this long. */
   ownClientPauseMs: 10_000,
 
@@ -203,10 +197,8 @@ export const bounds = {
 
   // Watches
 
-  /** Live events are throttled only for a connection on which one revision matches more watches than this. */
-  maxUnthrottledFanOut: 64,
-  /** A watch that falls more than this many revisions behind for lack of credit is throttled while it catches up. */
-  maxUnthrottledRevisions: 1_000,
+  /** A revision that matches at most this many filters is delivered at once, even beyond `maxWatchChecks`. */
+  fewFilters: 64,
   /** Budget for the live events of one revision. Once a batch of entries has used it, the rest come from history. */
   maxDeliveredBytes: 8_388_608,
   /** The part of that budget for one connection that gets a copy for each watch. Its last copy may exceed it. */

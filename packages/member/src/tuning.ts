@@ -37,9 +37,9 @@ export const defaultTuning = {
   /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
   fullBatchBytes: batchBytes,
   /** Time for which a batch in flight holds back the next one. On slower networks and disks, batches overlap. */
-  batchHold: { perWriteMs: 1, minMs: 5, maxMs: 20 },
+  batchHold: { perWriteMs: 0.25, minMs: 5, maxMs: 20 },
   /** Time for which the leader waits for busy clients to write again. See `BatchPacer` for a further limit. */
-  batchLinger: { perWriteMs: 0.25, minMs: 1, maxMs: 16 },
+  batchLinger: { perWriteMs: 0.0625, minMs: 1, maxMs: 4 },
   /** Applying entries yields after this time. */
   maxApplySliceMs: 4,
   /** A checkpoint starts when this many bytes were applied, or after this interval. */

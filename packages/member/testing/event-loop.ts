@@ -1,4 +1,3 @@
-import type { MemberId } from '@conclave/core';
 import type { Flow } from '@conclave/protocol';
 import { type Admission, createAdmission } from '../src/admission/admission.ts';
 import { admissionLimits, memoryBudgets } from '../src/admission/limits.ts';
@@ -60,10 +59,7 @@ export class ManualEventLoop {
 /** The admission control of one member, with the default memory budget. */
 export class AdmissionWorld extends ManualEventLoop {
   readonly context: MemberContext = stubContext({ clock: this.clock, timers: this.timers });
-  readonly admission: Admission = createAdmission(
-    { ...this.context, isEnabled: true, broadcast: () => {} },
-    memoryBudgets.default,
-  );
+  readonly admission: Admission = createAdmission(this.context, memoryBudgets.default);
   #connections = 0;
 
   /** Returns a new connection of `client`. */
@@ -79,15 +75,4 @@ export class AdmissionWorld extends ManualEventLoop {
     };
     this.admission.scheduler.background(step).run(0);
   }
-}
-
-/** Reports that another client is active. Until then, no client is throttled. */
-export function addOtherClient({ throttle }: Admission): void {
-  throttle.receive(2 as MemberId, { type: 'usage', top: 'other', topUs: 0, totalUs: 0, requesters: ['other'] });
-}
-
-/** Makes `flow` cause so much work, while another client is active, that its `kind` is held for `usageWindowMs`. */
-export function exhaustQuota(admission: Admission, flow: Flow, kind: 'input' | 'requests'): void {
-  addOtherClient(admission);
-  admission.throttle.charge(flow, kind, admissionLimits.usageWindowMs);
 }

@@ -66,7 +66,6 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
   reportRequest: {},
   enroll: { member: to, key, endorsements },
   memberKeys: { changedAt: index, keys: [[from, key]] },
-  usage: { top: 'ann', topUs: 15, totalUs: 16, requesters: ['bo'] },
   transferRequest: { request, to },
   transferResponse: { request, failure: 'target-behind' },
   transferCause: { cause: 'shutdown' },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Applicant, Member } from '@conclave/member';
+import type { Applicant, Member, ServiceClient } from '@conclave/member';
 import { Random } from '@conclave/member/in-memory';
 import {
   type ClientMessage,
@@ -84,6 +84,10 @@ export class RawClient {
   #receive(frame: Uint8Array): void {
     this.received.push(...decodeMemberFrame(frame));
     for (const wake of this.#wake.splice(0)) wake();
+  }
+
+  get client(): ServiceClient {
+    return this.#connection.client;
   }
 
   get unreadBytes(): number {

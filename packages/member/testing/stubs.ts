@@ -2,6 +2,7 @@ import { supportedLevels } from '@conclave/protocol';
 import { type Admission, createAdmission } from '../src/admission/admission.ts';
 import { memoryBudgets } from '../src/admission/limits.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
+import type { HostMemory } from '../src/environment.ts';
 import { Random } from '../src/in-memory/random.ts';
 import { Meters } from '../src/meters.ts';
 import type { PeerMessage } from '../src/peers/messages.ts';
@@ -54,7 +55,12 @@ export function leadership(leaderId: number | null, local: DeepPartial<LocalLead
   return stub<Leadership>({ leaderId, local });
 }
 
-/** Returns a scheduler and pools with the default budget. No client is ever throttled. */
+/** Returns a scheduler and pools with the default budget. */
 export function stubAdmission(context: MemberContext): Admission {
-  return createAdmission({ ...context, isEnabled: false, broadcast: ignore }, memoryBudgets.default);
+  return createAdmission(context, memoryBudgets.default);
+}
+
+/** Returns a process whose heap has no garbage, and whose resident memory is ample. */
+export function stubMemory(usedShare: () => number): HostMemory {
+  return { usedShare, collect: async () => usedShare(), resident: () => ({ usedBytes: 0, limitBytes: 2 ** 40 }) };
 }

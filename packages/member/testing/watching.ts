@@ -76,7 +76,7 @@ export class WatchConnection {
     const { admission, flusher } = world;
     const flow = { client: 'test', connection: nextPort++ };
     const output = admission.pools.output.open(flow);
-    this.#outbox = new Outbox({ flusher, throttle: admission.throttle }, this.#socket, output);
+    this.#outbox = new Outbox(flusher, this.#socket, output);
     const quota = new MemberQuotas({ machine: world.state.machine, meters: new Meters() }).account('watches', {
       principal: null,
     });

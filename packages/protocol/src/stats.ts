@@ -263,7 +263,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   },
   memoryHigh: {
     title: 'Memory nearly full',
-    effect: 'The member has lowered its limit for the state. If it votes, writes that add data fail with NO_SPACE.',
+    effect: 'Large requests wait. If memory still grows, puts can fail with NO_SPACE, and connections are closed.',
     remedy: 'Stop the client that is growing the state or flooding the member, or give the members more memory.',
     runbook: 'memory-high',
   },

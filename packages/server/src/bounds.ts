@@ -60,8 +60,6 @@ export const bounds = {
 
   /** Client TCP connections, both WebSocket and HTTP. The open file limit and the memory budget can lower this. */
   maxClientConnections,
-  /** A limit that was lowered for lack of memory lasts this long, so that a flood does not return at once. */
-  memoryShortageMs: 30_000,
   /** TCP connections from other members, which open one per channel. */
   maxPeerConnections: 256,
   /** Connections to the admin socket. They count toward `fileDescriptors`. */
@@ -97,6 +95,9 @@ export const bounds = {
   maxPeerHandshakeBytes: 2_048,
   /** The rest of a handshake with a client's certificate. It fits an RSA-4096 certificate and one intermediate. */
   maxCertificateHandshakeBytes: 4_096,
+  /** Output that is encrypted at once: one record, or more if the pool `tlsBuffers` has room. */
+  minOutputPieceBytes: tlsRecordBytes,
+  maxOutputPieceBytes: 16 * tlsRecordBytes,
   certificateReloadMs: 60_000,
   /** A certificate raises an alarm at most this long before it expires: 30 days. */
   certificateWarningMs: 2_592_000_000,
@@ -123,8 +124,6 @@ export const bounds = {
   maxParsedBytes: 1_024,
   /** The part of a request body that may wait for the parser in HTTP/2, which is never paused. */
   maxRelayedBytes: 8_388_608,
-  /** Output passed to a connection at once: one TLS record. */
-  outputPieceBytes: tlsRecordBytes,
   /** The longest wait for a lock or for a change of a key. */
   maxHttpWaitMs: 300_000,
   /** Interval of heartbeats on an idle event stream. Most proxies close a connection after 30 s or more of silence. */

@@ -1,4 +1,4 @@
-import { Controller, ReleaseCensus, review, type Summarize } from '@conclave/config-server';
+import { Controller, ReleaseCensus, review, type Summarize, ValidatorMemory } from '@conclave/config-server';
 import { Validator } from '@conclave/config-server/validator';
 import type { Clock, LeaderDuty, Logger, Member, ReviewRequest, Timers } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
@@ -10,6 +10,8 @@ interface Dependencies {
   readonly log: Logger;
   readonly member: () => Member;
   readonly memoryBudgetBytes: number;
+  /** Returns how much the resident memory can grow before the member must close connections. */
+  readonly measureSpareBytes: () => number;
 }
 
 /** Gives a member its reviews, its release controller and the summaries in its notifications. */
@@ -24,8 +26,9 @@ export class ManagedConfig {
     const createCensus = () => new ReleaseCensus(dependencies.member().stats);
     this.controller = new Controller({ ...dependencies, random, createCensus });
     this.#log = dependencies.log;
-    this.#ordinary = new Validator(dependencies.memoryBudgetBytes);
-    this.#emergency = new Validator(dependencies.memoryBudgetBytes);
+    const memory = new ValidatorMemory(dependencies.measureSpareBytes);
+    this.#ordinary = new Validator(dependencies.memoryBudgetBytes, memory);
+    this.#emergency = new Validator(dependencies.memoryBudgetBytes, memory);
   }
 
   /** Input from a client must not stop the member, so a bug here only fails the request. */

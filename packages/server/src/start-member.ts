@@ -1,5 +1,12 @@
 import type { EtcdApi } from '@conclave/etcd';
-import { type EnrollmentMethod, type Environment, Member, QuarantineError, StateTooLargeError } from '@conclave/member';
+import {
+  type EnrollmentMethod,
+  type Environment,
+  Member,
+  measureSpareMemory,
+  QuarantineError,
+  StateTooLargeError,
+} from '@conclave/member';
 import { hasMemberFile, quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
@@ -37,7 +44,7 @@ import { clock, timers } from './system-time.ts';
 import { AuditLog } from './telemetry/audit-log.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
-import { ProcessMemory, watchResidentMemory } from './telemetry/process-memory.ts';
+import { ProcessMemory } from './telemetry/process-memory.ts';
 import { scavengeBuffers } from './telemetry/scavenger.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
 import { checkCertificateFiles } from './tls/certificate-files.ts';
@@ -166,10 +173,18 @@ async function run(
   await host.measureSizes();
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
   const rosterWriter = new RosterWriter(options.directory, identity.roster, log);
-  const managedConfig = new ManagedConfig({ clock, timers, log, member: () => member, memoryBudgetBytes });
-  const environment: Environment = {
+  const memory = new ProcessMemory(memoryLimits(options), availableMemory());
+  const managedConfig = new ManagedConfig({
     clock,
     timers,
+    log,
+    member: () => member,
+    memoryBudgetBytes,
+    measureSpareBytes: () => measureSpareMemory(memory),
+  });
+  const environment: Environment = {
+    clock,
+    timers: host.timers,
     prng: { next: Math.random },
     log,
     transport: {
@@ -183,8 +198,12 @@ async function run(
     },
     store: storage,
     host,
-    memory: new ProcessMemory(memoryLimits(options)),
-    limitConnections: (action) => clients.limitConnections(action),
+    memory,
+    connections: {
+      list: () => clients.connections.list(),
+      setCapped: (isCapped) => clients.connections.setCapped(isCapped),
+    },
+    stopValidators: () => managedConfig.stopValidators(),
     traced: createSpanRecorder(id, log),
     hash,
     signFence: createFenceSigner(key),
@@ -214,7 +233,6 @@ async function run(
     heartbeatMs: options.heartbeatMs ?? 100,
     memoryBudgetBytes,
     stateCapacityBytes: stateCapacity(memoryLimits(options)),
-    throttle: options.throttle ?? true,
     access: requiredAccess(options, ownAddress(identity).clientUrl),
     pid: process.pid,
   };
@@ -236,16 +254,9 @@ async function run(
   const clients: ClientPorts = new ClientPorts(member, identity, options, log, network);
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
-  const residentWatch = watchResidentMemory(availableMemory(), (isUrgent) => {
-    if (!isUrgent) return member.shrinkPools();
-    member.shedClients();
-    managedConfig.stopValidators();
-  });
-  member.admission.scheduler.onWait = residentWatch.catchUp;
   const scavenger = scavengeBuffers();
   const close = async (): Promise<void> => {
     scavenger[Symbol.dispose]();
-    residentWatch[Symbol.dispose]();
     await etcd?.drain();
     await member.stop();
     managedConfig.stopValidators();
@@ -255,7 +266,6 @@ async function run(
     await clients.close();
     dialer.close();
     await peers.close();
-    host.stop();
     await auditLog?.flush();
   };
   let [peerPort, clientPort] = [0, 0];

@@ -1,11 +1,10 @@
 import { createAdmission, memoryBudgets } from '@conclave/member';
-import { pino } from 'pino';
 import { type PortAdmission, portAdmission } from '../src/net/flow.ts';
 
 // Captured here, so that a test can mock the timeouts of the server without stopping the scheduler.
 const { clearTimeout, setTimeout } = globalThis;
 
-/** Returns the admission control of a client port with the smallest memory budget. No client is ever throttled. */
+/** Returns the admission control of a client port with the smallest memory budget. */
 export function clientAdmission(soon = (action: () => void): void => void setImmediate(action)): PortAdmission {
   const timers = {
     after: (delayMs: number, action: () => void) => {
@@ -14,13 +13,6 @@ export function clientAdmission(soon = (action: () => void): void => void setImm
     },
     soon,
   };
-  const options = {
-    clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
-    timers,
-    log: pino({ level: 'silent' }),
-    meters: { throttledMs: 0 },
-    isEnabled: false,
-    broadcast: () => {},
-  };
-  return portAdmission(createAdmission(options, memoryBudgets.min), 'clients');
+  const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
+  return portAdmission(createAdmission({ clock, timers }, memoryBudgets.min), 'clients');
 }

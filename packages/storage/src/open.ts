@@ -41,8 +41,6 @@ export interface OpenOptions extends Identity {
   readonly lowSpaceBytes?: number;
   /** Shrinks LevelDB's write buffers, which take up to 96 MiB with the default of 1. */
   readonly bufferScale?: number;
-  /** A monotonic clock in milliseconds. */
-  readonly now?: () => number;
   /** Opens a quarantined directory and reports the quarantine in `notes`. Only for offline tools, which never vote. */
   readonly allowQuarantined?: boolean;
 }
@@ -89,7 +87,7 @@ async function open(
 ): Promise<Storage> {
   const reserveBytes = options.reserveBytes ?? defaultReserveBytes;
   const inspection = await inspectLog(layout, member, reserveBytes, notes);
-  const anchor = await AnchorFile.open(layout.anchor, options.now ?? (() => performance.now()));
+  const anchor = await AnchorFile.open(layout.anchor);
   opened.push(anchor);
   assertSameOwner('anchor', anchor.newest, member);
 

@@ -31,7 +31,7 @@ export async function scrubDirectory(
 async function scrubSmallFiles(layout: Layout, member: StoreIdentity): Promise<string | null> {
   try {
     assertSameOwner('file member.json', await readMemberFile(layout.memberFile), member);
-    const anchor = await AnchorFile.open(layout.anchor, () => 0);
+    const anchor = await AnchorFile.open(layout.anchor);
     await anchor.close();
     assertSameOwner('anchor', anchor.newest, member);
     return null;

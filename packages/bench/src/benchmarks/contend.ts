@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type Session } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
-import { DevCluster } from '../harness/dev-cluster.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { measureFor, type RunResult, type RunSize, warmUp } from '../harness/load.ts';
 import { RunDirectory } from '../harness/machine.ts';
@@ -47,7 +47,7 @@ export async function measureContention({
   seconds,
 }: ContendOptions): Promise<ContendReport> {
   using runDirectory = new RunDirectory(directory);
-  await using cluster = await DevCluster.start(runDirectory.path);
+  await using cluster = await ConclaveCluster.start(runDirectory.path);
   progress('warming up');
   await warmUp(cluster);
   const contenders = await openContenders(cluster, clients);
@@ -133,7 +133,7 @@ export interface Contender {
 }
 
 /** Opens `count` clients with one session each. */
-async function openContenders(cluster: DevCluster, count: number): Promise<Contender[]> {
+async function openContenders(cluster: ConclaveCluster, count: number): Promise<Contender[]> {
   const openClient = cluster.clients();
   const contenders: Contender[] = [];
   for (let i = 0; i < count; i++) {
@@ -168,7 +168,7 @@ class Handovers {
 
 /** Measures handover latency when each holder keeps the lock for `holdMs`. */
 export async function measureHandovers(
-  cluster: DevCluster,
+  cluster: ConclaveCluster,
   { clients, holdMs, seconds, warmupSeconds }: RunSize & { readonly clients: number; readonly holdMs: number },
 ): Promise<RunResult> {
   const contenders = await openContenders(cluster, clients);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, EventsBatch } from '@conclave/client';
-import { DevCluster } from '../harness/dev-cluster.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { formatMarkdownTable, formatNumber } from '../harness/format.ts';
 import { measureFor, type RunResult } from '../harness/load.ts';
 import { RunDirectory } from '../harness/machine.ts';
@@ -39,7 +39,7 @@ export async function measureFanOutScaling({
       progress(`${watchers} watchers, ${undelivered} undelivered`);
       const path = join(runDirectory.path, `${watchers}-${undelivered}`);
       mkdirSync(path);
-      await using cluster = await DevCluster.start(path);
+      await using cluster = await ConclaveCluster.start(path);
       const options = { connections, watchers, undelivered, valueBytes: 256, seconds, warmupSeconds: seconds };
       results.push({ watchers, undelivered, ...(await measureFanOut(cluster, options)) });
     }
@@ -58,6 +58,8 @@ export function formatFanOutScaling({ results, fileSystem }: FanOutScalingReport
 }
 
 const key = 'fan-out';
+/** A thousand TLS handshakes at once would all time out. */
+const maxHandshakes = 24;
 
 export interface FanOutOptions {
   readonly connections: number;
@@ -71,10 +73,14 @@ export interface FanOutOptions {
 }
 
 /** Measures event throughput, and the latency from `put()` to each watcher's `for await` loop. */
-export async function measureFanOut(cluster: DevCluster, options: FanOutOptions): Promise<RunResult> {
+export async function measureFanOut(cluster: ConclaveCluster, options: FanOutOptions): Promise<RunResult> {
   const openClient = cluster.clients();
   const writer = await openClient();
-  const clients = await Promise.all(Array.from({ length: options.connections }, async () => openClient()));
+  const clients: Client[] = [];
+  while (clients.length < options.connections) {
+    const length = Math.min(maxHandshakes, options.connections - clients.length);
+    clients.push(...(await Promise.all(Array.from({ length }, openClient))));
+  }
   const { revision } = await writer.put(key, '');
   const fanOut = new FanOut(writer, options);
   const following = Promise.all(
@@ -139,7 +145,7 @@ class FanOut {
     return change;
   }
 
-  async measure(cluster: DevCluster): Promise<RunResult> {
+  async measure(cluster: ConclaveCluster): Promise<RunResult> {
     const { seconds, undelivered, warmupSeconds } = this.#options;
     // Delivering one change confirms that every watch is established.
     await this.#writeChange();

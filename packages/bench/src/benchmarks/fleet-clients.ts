@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { on } from 'node:events';
-import { constants, setPriority } from 'node:os';
+import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Access } from '../harness/production-cluster.ts';
@@ -10,6 +10,8 @@ const processes = 4;
 const pollMs = 250;
 const timeoutMs = 60_000;
 
+export const fleetGrants: readonly string[] = ['keys read config/', 'locks hold fleet/'];
+
 export interface GroupOptions {
   readonly access: Access;
   /** `null` for the default. */
@@ -17,12 +19,16 @@ export interface GroupOptions {
   readonly count: number;
   /** The configuration document that every client follows. */
   readonly document: string;
+  /** The scheduling priority of the clients' processes. */
+  readonly priority?: number;
 }
 
 /** The events of a group of clients since its last report. Times are from `monotonicMs`. */
 export interface GroupState {
   /** Clients that have no connection or no lock at the moment. */
   readonly waiting: number;
+  /** The reason for each lost connection. A move to another member loses none. */
+  readonly closeReasons: readonly string[];
   readonly reconnectedAtMs: readonly number[];
   readonly lostLocks: number;
   /** New values of the document that clients have received, and when the last one arrived. */
@@ -35,11 +41,7 @@ interface Group {
   readonly messages: AsyncIterator<unknown[]>;
 }
 
-/**
- * Clients in several processes. Each has a TLS connection, a session, a lock and a document.
- *
- * They run at the lowest priority, because real ones would not take CPU time from the members.
- */
+/** Clients in several processes. Each has a TLS connection, a session, a lock and a document. */
 export class FleetClients implements Disposable {
   readonly #groups: readonly Group[];
 
@@ -53,7 +55,7 @@ export class FleetClients implements Disposable {
     this.#groups = Array.from({ length: processes }, (_, index) => {
       const share: GroupOptions = { ...options, count: Math.floor((options.count + index) / processes) };
       const child = fork(join(import.meta.dirname, 'fleet.process.ts'), [JSON.stringify(share)]);
-      setPriority(child.pid as number, constants.priority.PRIORITY_LOW);
+      if (options.priority !== undefined) setPriority(child.pid as number, options.priority);
       return { child, messages: on(child, 'message', { close: ['disconnect'] }) };
     });
   }
@@ -93,6 +95,7 @@ export class FleetClients implements Disposable {
 function merge(states: readonly GroupState[]): GroupState {
   return {
     waiting: sum(states.map(({ waiting }) => waiting)),
+    closeReasons: states.flatMap(({ closeReasons }) => closeReasons),
     reconnectedAtMs: states.flatMap(({ reconnectedAtMs }) => reconnectedAtMs),
     lostLocks: sum(states.map(({ lostLocks }) => lostLocks)),
     changes: sum(states.map(({ changes }) => changes)),

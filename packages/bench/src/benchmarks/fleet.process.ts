@@ -12,6 +12,7 @@ const environment = { ...realEnvironment, openSocket: shareRefusals(limitHandsha
 
 const { access, count, document, ttlMs } = JSON.parse(process.argv[2] ?? '') as GroupOptions;
 const instances: { readonly client: Client; lock: Lock | null }[] = [];
+let closeReasons: string[] = [];
 let reconnectedAtMs: number[] = [];
 let lostLocks = 0;
 let changes = 0;
@@ -40,7 +41,8 @@ async function startEvery(first: number): Promise<void> {
       changes++;
       changedAtMs = monotonicMs();
     });
-    client.on('state', (state) => {
+    client.on('state', (state, error) => {
+      if (state === 'reconnecting') closeReasons.push(error?.message ?? 'unknown');
       if (state === 'ready') reconnectedAtMs.push(monotonicMs());
     });
     instances.push(instance);
@@ -51,7 +53,7 @@ process.on('disconnect', () => process.exit());
 await Promise.all(Array.from({ length: concurrency }, async (_, first) => startEvery(first)));
 process.on('message', () => {
   const waiting = instances.filter(({ client, lock }) => client.state !== 'ready' || lock === null).length;
-  process.send?.({ waiting, reconnectedAtMs, lostLocks, changes, changedAtMs } satisfies GroupState);
-  [reconnectedAtMs, lostLocks, changes] = [[], 0, 0];
+  process.send?.({ waiting, closeReasons, reconnectedAtMs, lostLocks, changes, changedAtMs } satisfies GroupState);
+  [closeReasons, reconnectedAtMs, lostLocks, changes] = [[], [], 0, 0];
 });
 process.send?.('ready');

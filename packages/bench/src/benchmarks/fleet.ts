@@ -1,6 +1,6 @@
 // Measures a cluster as companies use it: thousands of clients that hold a lock, follow a document and do little else.
 
-import { availableParallelism } from 'node:os';
+import { availableParallelism, constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { memberStats } from '@conclave/client/internal';
@@ -12,7 +12,7 @@ import { monotonicMs } from '../harness/monotonic-clock.ts';
 import { readMemory, trackCpuPercent } from '../harness/process-usage.ts';
 import { enforceAccess, leaderOf, startProductionCluster } from '../harness/production-cluster.ts';
 import { median, percentile, sum } from '../harness/statistics.ts';
-import { FleetClients } from './fleet-clients.ts';
+import { FleetClients, fleetGrants } from './fleet-clients.ts';
 
 const document = 'fleet';
 const deliveries = 7;
@@ -101,14 +101,15 @@ function isHealthy({ deliveryMs, lostLocks }: Delivery): boolean {
 async function measureSize(clients: number, options: FleetOptions): Promise<FleetResult> {
   const { directory, progress, ttlMs } = options;
   using runDirectory = new RunDirectory(directory);
-  const grants = ['keys read config/', 'locks hold fleet/'];
-  await using cluster = await startProductionCluster(runDirectory.path, 'fleet', true);
-  const { access, adminAccess } = await enforceAccess(cluster, grants);
+  await using cluster = await startProductionCluster(runDirectory.path, 'fleet', { tls: true });
+  const { access, adminAccess } = await enforceAccess(cluster, fleetGrants);
   await using admin = await connect(adminAccess);
   await admin.put(`config/${document}`, '0');
 
   progress(`connecting ${clients} clients`);
-  using fleet = await FleetClients.start({ access, count: clients, document, ttlMs });
+  // Real clients would not take CPU time from the members while they reconnect.
+  const priority = constants.priority.PRIORITY_LOW;
+  using fleet = await FleetClients.start({ access, count: clients, document, ttlMs, priority });
   await sleep(settleMs);
   const run = { cluster, admin, fleet, ttlMs: ttlMs ?? (await defaultTtlMs(admin)) };
 

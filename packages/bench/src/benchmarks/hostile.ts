@@ -20,7 +20,7 @@ const timing = { heartbeatMs: 100, electionMs: 1_000 };
 export interface HostileOptions {
   /** Comma-separated substrings that select attacks by name. */
   readonly only: string;
-  /** Attacks from the ordinary client's address, so that per-address throttling cannot separate the two. */
+  /** Attacks from the ordinary client's address, so that limits for each address cannot separate the two. */
   readonly sameAddress: boolean;
   /** Length of each measurement: before the attack and during it. */
   readonly seconds: number;

@@ -64,13 +64,14 @@ interface Restartable {
   read(id: number, key: string): Promise<boolean>;
 }
 
-export function toRestartable(cluster: ProcessCluster): Restartable {
+export function toRestartable(cluster: ProcessCluster, token?: string): Restartable {
+  const access = { ca: cluster.ca, authorization: token && `Bearer ${token}` };
   return {
     ids: cluster.ids,
     stop: async (id) => stopGracefully(cluster.member(id)),
     run: (id) => void cluster.run(id),
     read: async (id, key) =>
-      probe(`${cluster.endpoint(id).replace('ws:', 'http:')}/v1/keys/${encodeURIComponent(key)}`),
+      probe(`${cluster.endpoint(id).replace('ws', 'http')}/v1/keys/${encodeURIComponent(key)}`, access),
   };
 }
 

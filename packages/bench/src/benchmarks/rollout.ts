@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, WatchBatch } from '@conclave/client';
 import { type InstanceOptions, type Release, setConfigs, updatePolicy } from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
-import { DevCluster } from '../harness/dev-cluster.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { monotonicMs } from '../harness/monotonic-clock.ts';
@@ -113,7 +113,7 @@ interface Run extends RolloutOptions {
 export async function measureRollout(options: RolloutOptions): Promise<RolloutReport> {
   const { clients, directory, instances, progress, ttlMs } = options;
   using runDirectory = new RunDirectory(directory);
-  await using cluster = await DevCluster.start(runDirectory.path);
+  await using cluster = await ConclaveCluster.start(runDirectory.path);
   await using client = await cluster.clients()();
   const run = { ...options, client, endpoints: cluster.endpoints };
 

@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { CostModel, type Predicted, type PutCost, perSecondDedicated, perSecondShared } from '../harness/cost-model.ts';
-import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { loadConclave, warmUp } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
@@ -65,7 +65,7 @@ export async function measureScaling({ directory, progress, seconds }: ScalingOp
     progress(`${members} ${members === 1 ? 'member' : 'members'}`);
     const path = join(runDirectory.path, `${members}`);
     mkdirSync(path);
-    await using cluster = await DevCluster.start(path, { members });
+    await using cluster = await ConclaveCluster.start(path, { members });
     await warmUp(cluster);
     for (const { isTraining, valueBytes } of points.filter((point) => point.members === members)) {
       progress(`  values of ${valueBytes} bytes`);
@@ -91,7 +91,7 @@ export async function measureScaling({ directory, progress, seconds }: ScalingOp
 }
 
 async function measure(
-  cluster: DevCluster,
+  cluster: ConclaveCluster,
   members: number,
   valueBytes: number,
   seconds: number,

@@ -43,7 +43,7 @@ export interface SoakReport {
 export async function measureSoak({ directory, minutes, progress, rate }: SoakOptions): Promise<SoakReport> {
   using runDirectory = new RunDirectory(directory);
   const grants = ['keys read,write soak/', 'locks hold soak/'];
-  await using cluster = await startProductionCluster(runDirectory.path, 'soak', true);
+  await using cluster = await startProductionCluster(runDirectory.path, 'soak', { tls: true });
   const { access } = await enforceAccess(cluster, grants);
   const gauges = cluster.ids.flatMap((member) => {
     const gauge = (resource: Series['resource'], read: () => number) => ({ resource, member, read });

@@ -1,17 +1,14 @@
 import { measureHandovers } from '../benchmarks/contend.ts';
 import { measureFanOut } from '../benchmarks/fan-out.ts';
-import type { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber } from '../harness/format.ts';
 import { loadConclave, prefilledKeys, type RunResult, type RunSize, type Task } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
-import type { EtcdCluster } from './etcd-cluster.ts';
+import type { Clusters } from './context.ts';
 import type { EtcdLoad } from './etcd-load.ts';
 import { measureKeepalives } from './keepalives.ts';
 import { atLeast, atMost, type Criterion } from './rows.ts';
 
-export interface Systems {
-  readonly ours: DevCluster;
-  readonly etcd: EtcdCluster;
+export interface Systems extends Clusters {
   readonly generator: EtcdLoad;
 }
 

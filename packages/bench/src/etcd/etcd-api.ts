@@ -2,14 +2,16 @@
 // this client, node:http2 and the I/O of replication cost on this machine.
 
 import { cpus } from 'node:os';
-import { DevCluster } from '../harness/dev-cluster.ts';
+import { alternate } from '../harness/alternate.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { jitSeconds, type RunResult, type RunSize } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
-import { CannotRunError, RunDirectory } from '../harness/machine.ts';
+import { RunDirectory } from '../harness/machine.ts';
+import { select } from '../harness/selection.ts';
 import { sum } from '../harness/statistics.ts';
 import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
-import { EtcdLoad, type Flags } from './etcd-load.ts';
+import { EtcdLoad, etcdApiOf, type Flags } from './etcd-load.ts';
 import { startFloor } from './floor/floor.ts';
 import { medianResult } from './loads.ts';
 import { type MemberStart, measureMemberStarts } from './member-start.ts';
@@ -65,20 +67,18 @@ export interface EtcdApiReport {
 /** @throws CannotRunError if a prerequisite is missing or `only` matches nothing. */
 export async function measureEtcdApi(options: SideBySideOptions): Promise<EtcdApiReport> {
   const { directory, etcd, only, quick } = options;
-  const names = [...workloads.map(({ name }) => name), starts];
-  if (!names.some((name) => name.includes(only)))
-    throw new CannotRunError(`--only ${only} matches none of: ${names.join('; ')}`);
+  const names = select([...workloads.map(({ name }) => name), starts], only);
   checkPackages(etcd);
   using runDirectory = new RunDirectory(directory);
   const { fileSystem, path } = runDirectory;
   const size = quick ? runSizes.quick : runSizes.full;
-  const selected = workloads.filter(({ name }) => name.includes(only));
+  const selected = workloads.filter(({ name }) => names.includes(name));
   const measurements = selected.length === 0 ? [] : await measureWorkloads(selected, path, size, options);
   return {
     etcdVersion: await etcdVersion(etcd),
     fileSystem,
     measurements,
-    starts: starts.includes(only) ? await measureMemberStarts(path, size.startRounds) : null,
+    starts: names.includes(starts) ? await measureMemberStarts(path, size.startRounds) : null,
     met: measurements.every(({ met }) => met),
   };
 }
@@ -91,10 +91,10 @@ async function measureWorkloads(
 ): Promise<Measurement[]> {
   progress('building the load generator and starting the servers');
   const generator = await EtcdLoad.build();
-  await using etcd = await EtcdCluster.start(command, directory, { peerTls: true });
-  await using cluster = await DevCluster.start(directory, { flags: ['--etcd'] });
+  await using etcd = await EtcdCluster.start(command, directory);
+  await using cluster = await ConclaveCluster.start(directory, { etcd: true });
   await using floor = await startFloor(directory, valueBytes);
-  const ours = { endpoints: cluster.endpoints.map((url) => new URL(url).host), pids: cluster.pids };
+  const ours = etcdApiOf(cluster);
   for (const target of [etcd, ours]) await generator.fill(target, size.keys, valueBytes);
 
   const measurements: Measurement[] = [];
@@ -102,13 +102,10 @@ async function measureWorkloads(
     progress(name);
     if (work === 'get') await etcd.settle();
     const targets = { etcd, Conclave: ours, floor };
-    const runs: Record<System, RunResult[]> = { etcd: [], Conclave: [], floor: [] };
     const run = async (system: System): Promise<RunResult> => generator.measure(targets[system], work, size, flags);
     for (const system of ['Conclave', 'floor'] as const)
       await generator.measure(targets[system], work, { ...size, seconds: jitSeconds }, flags);
-    for (let round = 0; round < size.rounds; round++) {
-      for (const system of systems) runs[system].push(await run(system));
-    }
+    const runs = await alternate(systems, size.rounds, run);
     const results = {
       etcd: medianResult(runs.etcd),
       Conclave: medianResult(runs.Conclave),

@@ -1,15 +1,16 @@
+import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '@conclave/harness/processes/child';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
-import type { Timing } from '../harness/dev-cluster.ts';
+import { writeCertificate } from '../harness/certificate.ts';
+import { request } from '../harness/probe.ts';
 import { killAll, runProgram, startProgram, stopGracefully } from '../harness/programs.ts';
 
 const memberCount = 3;
 const host = '127.0.0.1';
 const readyTimeoutMs = 20_000;
-const requestTimeoutMs = 2_000;
 /** Occasionally etcd's HTTP gateway fails to connect to its own member at startup and then hangs, so retry. */
 const maxStarts = 3;
 const pollMs = 50;
@@ -17,19 +18,31 @@ const pollMs = 50;
 /** A long run exceeds etcd's default quota of 2 GiB. */
 const quotaBytes = 8 * 2 ** 30;
 
+/** Longer than any run. */
+const tokenTtlSeconds = 86_400;
+
+interface User {
+  readonly name: string;
+  readonly password: string;
+}
+
+const root: User = { name: 'root', password: randomUUID() };
+/** The user of the load. It may read and write every key, but unlike `root` it goes through the permission check. */
+export const etcdUser: User = { name: 'bench', password: randomUUID() };
+
 interface Status {
   readonly header: { readonly member_id: string };
   readonly leader?: string;
 }
 
 export interface EtcdOptions {
-  readonly timing?: Timing;
-  /** Encrypts the links between members, as Conclave always does. */
-  readonly peerTls?: boolean;
+  /** Requires TLS and a token from every client. */
+  readonly secure?: boolean;
 }
 
 interface Member {
   readonly url: string;
+  readonly ca: string | undefined;
   readonly start: () => Child;
   running: Child;
 }
@@ -40,9 +53,10 @@ export async function etcdVersion(command: string): Promise<string> {
   return line;
 }
 
-/** Three members of etcd with its defaults, on free ports. */
+/** Three members of etcd with its defaults, on free ports. The links between them use TLS, as Conclave's always do. */
 export class EtcdCluster implements AsyncDisposable {
   readonly #members: readonly Member[];
+  #token: string | undefined;
 
   /** `command` is the path of the etcd binary. */
   static async start(command: string, directory: string, options: EtcdOptions = {}): Promise<EtcdCluster> {
@@ -55,15 +69,12 @@ export class EtcdCluster implements AsyncDisposable {
     }
   }
 
-  static async #startOnce(
-    command: string,
-    directory: string,
-    { peerTls = false, timing }: EtcdOptions,
-  ): Promise<EtcdCluster> {
+  static async #startOnce(command: string, directory: string, { secure = false }: EtcdOptions): Promise<EtcdCluster> {
     await mkdir(directory, { recursive: true });
+    const certificate = secure ? await writeCertificate(directory) : null;
     const ports = await stablePorts(2 * memberCount);
-    const clientUrl = (index: number): string => `http://${host}:${ports[index]}`;
-    const peerUrl = (index: number): string => `${peerTls ? 'https' : 'http'}://${host}:${ports[memberCount + index]}`;
+    const clientUrl = (index: number): string => `${secure ? 'https' : 'http'}://${host}:${ports[index]}`;
+    const peerUrl = (index: number): string => `https://${host}:${ports[memberCount + index]}`;
     const indexes = Array.from({ length: memberCount }, (_, i) => i);
     const initialCluster = indexes.map((index) => `m${index}=${peerUrl(index)}`).join(',');
     const members = indexes.map((index): Member => {
@@ -79,19 +90,24 @@ export class EtcdCluster implements AsyncDisposable {
         'quota-backend-bytes': String(quotaBytes),
         logger: 'zap',
         'log-level': 'error',
-        ...(timing !== undefined && {
-          'heartbeat-interval': String(timing.heartbeatMs),
-          'election-timeout': String(timing.electionMs),
+        'peer-auto-tls': true,
+        ...(certificate !== null && {
+          'cert-file': certificate.certFile,
+          'key-file': certificate.keyFile,
+          'auth-token-ttl': tokenTtlSeconds,
+          // The minimum keeps a login from adding to the time of a restart.
+          'bcrypt-cost': 4,
         }),
       };
-      const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
-      if (peerTls) args.push('--peer-auto-tls');
+      const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
       const start = (): Child => startProgram(args, { program: command });
-      return { url: clientUrl(index), start, running: start() };
+      return { url: clientUrl(index), ca: certificate?.ca, start, running: start() };
     });
     try {
       const leader = await waitForLeader(members);
-      return new EtcdCluster([leader, ...members.filter((member) => member !== leader)]);
+      const cluster = new EtcdCluster([leader, ...members.filter((member) => member !== leader)]);
+      if (secure) cluster.#token = await enableAuthentication(leader);
+      return cluster;
     } catch (error) {
       await killAll(members.map(({ running }) => running));
       throw error;
@@ -108,12 +124,25 @@ export class EtcdCluster implements AsyncDisposable {
 
   /** `host:port` addresses, starting with the initial leader. */
   get endpoints(): readonly string[] {
-    return this.#members.map(({ url }) => url.slice('http://'.length));
+    return this.#members.map(({ url }) => new URL(url).host);
   }
 
   /** In the same order as `endpoints`. */
   get pids(): readonly number[] {
     return this.#members.map(({ running }) => running.pid);
+  }
+
+  get ca(): string | undefined {
+    return this.#members[0]!.ca;
+  }
+
+  /** The token of `etcdUser`, if the cluster is secure. */
+  get token(): string | undefined {
+    return this.#token;
+  }
+
+  async rootToken(): Promise<string> {
+    return logIn(this.#members[0]!, root);
   }
 
   /**
@@ -123,7 +152,7 @@ export class EtcdCluster implements AsyncDisposable {
   async settle(): Promise<void> {
     for (let grant = 0; grant < 3; grant++) {
       await sleep(400);
-      await post(`http://${this.endpoints[0]}`, 'lease/grant', { TTL: 5 });
+      await post(this.#members[0]!, 'lease/grant', { TTL: 5 }, this.#token);
     }
     await sleep(500);
   }
@@ -142,7 +171,9 @@ export class EtcdCluster implements AsyncDisposable {
   /** Returns whether the member serves a linearizable read. */
   async read(id: number, key: string): Promise<boolean> {
     try {
-      await post(`http://${this.endpoints[id]}`, 'kv/range', { key: btoa(key) });
+      const member = this.#members[id]!;
+      // A member forgets its tokens when it restarts.
+      await post(member, 'kv/range', { key: btoa(key) }, this.#token && (await logIn(member, etcdUser)));
       return true;
     } catch {
       // Not up yet.
@@ -164,7 +195,7 @@ async function waitForLeader(members: readonly Member[]): Promise<Member> {
     if (exited !== undefined) throw new Error(`an etcd member exited:\n${exited.running.output()}`);
     try {
       const statuses = await Promise.all(
-        members.map(async ({ url }) => (await post(url, 'maintenance/status', {})) as Status),
+        members.map(async (member) => (await post(member, 'maintenance/status', {})) as Status),
       );
       const leaderIndex = statuses.findIndex(({ header, leader }) => leader === header.member_id);
       const leader = members[leaderIndex];
@@ -178,10 +209,23 @@ async function waitForLeader(members: readonly Member[]): Promise<Member> {
   }
 }
 
-async function post(url: string, method: string, request: Readonly<Record<string, unknown>>): Promise<unknown> {
-  // A member that is still starting can accept a request and never respond.
-  const signal = AbortSignal.timeout(requestTimeoutMs);
-  const response = await fetch(`${url}/v3/${method}`, { method: 'POST', body: JSON.stringify(request), signal });
-  if (!response.ok) throw new Error(`etcd: ${method} failed with status ${response.status}`);
-  return response.json();
+/** Returns a token of `etcdUser`. */
+async function enableAuthentication(leader: Member): Promise<string> {
+  for (const user of [root, etcdUser]) {
+    await post(leader, 'auth/user/add', user);
+    await post(leader, 'auth/role/add', { name: user.name });
+    await post(leader, 'auth/user/grant', { user: user.name, role: user.name });
+  }
+  const everyKey = { permType: 'READWRITE', key: btoa('\0'), range_end: btoa('\0') };
+  await post(leader, 'auth/role/grant', { name: etcdUser.name, perm: everyKey });
+  await post(leader, 'auth/enable', {});
+  return logIn(leader, etcdUser);
+}
+
+async function logIn(member: Member, user: User): Promise<string> {
+  return ((await post(member, 'auth/authenticate', user)) as { readonly token: string }).token;
+}
+
+async function post({ ca, url }: Member, method: string, json: object, token?: string): Promise<unknown> {
+  return JSON.parse(await request(`${url}/v3/${method}`, { ca, json, authorization: token }));
 }

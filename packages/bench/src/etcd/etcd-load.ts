@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import type { RunResult, RunSize } from '../harness/load.ts';
 import { runProgram } from '../harness/programs.ts';
 
@@ -12,6 +13,13 @@ export interface GrpcTarget {
   /** `host:port` addresses, starting with the leader. */
   readonly endpoints: readonly string[];
   readonly pids: readonly number[];
+  /** The certificate authority as PEM text, if the servers use TLS. */
+  readonly ca?: string | undefined;
+  readonly token?: string | undefined;
+}
+
+export function etcdApiOf({ access, endpoints, pids }: ConclaveCluster): GrpcTarget {
+  return { endpoints: endpoints.map((url) => new URL(url).host), pids, ca: access.ca, token: access.credentials };
 }
 
 /** Flags for ebench.go. */
@@ -74,7 +82,8 @@ export class EtcdLoad {
 
   /** Runs a subcommand and parses its output. */
   async run<T>(cluster: GrpcTarget, work: string, flags: Flags): Promise<T> {
-    const allFlags: Flags = { ...flags, endpoints: cluster.endpoints.join(','), pids: cluster.pids.join(',') };
+    const { ca = '', endpoints, pids, token = '' } = cluster;
+    const allFlags: Flags = { ...flags, ca, token, endpoints: endpoints.join(','), pids: pids.join(',') };
     const args = Object.entries(allFlags).flatMap(([name, value]) => [`-${name}`, String(value)]);
     const result = await runProgram([work, ...args], { program: this.#binary });
     return JSON.parse(result.trim().split('\n').at(-1) ?? '') as T;

@@ -1,14 +1,12 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DevCluster, type Timing } from '../harness/dev-cluster.ts';
+import { alternate } from '../harness/alternate.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { longestGapAfter } from '../harness/statistics.ts';
+import type { Context } from './context.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
-import type { EtcdLoad } from './etcd-load.ts';
-import { atMost, evaluate, type Row } from './rows.ts';
-
-/** These are the defaults of both systems, pinned so that they stay equal. */
-const timing: Timing = { heartbeatMs: 100, electionMs: 1_000 };
+import { atMost, evaluate } from './rows.ts';
 
 /** Two writers per member. The etcd writers time out after 100 ms and retry. The Conclave SDK retries on its own. */
 const writers = 6;
@@ -17,33 +15,19 @@ const beforeKillMs = 1_000;
 /** Longer than an election with a split vote. */
 const afterKillMs = 3_500;
 
-export interface FailoverOptions {
-  readonly directory: string;
-  readonly etcd: string;
-  readonly generator: EtcdLoad;
-  readonly rounds: number;
-  readonly progress: (text: string) => void;
-}
-
 /** Measures write downtime after the leader is killed, on a new cluster for each round. */
-export async function compareFailovers(options: FailoverOptions): Promise<Row[]> {
-  const { directory, progress, rounds } = options;
-  const ours: number[] = [];
-  const etcd: number[] = [];
-  for (let round = 1; round <= rounds; round++) {
-    progress(`kill -9 of the leader, ${round} of ${rounds}`);
-    etcd.push(await measureEtcd(join(directory, `failover-etcd-${round}`), options));
-    ours.push(await measureConclave(join(directory, `failover-${round}`)));
-  }
-  return evaluate(
-    [atMost('time without writes after kill -9 of the leader, ms', 0.5, (gapMs: number) => gapMs)],
-    ours,
-    etcd,
-  );
+export async function compareFailovers(context: Context): Promise<void> {
+  const { etcd, ours } = await alternate(['etcd', 'ours'], context.slowSetupRounds, async (side) => {
+    const directory = mkdtempSync(join(context.directory, 'failover-'));
+    return side === 'ours' ? measureConclave(directory) : measureEtcd(directory, context);
+  });
+  const criterion = atMost('time without writes after kill -9 of the leader, ms', 0.5, Number);
+  context.record({ rows: evaluate([criterion], ours, etcd) });
 }
 
 async function measureConclave(directory: string): Promise<number> {
-  await using cluster = await DevCluster.start(createDirectory(directory), { timing });
+  await using cluster = await ConclaveCluster.start(directory, { secure: true });
+  cluster.processes.member(cluster.initialLeader).expectExit();
   const openClient = cluster.clients();
   const clients = await Promise.all(Array.from({ length: writers }, async () => openClient()));
   const acknowledgedMs: number[] = [];
@@ -65,8 +49,8 @@ async function measureConclave(directory: string): Promise<number> {
   return longestGapAfter(acknowledgedMs, killedMs, endMs);
 }
 
-async function measureEtcd(directory: string, { etcd, generator }: FailoverOptions): Promise<number> {
-  await using cluster = await EtcdCluster.start(etcd, createDirectory(directory), { timing });
+async function measureEtcd(directory: string, { etcd, generator }: Context): Promise<number> {
+  await using cluster = await EtcdCluster.start(etcd, directory, { secure: true });
   const log = join(directory, 'acknowledged');
   const endMs = Date.now() + beforeKillMs + afterKillMs;
   const writing = generator.run(cluster, 'failover', {
@@ -89,9 +73,4 @@ async function killLater([leader]: readonly number[]): Promise<number> {
   const killedMs = Date.now();
   process.kill(leader as number, 'SIGKILL');
   return killedMs;
-}
-
-function createDirectory(directory: string): string {
-  mkdirSync(directory);
-  return directory;
 }

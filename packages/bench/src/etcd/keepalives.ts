@@ -1,10 +1,11 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { grantLease } from '@conclave/client/admin';
-import { realEnvironment } from '@conclave/client/internal';
+import { realEnvironment, type SocketEvents } from '@conclave/client/internal';
 import { type ClientMessage, decodeMemberFrame, encodeClientFrame, protocolVersion } from '@conclave/protocol';
-import type { DevCluster } from '../harness/dev-cluster.ts';
+import type { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { measureFor, type RunResult } from '../harness/load.ts';
+import type { Access } from '../harness/production-cluster.ts';
 
 /** Longer than any run. */
 const ttlMs = 300_000;
@@ -22,7 +23,7 @@ export interface KeepalivesOptions {
  * Measures lease renewal throughput in a closed loop. Uses the raw protocol, like the etcd load generator, so that the
  * client is not the bottleneck.
  */
-export async function measureKeepalives(cluster: DevCluster, options: KeepalivesOptions): Promise<RunResult> {
+export async function measureKeepalives(cluster: ConclaveCluster, options: KeepalivesOptions): Promise<RunResult> {
   const { connections, seconds, batchSize, warmupSeconds } = options;
   const leases = await grantLeases(cluster, options.leases);
   const latencies = createHistogram();
@@ -35,7 +36,8 @@ export async function measureKeepalives(cluster: DevCluster, options: Keepalives
     const groups = Array.from({ length: Math.ceil(streamLeases.length / batchSize) }, (_group, index) =>
       streamLeases.slice(index * batchSize, (index + 1) * batchSize),
     );
-    return new KeepaliveStream(cluster.endpoints[i % cluster.endpoints.length] as string, groups, latencies, fail);
+    const url = cluster.endpoints[i % cluster.endpoints.length]!;
+    return new KeepaliveStream(url, cluster.access, groups, latencies, fail);
   });
   const measuring = (async () => {
     await sleep(warmupSeconds * 1_000);
@@ -47,8 +49,8 @@ export async function measureKeepalives(cluster: DevCluster, options: Keepalives
   return { ...measured, p50Ms: latencies.percentile(50) / 1_000, p99Ms: latencies.percentile(99) / 1_000, errors: 0 };
 }
 
-async function grantLeases(cluster: DevCluster, count: number): Promise<number[]> {
-  await using client = await cluster.clients()();
+async function grantLeases(cluster: ConclaveCluster, count: number): Promise<number[]> {
+  await using client = await cluster.connectToLeader();
   return await Promise.all(Array.from({ length: count }, async () => grantLease(client, { ttlMs })));
 }
 
@@ -63,6 +65,7 @@ class KeepaliveStream {
 
   constructor(
     url: string,
+    { ca, credentials }: Access,
     groups: readonly (readonly number[])[],
     latencies: RecordableHistogram,
     fail: (error: Error) => void,
@@ -70,7 +73,7 @@ class KeepaliveStream {
     this.#fail = fail;
     this.#groups = groups;
     this.#latencies = latencies;
-    this.#socket = realEnvironment.openSocket(url, {
+    const events: SocketEvents = {
       opened: () =>
         this.#send([
           {
@@ -79,13 +82,14 @@ class KeepaliveStream {
             maxVersion: protocolVersion,
             author: null,
             clusterId: null,
-            credentials: null,
+            credentials: credentials ?? null,
             sessions: [],
           },
         ]),
       received: (frame) => this.#onFrame(frame),
       closed: (reason) => fail(new Error(`keepalive connection closed: ${reason}`)),
-    });
+    };
+    this.#socket = realEnvironment.openSocket(url, events, { ca });
   }
 
   close(): void {

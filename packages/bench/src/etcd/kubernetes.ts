@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { type KubeApiserver, startKubeApiserver } from '@conclave/harness/processes/kube-apiserver';
 import { requires } from '@conclave/harness/processes/requires';
-import { DevCluster } from '../harness/dev-cluster.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { formatMarkdownTable, formatNumber } from '../harness/format.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { runProgram } from '../harness/programs.ts';
@@ -64,8 +64,8 @@ async function measureRun(system: System, { directory, etcd, objects }: Kubernet
   using runDirectory = new RunDirectory(directory);
   await using store =
     system === 'etcd'
-      ? await EtcdCluster.start(etcd, runDirectory.path, { peerTls: true })
-      : await DevCluster.start(runDirectory.path, { flags: ['--etcd'] });
+      ? await EtcdCluster.start(etcd, runDirectory.path)
+      : await ConclaveCluster.start(runDirectory.path, { etcd: true });
   const storeEndpoints = store.endpoints.map((endpoint) => `http://${endpoint.replace('ws://', '')}`);
   await using server = await startKubeApiserver({ storeEndpoints, flags, detached: false });
   const create = await timeMs(async () => writeAll(server, objects, 'POST'));

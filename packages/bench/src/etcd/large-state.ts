@@ -1,17 +1,17 @@
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@conclave/client';
 import { restartAll, toRestartable } from '../benchmarks/restart.ts';
+import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import { fill, filledPrefix } from '../harness/dataset.ts';
 import { formatNumber } from '../harness/format.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
 import { type Memory, readMemory } from '../harness/process-usage.ts';
-import { pidsOf, startProductionCluster } from '../harness/production-cluster.ts';
 import { conclaveBin, runProgram } from '../harness/programs.ts';
 import { backgroundOutstanding, measurePutImpact, retainedThroughput } from '../harness/steady-puts.ts';
+import type { Context } from './context.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
-import type { EtcdLoad } from './etcd-load.ts';
-import { atLeast, atMost, evaluate, type Row } from './rows.ts';
+import { atLeast, atMost, evaluate } from './rows.ts';
 
 const keys = 1_000_000;
 const valueBytes = 256;
@@ -30,21 +30,12 @@ interface LargeState {
   readonly saveSeconds: number;
 }
 
-export interface LargeStateOptions {
-  readonly directory: string;
-  readonly etcd: string;
-  readonly generator: EtcdLoad;
-  readonly progress: (text: string) => void;
-}
-
 /** Compares memory use, restart time and snapshot overhead with a million keys. */
-export async function compareLargeStates(
-  options: LargeStateOptions,
-): Promise<{ readonly rows: readonly Row[]; readonly notes: readonly string[] }> {
-  options.progress(`${keys} keys in etcd`);
-  const etcd = await measureEtcd(options);
-  options.progress(`${keys} keys in Conclave`);
-  const ours = await measureConclave(options);
+export async function compareLargeStates(context: Context): Promise<void> {
+  context.progress(`${keys} keys in etcd`);
+  const etcd = await measureEtcd(context);
+  context.progress(`${keys} keys in Conclave`);
+  const ours = await measureConclave(context);
   const formatAnonymousMemory = ({ memories }: LargeState): string =>
     memories.map(({ anonymousBytes }) => formatNumber(anonymousBytes / mib)).join(', ');
   const rows = [
@@ -73,21 +64,25 @@ export async function compareLargeStates(
     `MiB per member, excluding mapped files: Conclave ${formatAnonymousMemory(ours)}; etcd ${formatAnonymousMemory(etcd)}`,
     `snapshot duration under load: Conclave ${formatNumber(ours.saveSeconds)} s; etcd ${formatNumber(etcd.saveSeconds)} s`,
   ];
-  return { rows, notes };
+  context.record({ rows, notes });
 }
 
-async function measureConclave({ directory, progress }: LargeStateOptions): Promise<LargeState> {
-  await using cluster = await startProductionCluster(directory, 'large');
-  // Unlike `cluster.connect`, this stores no author with each revision.
-  await using client = await connect({ endpoints: cluster.endpoints });
+async function measureConclave({ directory, progress }: Context): Promise<LargeState> {
+  await using cluster = await ConclaveCluster.start(directory, { secure: true });
+  await using client = await cluster.connectToLeader();
   await fill(client, keys);
   await sleep(settleMs);
-  const memories = pidsOf(cluster).map(readMemory);
+  const memories = cluster.pids.map(readMemory);
   const file = join(directory, 'large.snapshot');
+  const env = { CONCLAVE_CA: join(directory, 'large.crt'), CONCLAVE_TOKEN: cluster.adminAccess.credentials };
+  await writeFile(env.CONCLAVE_CA, cluster.adminAccess.ca!);
   const { workSeconds, ...rates } = await measurePutImpact(cluster, putSeconds, progress, async () =>
-    runProgram([conclaveBin, 'snapshot', 'save', file, '--endpoints', cluster.endpoints.join(',')]),
+    runProgram([conclaveBin, 'snapshot', 'save', file, '--endpoints', cluster.endpoints.join(',')], { env }),
   );
-  const restartSeconds = await restartAll(toRestartable(cluster), `${filledPrefix}0`);
+  const restartSeconds = await restartAll(
+    toRestartable(cluster.processes, cluster.access.credentials),
+    `${filledPrefix}0`,
+  );
   return { memories, restartSeconds, retainedThroughput: retainedThroughput(rates), saveSeconds: workSeconds };
 }
 
@@ -99,8 +94,8 @@ interface SnapshotResult {
   readonly save_s: number;
 }
 
-async function measureEtcd({ directory, etcd, generator, progress }: LargeStateOptions): Promise<LargeState> {
-  await using cluster = await EtcdCluster.start(etcd, directory);
+async function measureEtcd({ directory, etcd, generator, progress }: Context): Promise<LargeState> {
+  await using cluster = await EtcdCluster.start(etcd, directory, { secure: true });
   await generator.fill(cluster, keys, valueBytes);
   await sleep(settleMs);
   const memories = cluster.pids.map(readMemory);
@@ -111,6 +106,7 @@ async function measureEtcd({ directory, etcd, generator, progress }: LargeStateO
     val: valueBytes,
     warm: '3s',
     dur: `${putSeconds}s`,
+    roottoken: await cluster.rootToken(),
     file: join(directory, 'large.etcd'),
   });
   progress(

@@ -1,90 +1,46 @@
-import { DevCluster } from '../harness/dev-cluster.ts';
+import { alternate } from '../harness/alternate.ts';
 import { formatNumber } from '../harness/format.ts';
 import { fillKeys, jitSeconds, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
 import { countSyncs } from '../harness/process-usage.ts';
-import { median } from '../harness/statistics.ts';
+import { median, sum } from '../harness/statistics.ts';
 import { type Comparison, readComparisons, type Systems, writeComparisons } from './comparisons.ts';
-import { EtcdCluster } from './etcd-cluster.ts';
-import type { EtcdLoad } from './etcd-load.ts';
-import { evaluate, type Row } from './rows.ts';
+import { type Context, withClusters } from './context.ts';
+import { evaluate } from './rows.ts';
 
-export interface LoadsOptions {
-  readonly directory: string;
-  readonly etcd: string;
-  readonly generator: EtcdLoad;
-  readonly size: RunSize;
-  readonly rounds: number;
-  readonly slowSetupRounds: number;
-  readonly isSelected: (name: string) => boolean;
-  readonly progress: (text: string) => void;
-}
-
-/** The median results of one comparison. */
-export interface Measurement {
-  readonly name: string;
-  readonly ours: RunResult;
-  readonly etcd: RunResult;
-}
-
-export interface LoadsReport {
-  readonly rows: readonly Row[];
-  readonly measurements: readonly Measurement[];
-  readonly notes: readonly string[];
-  readonly errors: number;
-}
+const syncs = 'syncs';
+export const loadComparisons: readonly string[] = [
+  ...[...writeComparisons, ...readComparisons].map(({ name }) => name),
+  syncs,
+];
 
 /** Keeps both clusters running and alternates the load between them, so background noise affects both. */
-export async function compareLoads(options: LoadsOptions): Promise<LoadsReport> {
-  const { slowSetupRounds, directory, size, generator, rounds, progress, isSelected } = options;
-  await using etcd = await EtcdCluster.start(options.etcd, directory);
-  await using ours = await DevCluster.start(directory);
-  const systems: Systems = { ours, etcd, generator };
-  const notes: string[] = [];
-  progress('writing the keys');
-  await generator.fill(etcd, size.keys, size.valueBytes);
-  await fillKeys(ours, size);
-  const rows: Row[] = [];
-  const measurements: Measurement[] = [];
-  let errors = 0;
-  for (const comparisons of [writeComparisons, readComparisons]) {
-    const selected = comparisons.filter(({ name }) => isSelected(name));
-    if (comparisons === readComparisons && selected.length > 0) await etcd.settle();
-    for (const comparison of selected) {
-      progress(comparison.name);
-      const runs = await runAlternating(
-        comparison,
-        systems,
-        size,
-        comparison.hasSlowSetup === true ? slowSetupRounds : rounds,
-      );
-      errors += [...runs.ours, ...runs.etcd].reduce((total, run) => total + run.errors, 0);
-      rows.push(...evaluate(comparison.criteria, runs.ours, runs.etcd));
-      measurements.push({ name: comparison.name, ours: medianResult(runs.ours), etcd: medianResult(runs.etcd) });
-      if (comparison.note !== undefined) notes.push(await comparison.note(systems, size));
+export async function compareLoads(context: Context): Promise<void> {
+  const { generator, isSelected, record, size } = context;
+  await withClusters(context, async ({ etcd, ours }) => {
+    const systems: Systems = { ours, etcd, generator };
+    await generator.fill(etcd, size.keys, size.valueBytes);
+    await fillKeys(ours, size);
+    for (const comparisons of [writeComparisons, readComparisons]) {
+      const selected = comparisons.filter(({ name }) => isSelected(name));
+      if (comparisons === readComparisons && selected.length > 0) await etcd.settle();
+      for (const comparison of selected) await compare(comparison, systems, context);
     }
-  }
-  if (isSelected(syncs)) {
-    progress(syncs);
-    notes.push(await compareSyncs(systems, size));
-  }
-  return { rows, measurements, notes, errors };
+    if (isSelected(syncs)) record({ notes: [await compareSyncs(systems, size)] });
+  });
 }
 
-export const syncs = 'syncs';
-
-async function runAlternating(
-  comparison: Comparison,
-  systems: Systems,
-  size: RunSize,
-  rounds: number,
-): Promise<{ readonly ours: readonly RunResult[]; readonly etcd: readonly RunResult[] }> {
-  const runs: { readonly ours: RunResult[]; readonly etcd: RunResult[] } = { ours: [], etcd: [] };
+async function compare(comparison: Comparison, systems: Systems, context: Context): Promise<void> {
+  const { criteria, hasSlowSetup, name, note } = comparison;
+  const { record, size } = context;
+  const rounds = hasSlowSetup === true ? context.slowSetupRounds : context.rounds;
   await comparison.ours(systems, { ...size, seconds: jitSeconds - size.warmupSeconds });
-  for (let round = 0; round < rounds; round++) {
-    runs.etcd.push(await comparison.etcd(systems, size));
-    runs.ours.push(await comparison.ours(systems, size));
-  }
-  return runs;
+  const { etcd, ours } = await alternate(['etcd', 'ours'], rounds, async (side) => comparison[side](systems, size));
+  record({
+    rows: evaluate(criteria, ours, etcd),
+    measurements: [{ name, ours: medianResult(ours), etcd: medianResult(etcd) }],
+    errors: sum([...ours, ...etcd].map(({ errors }) => errors)),
+  });
+  if (note !== undefined) record({ notes: [await note(systems, size)] });
 }
 
 export function medianResult(runs: readonly RunResult[]): RunResult {

@@ -4,8 +4,8 @@ import { median } from '../harness/statistics.ts';
 export interface Criterion<M> {
   readonly work: string;
   readonly better: 'higher' | 'lower';
-  /** A minimum if higher is better, otherwise a maximum. */
-  readonly target: number;
+  /** A minimum if higher is better, otherwise a maximum. `null` if there is none. */
+  readonly target: number | null;
   readonly select: (measured: M) => number;
   /** The metric is already a ratio, so the target applies to it directly. etcd's value is only informational. */
   readonly isRatio?: true;
@@ -20,16 +20,16 @@ export interface Row {
   /** The range of the ratio across paired runs. */
   readonly min: number;
   readonly max: number;
-  readonly target: number;
+  readonly target: number | null;
   readonly better: 'higher' | 'lower';
   readonly met: boolean;
 }
 
-export function atLeast<M>(work: string, target: number, select: Criterion<M>['select']): Criterion<M> {
+export function atLeast<M>(work: string, target: number | null, select: Criterion<M>['select']): Criterion<M> {
   return { work, better: 'higher', target, select };
 }
 
-export function atMost<M>(work: string, target: number, select: Criterion<M>['select']): Criterion<M> {
+export function atMost<M>(work: string, target: number | null, select: Criterion<M>['select']): Criterion<M> {
   return { work, better: 'lower', target, select };
 }
 
@@ -47,9 +47,9 @@ export function evaluate<M>(criteria: readonly Criterion<M>[], ours: readonly M[
       ratio: round(ratio),
       min: round(Math.min(...ratios)),
       max: round(Math.max(...ratios)),
-      target: round(target),
+      target,
       better,
-      met: better === 'higher' ? ratio >= target : ratio <= target,
+      met: target === null || (better === 'higher' ? ratio >= target : ratio <= target),
     };
   });
 }

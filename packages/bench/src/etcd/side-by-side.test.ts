@@ -2,15 +2,22 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { CannotRunError } from '../harness/machine.ts';
-import { checkPackages, compareWithEtcd } from './side-by-side.ts';
+import { checkPackages, compareWithEtcd, selectWorkloads } from './side-by-side.ts';
+import { sizeComparisons } from './sizes.ts';
+
+test('a quick run opens with the random locks, and adds only the idle members and the sizes', () => {
+  const opening = ['locks at 10/s', 'locks at 100/s', 'locks at 400/s', 'idle'];
+  assert.deepEqual(selectWorkloads({ quick: true, only: '' }), [...opening, ...sizeComparisons]);
+  assert.deepEqual(selectWorkloads({ quick: false, only: 'idle|locks' }), opening);
+});
 
 test('an unknown --only value is rejected up front with the valid names', async () => {
   const progress = (text: string): void => assert.fail(`unexpected progress: ${text}`);
   await assert.rejects(
-    compareWithEtcd({ quick: true, only: 'large state', etcd: 'etcd', directory: tmpdir(), progress }),
+    compareWithEtcd({ quick: true, only: 'nothing', etcd: 'etcd', directory: tmpdir(), progress }),
     (error) =>
       error instanceof CannotRunError &&
-      /--only large state matches none of: put, 1 outstanding; .*; failover$/.test(error.message),
+      /--only nothing matches none of: locks at 10\/s; .*; large state$/.test(error.message),
   );
 });
 

@@ -17,8 +17,11 @@ export function formatVerdict(isMet: boolean): string {
 }
 
 export function formatMarkdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
+  return [head, head.map(() => '---'), ...rows].map(formatMarkdownRow).join('\n');
+}
+
+export function formatMarkdownRow(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`;
 }
 
 /** Formats a number with up to two decimals and thousands separators. */

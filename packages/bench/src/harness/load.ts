@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DevCluster } from './dev-cluster.ts';
+import type { ConclaveCluster } from './conclave-cluster.ts';
 import { type LoadOptions, type LoadReport, runLoad } from './load-generator.ts';
 import { trackUsage, type Usage } from './process-usage.ts';
 import { sum } from './statistics.ts';
@@ -41,7 +41,7 @@ export const prefilledKeys = { prefix: 'bench/', keep: true, filled: true } as c
 
 /** Runs a workload through the SDK in this process and records the members' resource usage. */
 export async function loadConclave(
-  cluster: DevCluster,
+  cluster: ConclaveCluster,
   task: Task & Partial<typeof prefilledKeys>,
   onMeasuredTime: (edge: 'begin' | 'end') => void = () => {},
 ): Promise<ConclaveRunResult> {
@@ -76,13 +76,16 @@ export const jitSeconds = 10;
 const warmUpSeconds = 2;
 
 /** Runs some load so that the JIT has compiled the members' hot paths. */
-export async function warmUp(cluster: DevCluster): Promise<void> {
+export async function warmUp(cluster: ConclaveCluster): Promise<void> {
   const load = { outstanding: 64, seconds: warmUpSeconds, warmupSeconds: 0, endpoints: cluster.endpoints };
   for (const work of ['put', 'get'] as const) await runLoad({ ...load, work, connect: cluster.clients() });
 }
 
 /** Writes every key once. */
-export async function fillKeys(cluster: DevCluster, { keys, valueBytes }: RunSize): Promise<void> {
+export async function fillKeys(
+  cluster: ConclaveCluster,
+  { keys, valueBytes }: Pick<RunSize, 'keys' | 'valueBytes'>,
+): Promise<void> {
   const shortest = { outstanding: 64, seconds: 0.01, warmupSeconds: 0 };
   const keyOptions = { ...prefilledKeys, filled: false };
   await runLoad({
@@ -98,7 +101,7 @@ export async function fillKeys(cluster: DevCluster, { keys, valueBytes }: RunSiz
 
 /** Measures throughput and CPU cost of a load that is already running. Calls `operations` once at the end. */
 export async function measureFor(
-  { pids }: Pick<DevCluster, 'pids'>,
+  { pids }: Pick<ConclaveCluster, 'pids'>,
   seconds: number,
   operations: () => number,
 ): Promise<Pick<RunResult, 'perSecond' | 'serverMicrosPerOp' | 'clientMicrosPerOp'>> {

@@ -1,7 +1,8 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sum } from './statistics.ts';
 
 /** Resources consumed by a process. */
 export interface Usage {
@@ -33,8 +34,16 @@ export function trackCpuPercent(pids: readonly number[]): () => readonly number[
   };
 }
 
+/** Returns the CPU time of a process's live threads. The ticks of `trackUsage` are too coarse for an idle process. */
+export function readCpuNanos(pid: number): number {
+  const threads = readdirSync(`/proc/${pid}/task`);
+  return sum(threads.map((id) => Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8'), 10)));
+}
+
 export interface Memory {
   readonly residentBytes: number;
+  /** The most that has ever been resident. */
+  readonly peakBytes: number;
   /** Resident memory excluding mapped files, which the kernel can evict. */
   readonly anonymousBytes: number;
 }
@@ -43,7 +52,7 @@ export function readMemory(pid: number): Memory {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const bytes = (name: string): number =>
     Number(new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1] ?? Number.NaN) * 1_024;
-  return { residentBytes: bytes('VmRSS'), anonymousBytes: bytes('RssAnon') };
+  return { residentBytes: bytes('VmRSS'), peakBytes: bytes('VmHWM'), anonymousBytes: bytes('RssAnon') };
 }
 
 function readUsage(pid: number): Usage {

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode, setQuota, setRole } from '@conclave/client/admin';
-import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { type ClusterOptions, ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { conclaveBin, startProgram } from './programs.ts';
 
 const timeoutMs = 120_000;
-/** Enough for the largest fleet, whose clients all share one principal. */
-const quota = 30_000;
+/** Enough for the largest fleet and for all runs of the keepalives, which each use one principal. */
+const quota = 100_000;
 
 /** Options for `connect`. */
 export interface Access {
@@ -15,15 +15,24 @@ export interface Access {
   readonly credentials?: string;
 }
 
-/** Starts three members with the timing and the heap of the files under deploy/, and waits until each is ready. */
-export async function startProductionCluster(directory: string, name: string, tls = false): Promise<ProcessCluster> {
+interface ProductionOptions extends Pick<ClusterOptions, 'etcd' | 'members' | 'tls'> {
+  /** Starts the Node.js process of a member. */
+  readonly spawn?: typeof startProgram;
+}
+
+/** Starts members with the timing and the environment of a deployment, and waits until each is ready. */
+export async function startProductionCluster(
+  directory: string,
+  name: string,
+  { spawn = startProgram, ...options }: ProductionOptions = {},
+): Promise<ProcessCluster> {
   const cluster = await ProcessCluster.start({
+    ...options,
     name,
-    tls,
     heartbeatMs: 100,
     electionMs: 1_000,
     directoryOf: (id) => join(directory, `${name}-${id}`),
-    launch: (args) => startProgram(['--max-semi-space-size=32', conclaveBin, ...args]),
+    launch: (args, child) => spawn([conclaveBin, ...args], child),
   });
   for (const id of cluster.ids) await cluster.ready(id);
   return cluster;
@@ -47,11 +56,16 @@ export async function enforceAccess(
   await founder.close();
   const adminAccess = { ca, endpoints, credentials: root.token };
   await using admin = await connect(adminAccess);
-  await setRole(admin, 'bench', grants);
-  const { token } = await createToken(admin, 'bench', { roles: ['bench'] });
+  const credentials = await addPrincipal(admin, 'bench', grants);
   await setQuota(admin, { principal: 'bench', connections: quota, sessions: quota });
   await setAccessMode(admin, 'enforce');
-  return { access: { ca, endpoints, credentials: token }, adminAccess };
+  return { access: { ca, endpoints, credentials }, adminAccess };
+}
+
+/** Creates a principal with a role of its own, and returns its token. */
+export async function addPrincipal(admin: Client, name: string, grants: readonly string[]): Promise<string> {
+  await setRole(admin, name, grants);
+  return (await createToken(admin, name, { roles: [name] })).token;
 }
 
 export async function leaderOf(client: Client): Promise<number> {

@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import type { ConclaveCluster } from './conclave-cluster.ts';
 import { formatNumber } from './format.ts';
 import { type LoadReport, runLoad } from './load-generator.ts';
 import { trackCpuPercent } from './process-usage.ts';
-import { pidsOf } from './production-cluster.ts';
 import { sum } from './statistics.ts';
 
 const maxSeconds = 3_600;
@@ -14,10 +13,11 @@ class SteadyPuts implements AsyncDisposable {
   readonly #report: Promise<LoadReport>;
   #operations = 0;
 
-  constructor(endpoints: readonly string[], outstanding: number) {
+  constructor(cluster: ConclaveCluster, outstanding: number) {
     this.#report = runLoad({
       work: 'put',
-      endpoints,
+      endpoints: cluster.endpoints,
+      connect: cluster.clients(),
       outstanding,
       seconds: maxSeconds,
       keep: true,
@@ -65,12 +65,12 @@ export interface PutImpact {
 
 /** Measures put throughput before, during and after `work`. */
 export async function measurePutImpact<T>(
-  cluster: ProcessCluster,
+  cluster: ConclaveCluster,
   seconds: number,
   progress: (text: string) => void,
   work: () => Promise<T>,
 ): Promise<PutImpact & { readonly result: T }> {
-  await using puts = new SteadyPuts(cluster.endpoints, backgroundOutstanding);
+  await using puts = new SteadyPuts(cluster, backgroundOutstanding);
   await sleep(warmupMs);
   const before = await putsDuring(cluster, puts, sleep(seconds * 1_000));
   progress(`${formatNumber(before.perSecond)} puts/s before`);
@@ -84,8 +84,8 @@ export async function measurePutImpact<T>(
   return { before, during, after, errors, workSeconds, result: await working };
 }
 
-async function putsDuring(cluster: ProcessCluster, puts: SteadyPuts, work: Promise<unknown>): Promise<Puts> {
-  const percents = trackCpuPercent(pidsOf(cluster));
+async function putsDuring(cluster: ConclaveCluster, puts: SteadyPuts, work: Promise<unknown>): Promise<Puts> {
+  const percents = trackCpuPercent(cluster.pids);
   const perSecond = await puts.rateDuring(work);
   return { perSecond, memberPercent: sum(percents()) };
 }

@@ -5,7 +5,7 @@ import { parseInteger, repeatable, text, toggle } from './flag.ts';
 import { type Invocation, locate, parse } from './parser.ts';
 
 const globalFlags = { json: toggle(''), reason: text('TEXT', '') };
-const flags = { ...globalFlags, origin: repeatable(text('URL', '')), noThrottle: { ...toggle(''), short: '-n' } };
+const flags = { ...globalFlags, origin: repeatable(text('URL', '')), noRepair: { ...toggle(''), short: '-n' } };
 const run = async (): Promise<void> => {};
 const list = command({ summary: '', flags: { kind: text('KIND', '') }, run });
 const lock = command({ summary: '', arguments: ['NAME…', '[-- COMMAND…]'], flags, run });
@@ -50,8 +50,8 @@ test('a flag does not swallow the next flag as its value', async () => {
 });
 
 test('a flag that starts with no- is false unless it is given', async () => {
-  assert.equal((await read('put k v')).flags['noThrottle'], false);
-  for (const flag of ['--no-throttle', '-n']) assert.equal((await read(`put k v ${flag}`)).flags['noThrottle'], true);
+  assert.equal((await read('put k v')).flags['noRepair'], false);
+  for (const flag of ['--no-repair', '-n']) assert.equal((await read(`put k v ${flag}`)).flags['noRepair'], true);
 });
 
 test('a child command after -- keeps its own flags and must not be empty', async () => {

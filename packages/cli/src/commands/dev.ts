@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { mergeConfiguration } from '@conclave/server';
+import { memberEnvironment } from '@conclave/server/process-settings';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { type Command, command } from '../command-line/command.ts';
 import { type Flag, flagName, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
@@ -54,11 +55,6 @@ export const dev: Command = command({
 /** Pages from development servers on this machine may use the cluster. */
 const localOrigins = ['http://localhost:*', 'https://localhost:*', 'http://127.0.0.1:*', 'http://[::1]:*'];
 
-/**
- * With V8's default 16 MB young generation, in-flight requests under heavy load are promoted to the old generation,
- * where they cost more to collect. The manifests in deploy/ set the same flag.
- */
-const nodeOptions = ['--max-semi-space-size=32'];
 const host = '127.0.0.1';
 
 interface MemberPlan {
@@ -179,12 +175,12 @@ class DevCluster {
 
   /** Resolves when the member's process exits. */
   async #start(plan: MemberPlan): Promise<void> {
+    // Settings that are meant for `conclave server` on this machine must not reach the members.
+    const inherited = Object.entries(process.env).filter(([name]) => !serverVariables.includes(name));
     // A separate process group keeps Ctrl-C from reaching the members, so that this process controls the shutdown.
     // On Windows, a detached member would lose the console to which it logs.
     const child = fork(process.argv[1] ?? '', plan.arguments, {
-      execArgv: [...nodeOptions, ...process.execArgv],
-      // Settings that are meant for `conclave server` on this machine must not reach the members.
-      env: Object.fromEntries(Object.entries(process.env).filter(([name]) => !serverVariables.includes(name))),
+      env: { ...memberEnvironment, ...Object.fromEntries(inherited) },
       stdio: ['ignore', 2, 2, 'ipc'],
       detached: !isWindows,
     });

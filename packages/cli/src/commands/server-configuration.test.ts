@@ -51,23 +51,19 @@ test('flags override the environment, which overrides the file and the defaults'
     logFormat: 'json',
     etcd: false,
     repair: true,
-    throttle: true,
     plaintext: false,
     enforceAccess: false,
     insecure: true,
   });
 });
 
-test('throttling can be turned off by the flag, the variable or the file', (context) => {
+test('repairs can be turned off by the flag, the variable or the file', (context) => {
   const required = ['--data', 'd', '--id', '1', '--cluster', 'c'];
-  const file = { CONCLAVE_CONFIG: writeConfig(context, { throttle: false }) };
-  assert.equal(
-    loadConfiguration(flagsOf([...required, '--no-throttle']), { CONCLAVE_THROTTLE: 'true' }).throttle,
-    false,
-  );
-  assert.equal(loadConfiguration(flagsOf(required), { CONCLAVE_THROTTLE: 'false' }).throttle, false);
-  assert.equal(loadConfiguration(flagsOf(required), file).throttle, false);
-  assert.equal(loadConfiguration(flagsOf(required), { ...file, CONCLAVE_THROTTLE: 'true' }).throttle, true);
+  const file = { CONCLAVE_CONFIG: writeConfig(context, { repair: false }) };
+  assert.equal(loadConfiguration(flagsOf([...required, '--no-repair']), { CONCLAVE_REPAIR: 'true' }).repair, false);
+  assert.equal(loadConfiguration(flagsOf(required), { CONCLAVE_REPAIR: 'false' }).repair, false);
+  assert.equal(loadConfiguration(flagsOf(required), file).repair, false);
+  assert.equal(loadConfiguration(flagsOf(required), { ...file, CONCLAVE_REPAIR: 'true' }).repair, true);
 });
 
 test('a join token and an ID from different sources both take effect', async () => {

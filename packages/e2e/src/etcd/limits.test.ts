@@ -49,7 +49,7 @@ let pools: Member['admission']['pools'];
 let token: string;
 
 before(async () => {
-  cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 1_024, throttle: false } });
+  cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 1_024 } });
   pools = cluster.member(1).member.admission.pools;
   token = await cluster.tokenFor('hostile', 'keys read,write *');
   for (let i = 0; i < 12; i++) await cluster.admin.put(`large/${i}`, 'x'.repeat(mebibyte));
@@ -498,11 +498,11 @@ test('a client that never closes its finished streams loses them', async () => {
 });
 
 test('the time for a call is charged to its principal', async (t) => {
-  const charge = t.mock.method(cluster.member(1).member.admission.throttle, 'charge');
+  const tasks = t.mock.method(cluster.member(1).member.admission.scheduler, 'task');
   using client = dial();
   await client.call(paths.range, key);
-  charge.mock.resetCalls();
+  tasks.mock.resetCalls();
   await client.call(paths.txn, wideTransaction());
-  const payers = charge.mock.calls.map(({ arguments: [flow] }) => flow.client);
+  const payers = tasks.mock.calls.map(({ arguments: [flow] }) => flow.client);
   assert.ok(payers.includes('@hostile') && !payers.includes('127.0.0.1'), `charged ${payers.join()}`);
 });

@@ -18,6 +18,7 @@ import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { clientUrlOf, peerUrlOf } from '@conclave/member/src/in-memory/member-cluster.ts';
 import type { ClusterSettings } from '@conclave/member/testing/cluster.ts';
 import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
+import { stubMemory } from '@conclave/member/testing/stubs.ts';
 import { until } from '@conclave/member/testing/until.ts';
 import { type AlarmKind, alarmDescriptions, decodeJoinToken } from '@conclave/protocol';
 import { type FoundingOptions, issueCertificate } from '@conclave/server';
@@ -187,7 +188,7 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
       for (const id of cluster.ids) await cluster.kill(id).then(async () => cluster.restart(id));
     },
     3,
-    { memoryOf: () => ({ usedShare: () => memory.share, collect: async () => memory.share }) },
+    { memoryOf: () => stubMemory(() => memory.share) },
   ),
 
   noLeader: inVirtualTime(async ({ cluster, followers, operator }) => {

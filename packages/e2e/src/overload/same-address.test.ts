@@ -1,4 +1,4 @@
-// The throttle cannot separate clients that share an address, so only fair queuing protects the ordinary one.
+// Clients that share an address also share their turns, so only fairness among connections protects the ordinary one.
 import { after, test } from 'node:test';
 import { findAttack } from '@conclave/harness/attacks/catalog';
 import { requires } from '@conclave/harness/processes/requires';

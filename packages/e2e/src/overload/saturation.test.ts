@@ -11,22 +11,6 @@ import { startTarget } from './attacked-cluster.ts';
 
 const options = { skip: requires('linux'), timeout: 120_000 };
 
-test('every member throttles a flood that another client competes with', options, async () => {
-  await using cluster = await startTarget();
-  using attacker = await Attacker.start();
-  const throttledSeconds = async (endpoint: string): Promise<number> => {
-    const metrics = await (await fetch(`${endpoint.replace('ws:', 'http:')}/metrics`)).text();
-    return Number(/^conclave_throttled_seconds_total\S* (\S+)/m.exec(metrics)?.[1] ?? 0);
-  };
-  await using client = await OrdinaryClient.connect(cluster.endpoints);
-  await attackDuring(cluster, attacker, { attack: 'small-writes' }, async () => {
-    for (const endpoint of cluster.endpoints) {
-      const earlier = await throttledSeconds(endpoint);
-      while ((await throttledSeconds(endpoint)) === earlier) await client.work(0.2);
-    }
-  });
-});
-
 test('a client queued behind 500 connections can connect to a saturated member', options, async (context) => {
   await using cluster = await startTarget();
   using attacker = await Attacker.start();

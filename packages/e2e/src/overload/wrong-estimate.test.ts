@@ -1,4 +1,4 @@
-// The measurement of a member's real memory, which backs the estimate (docs/internals/overload.md#the-backstop).
+// A member's real memory backs the estimate (docs/internals/overload.md#the-memory-controller).
 import assert from 'node:assert/strict';
 import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
@@ -73,7 +73,7 @@ test('a member survives a flood of connections that each leak 256 KiB', {
     socket.write('GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n');
     await new Promise((resolve) => socket.once('data', resolve).once('close', resolve));
   }
-  await cluster.member(1).line(/lowered the connection limit/, 0);
+  await cluster.member(1).line(/closed connections to free memory/, 0);
   await using newcomer = await connect({ endpoints: cluster.endpoints });
   await newcomer.get('kept');
   assert.equal(lock.signal.aborted, false);

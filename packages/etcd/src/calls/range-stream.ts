@@ -1,5 +1,5 @@
 // The RangeStream call of etcd 3.7. Merging its responses gives the response of Range.
-import { costMs, sizeOfEntries, sizeOfEntry } from '@conclave/member';
+import { sizeOfEntries, sizeOfEntry } from '@conclave/member';
 import { type KeyValue as Entry, limits } from '@conclave/protocol';
 import type { Call, Responses, StreamHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
@@ -51,7 +51,6 @@ async function sendRange(call: Call, request: RangeRequest, responses: Responses
     const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
     if (bytes > reservedBytes) call.reserve(bytes - reservedBytes);
     reservedBytes = Math.max(reservedBytes, bytes);
-    call.client.charge(bytes * costMs.sentByte);
     for (const chunk of chunks) await new Promise<void>((written) => responses.send([chunk], written));
   }
 }

@@ -1,5 +1,5 @@
 // Looks for a way past the leader's memory guard, for a principal that has taken its share and cannot write keys.
-import { putShare } from '@conclave/member/src/replication/memory-monitor.ts';
+import { putShare } from '@conclave/member/src/replication/state-capacity.ts';
 import { Attacker, sample } from './attacker.ts';
 import { roundLength } from './cost-probe.ts';
 import { MeasuredMember, type MemberOptions } from './measured-member.ts';

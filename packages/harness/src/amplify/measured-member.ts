@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { connect } from '@conclave/client';
 import { createToken, setRole } from '@conclave/client/admin';
 import { memoryBudgets, poolLimits } from '@conclave/member/src/admission/limits.ts';
-import { putShare } from '@conclave/member/src/replication/memory-monitor.ts';
+import { putShare } from '@conclave/member/src/replication/state-capacity.ts';
 import { type Operation, rangeQuery, type Welcome } from '@conclave/protocol';
 import { adminSocketPath } from '@conclave/server/src/clients/admin-socket.ts';
 import { createAuthority, issueCertificate, type KeyedCertificate } from '@conclave/server/src/tls/certificates.ts';
@@ -126,7 +126,7 @@ export class MeasuredMember implements AsyncDisposable {
     const args = [
       ['server', '--id=1', '--cluster=amplify', `--member=1=ws://127.0.0.1:${port},ws://127.0.0.1:${peerPort}`],
       [`--tls-cert=${pem}`, `--tls-key=${pem}`, '--plaintext'],
-      [`--data=${this.#data}`, '--etcd', '--enforce-access', '--no-throttle'],
+      [`--data=${this.#data}`, '--etcd', '--enforce-access'],
       `--memory-budget=${memoryBudgets.min / 2 ** 20}MiB`,
       flags,
     ].flat();

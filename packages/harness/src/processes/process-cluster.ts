@@ -5,8 +5,9 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Client, connect } from '@conclave/client';
+import { memberEnvironment } from '@conclave/server/process-settings';
 import { identifyClient, identifyPeer } from './callers.ts';
-import type { Child } from './child.ts';
+import type { Child, ChildOptions } from './child.ts';
 import { conclave, conclaveWithFileLimit, runConclave } from './conclave-program.ts';
 import { Proxy } from './proxy.ts';
 import { stablePorts } from './stable-ports.ts';
@@ -29,7 +30,7 @@ export interface ClusterOptions {
   readonly logLevel?: 'info' | 'warn';
   /** Open file limit for each member process (`ulimit -n`). */
   readonly maxOpenFiles?: number;
-  /** Additional environment variables for the members. */
+  /** Environment variables for the members, which add to or replace those of a production deployment. */
   readonly env?: Readonly<Record<string, string>>;
   /** Browser origin that may connect. */
   readonly allowOrigin?: string;
@@ -37,8 +38,8 @@ export interface ClusterOptions {
   readonly etcd?: boolean;
   /** Serves the client ports with TLS. Clients need `ca`. */
   readonly tls?: boolean;
-  /** Starts a member with these arguments of `conclave`, in place of `env` and `maxOpenFiles`. */
-  readonly launch?: (args: readonly string[]) => Child;
+  /** Starts a member with these arguments of `conclave` and this environment. Overrides `maxOpenFiles`. */
+  readonly launch?: (args: readonly string[], options: ChildOptions) => Child;
 }
 
 interface MemberSpec {
@@ -102,10 +103,11 @@ export class ProcessCluster implements AsyncDisposable {
     this.name = name;
     this.directory = directory;
     this.#specs = specs;
-    this.#launch =
-      launch ??
-      ((args) =>
-        maxOpenFiles === undefined ? conclave(args, { env }) : conclaveWithFileLimit(maxOpenFiles, args, { env }));
+    const options = { env: { ...memberEnvironment, ...env } };
+    this.#launch = (args) => {
+      if (launch !== undefined) return launch(args, options);
+      return maxOpenFiles === undefined ? conclave(args, options) : conclaveWithFileLimit(maxOpenFiles, args, options);
+    };
     const timingFlags = ['--heartbeat-interval', `${heartbeatMs}ms`, '--election-timeout', `${electionMs}ms`];
     const origins = allowOrigin === undefined ? [] : ['--allow-origin', allowOrigin];
     this.#commonFlags = [...timingFlags, ...origins, ...(etcd ? ['--etcd'] : []), '--log-level', logLevel];

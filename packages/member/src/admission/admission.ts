@@ -1,8 +1,8 @@
+import type { Environment } from '../environment.ts';
 import { defaultTuning } from '../tuning.ts';
-import { admissionLimits, type PoolName, poolLimits } from './limits.ts';
+import { type PoolName, poolLimits } from './limits.ts';
 import { Pool } from './pool.ts';
 import { Scheduler } from './scheduler.ts';
-import { Throttle, type ThrottleOptions } from './throttle.ts';
 
 /** Shares one member's time and memory among its clients. The member and all its transports use the same instance. */
 export interface Admission {
@@ -10,22 +10,23 @@ export interface Admission {
   readonly scheduler: Scheduler;
   /** A resource that clients compete for is one of these. To add one, extend the table in `limits.ts`. */
   readonly pools: Readonly<Record<PoolName, Pool>>;
-  readonly throttle: Throttle;
-  /** Shrinks the pools of memory while the process is short of it, or returns them to their size. */
-  setPressure(isHigh: boolean): void;
+  /** Sizes the pools of memory for this share of the budget. Large requests then wait sooner. */
+  resizePools(share: number): void;
 }
 
-export function createAdmission(options: ThrottleOptions, budgetBytes: number, tuning = defaultTuning): Admission {
-  const { clock, timers } = options;
-  const throttle = new Throttle(options);
+export function createAdmission(
+  { clock, timers }: Pick<Environment, 'clock' | 'timers'>,
+  budgetBytes: number,
+  tuning = defaultTuning,
+): Admission {
   const entries = Object.entries(poolLimits(budgetBytes, tuning)).map(([name, limits]) => [
     name,
     new Pool(timers, limits),
   ]);
   const pools: Admission['pools'] = Object.fromEntries(entries);
-  const setPressure = (isHigh: boolean): void => {
-    const limits = poolLimits(isHigh ? budgetBytes * admissionLimits.pressureShare : budgetBytes, tuning);
+  const resizePools = (share: number): void => {
+    const limits = poolLimits(budgetBytes * share, tuning);
     for (const name of Object.keys(pools) as PoolName[]) pools[name].resize(limits[name].total);
   };
-  return { scheduler: new Scheduler(clock, timers, throttle), pools, throttle, setPressure };
+  return { scheduler: new Scheduler(clock, timers), pools, resizePools };
 }

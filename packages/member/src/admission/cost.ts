@@ -1,5 +1,4 @@
-// Admission control counts work in milliseconds of event loop time. Synchronous work is measured directly. This file
-// estimates work that is deferred, batched or done on other members.
+// Estimates the event loop time that a write costs each member, which bounds how many can be in flight.
 import type { ClientOperation } from '@conclave/protocol';
 import { admissionLimits } from './limits.ts';
 
@@ -14,16 +13,6 @@ export const costMs = {
   recentValue: 1,
   /** Reading and verifying one byte of a value that is only on disk. */
   storedByte: 0.000_008,
-  /** Confirming and serving a small read. */
-  read: 0.02,
-  /** Renewing or querying one lease on the leader, or checking one hold there. */
-  lease: 0.002,
-  /** Signing or verifying a JWT. */
-  jwt: 0.3,
-  /** Encoding and sending one byte to a client. */
-  sentByte: 0.000_005,
-  /** Passing one revision to one watch. */
-  notification: 0.001,
 } as const;
 
 /** Estimates the cost of a command whose operation is `bytes` long when encoded. */

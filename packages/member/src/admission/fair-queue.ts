@@ -54,15 +54,9 @@ export class FairQueue<Item> {
     return taken;
   }
 
-  /** Returns whether a source other than `skipped` has an item. */
-  hasOtherThan(skipped: Source | null): boolean {
-    return this.#sources.size > (skipped !== null && this.#sources.has(skipped) ? 1 : 0);
-  }
-
-  /** Takes the oldest item of the next source other than `skipped`. Returns `null` if there is none. */
-  takeOne(skipped: Source | null): Item | null {
+  /** Takes the oldest item of the next source. Returns `null` if there is none. */
+  takeOne(): Item | null {
     for (const [source, queue] of this.#sources) {
-      if (source === skipped) continue;
       const taken = queue.splice(0, 1);
       this.#sources.delete(source);
       if (queue.length > 0) this.#sources.set(source, queue);

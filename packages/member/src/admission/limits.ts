@@ -12,23 +12,10 @@ export const admissionLimits = {
   smallBytes: 8_192,
   /** Share of the event loop for new connections on the client port. The peer port gets half as much. */
   connectShare: 0.5,
-
-  /** Interval at which the throttle measures the event loop's lag, and at which held tasks are retried. */
-  tickMs: 10,
-  /** Interval at which the throttle adjusts its rate. It also limits a token bucket's burst, and overtime. */
-  periodMs: 100,
-  /** Time over which usage is averaged. It is also the longest pause that one expensive step can cause. */
-  usageWindowMs: 1_000,
-  /** The event loop counts as lagging if a timer is late by more than this. */
-  maxLoopLagMs: 3,
-  /** A client is not throttled if it caused a member less work than this in the usage window. */
-  unthrottledMs: 15,
-  /** Minimum rate of a throttled client, summed over all members: about 2,000 small puts or 5 MB per second. */
-  minThrottledRate: 0.1,
-  /** A throttled client is also guaranteed this multiple of the combined usage of all other clients. */
-  dominanceFactor: 2,
-  /** A connection is quiet if it has caused less work than this lately. Its small requests are not throttled. */
-  quietMs: 1,
+  /** Interval at which tasks are retried once their class has used up its share. */
+  retryMs: 10,
+  /** The longest turn for interactive tasks, which get as much time as the rest of the event loop took. */
+  maxOvertimeMs: 100,
 
   /** The welcome announces this window and `windowRequests`. The member enforces only the memory of both together. */
   windowBytes: 8_388_608,
@@ -39,8 +26,6 @@ export const admissionLimits = {
    * would keep the writes of other clients out of the log.
    */
   maxWriteUs: 60_000,
-  /** The share of their size that the pools of memory keep while the measured memory is high. */
-  pressureShare: 0.25,
   /** Least that a review takes from its pool, so that at most 256 wait. */
   minReviewBytes: 65_536,
 } as const;
@@ -59,9 +44,9 @@ export function connectionsWithin(budgetBytes: number): number {
 }
 
 /**
- * Returns the limits of all pools. The pools of memory take 15/32 of the budget together, and another 5/16 with
- * `--etcd`. The rest is for Node.js, idle connections, the replicated state and garbage. A flood of every kind at once,
- * on all connections, can exceed it.
+ * Returns the limits of all pools. The pools of memory take 17/32 of the budget together, and another 5/16 with
+ * `--etcd`. With Node.js, the connections and the state, that is more than the budget, because no ordinary load reaches
+ * every limit. The `MemoryController` keeps the sum within it.
  */
 export function poolLimits(budgetBytes: number, tuning = defaultTuning): Readonly<Record<PoolName, PoolLimits>> {
   const { requestOverheadBytes, smallBytes, windowBytes } = admissionLimits;
@@ -74,6 +59,7 @@ export function poolLimits(budgetBytes: number, tuning = defaultTuning): Readonl
     output: { ...memory(1 / 8), perAccount: wireLimits.maxClientFrameBytes },
     // A watch cannot wait for room, so each connection is guaranteed more: about 40 watches with the default budget.
     watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
+    tlsBuffers: { total: budgetBytes / 16, isStrict: true },
     calls: memory(1 / 8),
     lists: { ...memory(3 / 16), isStrict: true },
     writes: { total: tuning.writePoolUs },
@@ -97,6 +83,8 @@ export type PoolName =
   | 'output'
   /** Bytes of watches and their selectors. */
   | 'watches'
+  /** Bytes that TLS keeps for connections that encrypt many records at once. Without room, they write more slowly. */
+  | 'tlsBuffers'
   /** Bytes of etcd calls and their requests. Without room, a call fails. */
   | 'calls'
   /** Bytes of etcd responses that are collected from pages, until they have been sent. */

@@ -75,11 +75,11 @@ test('an overdrawn pool evicts the largest account of the client that holds the 
   assert.deepEqual([evicted, pool.used], [['heavy 45'], 286]);
 });
 
-test('a pool that shrinks spreads its evictions over many turns', () => {
+test('an overdrawn pool spreads its evictions over many turns, and shrinking adds none', () => {
   const world = new AdmissionWorld();
-  const pool = new Pool(world.timers, { total: 1_000 });
+  const pool = new Pool(world.timers, { total: 100 });
   for (let i = 0; i < 1_000; i++) pool.open(world.flow(`${i}`), () => {}).add(1);
-  pool.resize(100);
+  pool.resize(10);
   world.turn();
   assert.ok(pool.used > 900, `${pool.used} accounts are left`);
   world.settle();

@@ -25,7 +25,7 @@ interface Holding {
 
 /** Shares of the total above which amounts that could not wait are evicted: for all clients, and for one. */
 const overdraft = { pool: 1 + reservedFraction, client: 1 - reservedFraction / 2 };
-/** An eviction closes a connection, which can take half a millisecond. A pool that shrinks may evict thousands. */
+/** An eviction closes a connection, which can take half a millisecond. A burst may overdraw a pool with thousands. */
 const maxEvictionsPerTurn = 64;
 
 /**
@@ -36,6 +36,7 @@ const maxEvictionsPerTurn = 64;
  */
 export class Pool {
   #limits: Required<PoolLimits>;
+  readonly #configuredTotal: number;
   readonly #timers: Pick<Timers, 'soon'>;
   readonly #holdings = new Map<string, Holding>();
   /** The accounts that wait for room, longest first. */
@@ -45,6 +46,7 @@ export class Pool {
 
   constructor(timers: Pick<Timers, 'soon'>, limits: PoolLimits) {
     this.#limits = { perAccount: Number.POSITIVE_INFINITY, guaranteed: 0, isStrict: false, ...limits };
+    this.#configuredTotal = limits.total;
     this.#timers = timers;
   }
 
@@ -52,10 +54,18 @@ export class Pool {
     return this.#limits;
   }
 
-  /** Changes the total. If the pool is then overdrawn, it evicts accounts. */
+  /** Changes the total for the amounts that can wait. It causes no eviction. */
   resize(total: number): void {
     this.#limits = { ...this.#limits, total };
     this.schedule();
+  }
+
+  /** Evicts every account that allows it and holds more than `amount`. Returns how many there were. */
+  evictAbove(amount: number): number {
+    const accounts = [...this.#holdings.values()].flatMap((holding) => [...holding.accounts]);
+    const victims = accounts.filter(({ used }) => used > amount);
+    for (const victim of victims) evictAccount(victim);
+    return victims.length;
   }
 
   get used(): number {
@@ -122,7 +132,7 @@ export class Pool {
   }
 
   #isOverdrawn({ used }: Holding): boolean {
-    const { total } = this.limits;
+    const total = this.#configuredTotal;
     return this.#used > total * overdraft.pool || used > total * overdraft.client;
   }
 
@@ -143,11 +153,15 @@ export class Pool {
       const holding = largest(holdings.filter(({ accounts }) => accounts.size > 0));
       const victim = holding !== null && this.#isOverdrawn(holding) ? largest(holding.accounts) : null;
       if (victim === null) return;
-      victim.close();
-      victim.evict?.();
+      evictAccount(victim);
     }
     this.schedule();
   }
+}
+
+function evictAccount(account: Account): void {
+  account.close();
+  account.evict?.();
 }
 
 function largest<Item extends { readonly used: number }>(items: Iterable<Item>): Item | null {

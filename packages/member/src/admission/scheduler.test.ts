@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Flow } from '@conclave/protocol';
-import { AdmissionWorld, addOtherClient, exhaustQuota } from '../../testing/event-loop.ts';
+import { AdmissionWorld } from '../../testing/event-loop.ts';
 import { admissionLimits } from './limits.ts';
 import type { Task, TaskKind } from './scheduler.ts';
 
-const { connectShare, periodMs, quantumMs, smallBytes, turnMs, usageWindowMs } = admissionLimits;
+const { connectShare, maxOvertimeMs, quantumMs, smallBytes, turnMs } = admissionLimits;
 const stepMs = quantumMs / 4;
 const largeBytes = smallBytes + 1;
 
@@ -87,8 +87,8 @@ test('a turn ends on time, and serves a small task ahead of the backlogs of the 
 
 test('after a long turn of the event loop, only interactive tasks get as much time, up to a limit', () => {
   for (const [elsewhereMs, expectedMs] of [
-    [periodMs / 2, periodMs / 2],
-    [10 * periodMs, periodMs],
+    [maxOvertimeMs / 2, maxOvertimeMs / 2],
+    [10 * maxOvertimeMs, maxOvertimeMs],
   ] as const) {
     const world = new AdmissionWorld();
     const [small, large] = [flood(world, 'a', 'input', 1), flood(world, 'a')];
@@ -133,21 +133,6 @@ test('new connections on each port keep to their share, even on an idle member',
   assertNear(peers.doneMs, (2_000 * connectShare) / 2);
 });
 
-test('a throttled task waits for its quota, and holds up neither other clients nor its quiet neighbors', () => {
-  const world = new AdmissionWorld();
-  const busy = world.flow('proxy');
-  exhaustQuota(world.admission, busy, 'input');
-  const flows = [busy, world.flow('proxy'), world.flow('other')];
-  const works = flows.map((flow) => new Work(world, flow, 'input', stepMs));
-  const progress = (): boolean[] => works.map(({ doneMs }) => doneMs > 0);
-  world.fillTurn();
-  for (const { task } of works) task.run(1);
-  world.advance(usageWindowMs / 2);
-  assert.deepEqual(progress(), [false, true, true]);
-  world.advance(usageWindowMs);
-  assert.deepEqual(progress(), [true, true, true]);
-});
-
 test('a task that is started from its own step runs again afterward, and never within itself', () => {
   const world = new AdmissionWorld();
   const calls: string[] = [];
@@ -171,11 +156,14 @@ test('inTurn settles with the result or the exception of its work', async () => 
   assert.equal(await working, 7);
 });
 
-test('a flood of short steps counts as throttled for the whole time, although each debt is soon repaid', () => {
+test('a busy client gets all the time that a light neighbor leaves', () => {
   const world = new AdmissionWorld();
-  addOtherClient(world.admission);
-  const work = flood(world, 'a');
-  world.advance(500);
-  assert.ok(work.doneMs < 200, `the flood got ${work.doneMs} ms`);
-  assertNear(world.context.meters.throttledMs, 500);
+  const busy = flood(world, 'a');
+  for (let i = 0; i < 40; i++) {
+    const neighbor = new Work(world, world.flow('b'), 'input', stepMs);
+    neighbor.task.run(1);
+    world.advance(50);
+    assert.equal(neighbor.doneMs, stepMs);
+  }
+  assert.ok(busy.doneMs > 0.99 * world.nowMs, `it got ${busy.doneMs} of ${world.nowMs} ms`);
 });

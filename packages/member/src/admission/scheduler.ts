@@ -2,19 +2,18 @@ import { type Flow, noConnection } from '@conclave/protocol';
 import type { Clock, Timers } from '../environment.ts';
 import { FairQueue } from './fair-queue.ts';
 import { admissionLimits } from './limits.ts';
-import { isThrottledKind, type Throttle } from './throttle.ts';
 import { TokenBucket } from './token-bucket.ts';
 
-const { connectShare, periodMs, quantumMs, smallBytes, tickMs, turnMs } = admissionLimits;
+const { connectShare, maxOvertimeMs, quantumMs, retryMs, smallBytes, turnMs } = admissionLimits;
 
 export type TaskKind =
-  /** Decrypting, parsing and submitting what a client has sent, and producing small responses. Throttled. */
+  /** Decrypting, parsing and submitting what a client has sent, and producing small responses. */
   | 'input'
-  /** Starting writes and producing large responses. Throttled. */
+  /** Starting writes and producing large responses. */
   | 'requests'
   /** Work that no single client pays for, such as serving the watches that have fallen behind. */
   | 'background'
-  /** TLS handshakes and HTTP headers. They are not throttled, because all clients of a proxy may have to reconnect. */
+  /** TLS handshakes and HTTP headers. */
   | 'connect'
   /** The same for the peer port, so that a flood on the client port cannot keep members apart. */
   | 'peerConnect';
@@ -51,10 +50,8 @@ interface WorkClass {
  * Within a class, clients take turns, and so do the tasks of each client. See docs/internals/overload.md.
  */
 export class Scheduler {
-  /** Called when a task has to wait. Unlike a timer, this happens during a turn that reads thousands of sockets. */
-  onWait: (() => void) | null = null;
-  /** @internal */
-  readonly throttle: Throttle;
+  /** Called whenever a task runs or has to wait. Unlike a timer, this happens in the middle of a long turn. */
+  onWork: (() => void) | null = null;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #classes: ReadonlyMap<ClassName, WorkClass>;
@@ -69,8 +66,7 @@ export class Scheduler {
   #isRetryScheduled = false;
   #isPaused = false;
 
-  constructor(clock: Clock, timers: Timers, throttle: Throttle) {
-    this.throttle = throttle;
+  constructor(clock: Clock, timers: Timers) {
     this.#clock = clock;
     this.#timers = timers;
     const names = Object.keys(maxShares) as ClassName[];
@@ -124,7 +120,7 @@ export class Scheduler {
     task.queue = (this.#classes.get(name) as WorkClass).tasks;
     task.queuedFor = task.flow.client;
     task.queue.add(task.queuedFor, task);
-    this.onWait?.();
+    this.onWork?.();
     this.#schedule();
   }
 
@@ -132,6 +128,7 @@ export class Scheduler {
 
   /** Returns the time that the task took. */
   #run(task: Task, maxMs: number): number {
+    this.onWork?.();
     const startedMs = this.#clock.nowMs();
     this.#yieldAtMs = startedMs + maxMs;
     try {
@@ -140,7 +137,6 @@ export class Scheduler {
       this.#yieldAtMs = null;
     }
     const tookMs = this.#clock.nowMs() - startedMs;
-    if (isThrottledKind(task.kind)) this.throttle.charge(task.flow, task.kind, tookMs);
     this.#usedMs += tookMs;
     // A few short tasks are not worth a callback that starts the next turn.
     if (this.#usedMs >= quantumMs) this.#schedule();
@@ -163,7 +159,7 @@ export class Scheduler {
     while (this.#usedMs < turnMs) {
       const nowMs = this.#clock.nowMs();
       const next = this.#nextClass(nowMs);
-      const task = next?.tasks.takeOne(this.#heldClient(next)) ?? null;
+      const task = next?.tasks.takeOne() ?? null;
       if (next === null || task === null) return this.#retryHeld();
       task.queue = null;
       const tookMs = this.#run(task, quantumMs);
@@ -172,7 +168,7 @@ export class Scheduler {
       next.servedMs += Math.min(tookMs, turnMs);
       if (maxShares[next.name] < 1) next.bucket.take(tookMs, maxShares[next.name], nowMs);
     }
-    this.#runOvertime(Math.min(elsewhereMs, periodMs));
+    this.#runOvertime(Math.min(elsewhereMs, maxOvertimeMs));
     this.#exhaustedAtMs = this.#clock.nowMs();
   }
 
@@ -184,7 +180,7 @@ export class Scheduler {
   #runOvertime(budgetMs: number): void {
     const { tasks } = this.#classes.get('interactive') as WorkClass;
     while (this.#usedMs < budgetMs) {
-      const task = tasks.takeOne(null);
+      const task = tasks.takeOne();
       if (task === null) return;
       task.queue = null;
       this.#run(task, quantumMs);
@@ -194,7 +190,7 @@ export class Scheduler {
   #nextClass(nowMs: number): WorkClass | null {
     let next: WorkClass | null = null;
     for (const candidate of this.#classes.values()) {
-      if (!candidate.tasks.hasOtherThan(this.#heldClient(candidate)) || candidate.bucket.isEmpty(nowMs)) continue;
+      if (candidate.tasks.length === 0 || candidate.bucket.isEmpty(nowMs)) continue;
       // A class that was idle gets no credit for that time.
       candidate.servedMs = Math.max(candidate.servedMs, this.#virtualMs);
       if (next === null || candidate.servedMs < next.servedMs) next = candidate;
@@ -202,16 +198,11 @@ export class Scheduler {
     return next;
   }
 
-  /** Returns the client that has used up its quota for this class, or `null`. */
-  #heldClient({ name }: WorkClass): string | null {
-    return isThrottledKind(name) ? this.throttle.heldClient(name) : null;
-  }
-
   /** The tasks that are left wait for a token bucket. */
   #retryHeld(): void {
     if (this.#isRetryScheduled || [...this.#classes.values()].every(({ tasks }) => tasks.length === 0)) return;
     this.#isRetryScheduled = true;
-    this.#timers.after(tickMs, () => {
+    this.#timers.after(retryMs, () => {
       this.#isRetryScheduled = false;
       this.#schedule();
     });
@@ -240,7 +231,7 @@ export class Task {
     this.#step = step;
   }
 
-  /** Like `wake`, but runs the task within this call if the turn has time and the client is not throttled. */
+  /** Like `wake`, but runs the task within this call if the turn has time. */
   run(backlogBytes: number): void {
     this.#backlogBytes = backlogBytes;
     if (this.queue !== null || this.#isRunning || !this.#scheduler.runInline(this)) this.wake();
@@ -250,8 +241,8 @@ export class Task {
   wake(backlogBytes: number = this.#backlogBytes): void {
     this.#backlogBytes = backlogBytes;
     if (this.queue !== null) return;
-    const { flow, kind } = this;
-    const isInteractive = isThrottledKind(kind) && backlogBytes <= smallBytes && this.#scheduler.throttle.spares(flow);
+    const { kind } = this;
+    const isInteractive = (kind === 'input' || kind === 'requests') && backlogBytes <= smallBytes;
     this.#scheduler.enqueue(this, isInteractive ? 'interactive' : kind);
   }
 
@@ -266,20 +257,14 @@ export class Task {
 
   /** @internal Runs steps while `hasTime` returns true, and queues the task again if work is left. */
   runSteps(hasTime: () => boolean): void {
-    let hasMore = true;
+    let hasMore: boolean;
     this.#isRunning = true;
     try {
-      while (hasMore && !this.#isHeld) {
-        hasMore = this.#step();
-        if (hasMore && !hasTime()) break;
-      }
+      do hasMore = this.#step();
+      while (hasMore && hasTime());
     } finally {
       this.#isRunning = false;
     }
     if (hasMore) this.wake();
-  }
-
-  get #isHeld(): boolean {
-    return isThrottledKind(this.kind) && this.#scheduler.throttle.holds(this.flow, this.kind, this.#backlogBytes);
   }
 }

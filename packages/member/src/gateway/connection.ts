@@ -21,9 +21,10 @@ import { leaderlessRetryMs, memberIsStopping } from '../service/service-clients.
 import { bounds } from '../settings.ts';
 import { Activity } from './activity.ts';
 import { Inbox } from './inbox.ts';
-import { Outbox, type OutboxServices } from './outbox.ts';
+import { Outbox, type OutboxFlusher } from './outbox.ts';
 
-export interface ConnectionServices extends OutboxServices {
+export interface ConnectionServices {
+  readonly flusher: OutboxFlusher;
   readonly context: MemberContext;
   readonly service: RequestService;
   readonly scheduler: Scheduler;
@@ -62,7 +63,7 @@ export class ClientConnection {
       notify: (notice) => this.notify(notice),
       ended: (error, retryAfterMs) => this.#goodbye(error, retryAfterMs),
     });
-    this.outbox = new Outbox(services, socket, this.client.output);
+    this.outbox = new Outbox(services.flusher, socket, this.client.output);
     this.#inbox = new Inbox({
       clock: context.clock,
       scheduler,

@@ -88,12 +88,7 @@ function createRead(): { readonly read: ReadJob; readonly frame: WeakRef<object>
   frame.set(operation);
   const query = decodeClientOperation(frame.subarray(0, operation.length));
   const call = { ...request, type: 'query', consistency: 'local', minRevision: 0, operation } as const;
-  const read = new ReadJob(
-    stub<ReadServices>({}),
-    stub<Request>({ client: { charge: () => {} }, envelope: {} }),
-    call,
-    query,
-  );
+  const read = new ReadJob(stub<ReadServices>({}), stub<Request>({ envelope: {} }), call, query);
   return { read, frame: new WeakRef(frame.buffer) };
 }
 

@@ -1,9 +1,8 @@
 import type { Admission } from '../admission/admission.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
-import type { Cancel, ClientSocket } from '../environment.ts';
+import type { ClientSocket } from '../environment.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import type { RequestService } from '../service/request-service.ts';
-import { bounds } from '../settings.ts';
 import { ClientConnection, type ConnectionServices } from './connection.ts';
 import { Drain } from './drain.ts';
 import { OutboxFlusher } from './outbox.ts';
@@ -20,13 +19,12 @@ export class Gateway implements Component {
   #accepted = 0;
   /** The member list and founding time last sent to clients, as JSON. */
   #announcedMembers = '';
-  #sweepTimer: Cancel | null = null;
 
-  constructor(context: MemberContext, service: RequestService, admission: Admission, sources: PlacementSources) {
+  constructor(context: MemberContext, service: RequestService, { scheduler }: Admission, sources: PlacementSources) {
     this.flusher = new OutboxFlusher(context.clock, context.timers);
     const onClosed = (connection: ClientConnection): void => void this.#connections.delete(connection);
     const isDraining = (): boolean => this.#drain !== null;
-    this.#services = { ...admission, context, service, flusher: this.flusher, isDraining, onClosed };
+    this.#services = { scheduler, context, service, flusher: this.flusher, isDraining, onClosed };
     this.#reports = sources.reports;
     this.#placement = new Placement(context, sources, service.quotas, this.#connections);
   }
@@ -40,17 +38,11 @@ export class Gateway implements Component {
 
   start(): void {
     this.membersChanged();
-    this.#scheduleSweep();
   }
 
-  #scheduleSweep(): void {
-    const { clock, timers } = this.#services.context;
-    this.#sweepTimer = timers.after(bounds.sweepMs, () => {
-      const nowMs = clock.nowMs();
-      for (const connection of this.#connections) connection.sweep(nowMs);
-      this.#placement.sweep(nowMs);
-      this.#scheduleSweep();
-    });
+  sweep(nowMs: number): void {
+    for (const connection of this.#connections) connection.sweep(nowMs);
+    this.#placement.sweep(nowMs);
   }
 
   leadershipChanged({ leaderId }: Leadership): void {
@@ -74,7 +66,6 @@ export class Gateway implements Component {
 
   stop(): void {
     this.#drain?.stop();
-    this.#sweepTimer?.();
     this.#placement.stop();
   }
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientMessage, encodeClientFrame } from '@conclave/protocol';
-import { AdmissionWorld, exhaustQuota } from '../../testing/event-loop.ts';
+import { AdmissionWorld } from '../../testing/event-loop.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import { type Account, Pool } from '../admission/pool.ts';
 import { bounds } from '../settings.ts';
 import { Inbox } from './inbox.ts';
 
-const { requestOverheadBytes, turnMs, usageWindowMs } = admissionLimits;
+const { requestOverheadBytes, turnMs } = admissionLimits;
 /** Handling a hundred messages uses up a turn. */
 const messageMs = turnMs / 100;
 
@@ -152,16 +152,16 @@ test('a hello waits for room for its decoded sessions, although its bytes are wi
   assert.deepEqual(connection.handled, ['hello']);
 });
 
-test('the frames of a throttled client wait for its quota, and their deadlines count from their arrival', () => {
+test('the deadlines of frames that wait for their turn count from their arrival', () => {
   const world = new AdmissionWorld();
   const connection = new Connection(world);
   const arrivals: (number | null)[] = [];
   connection.onMessage = (_, arrivedMs) => arrivals.push(arrivedMs);
-  exhaustQuota(world.admission, connection.requests.flow, 'input');
+  world.admission.scheduler.pause(1_000);
   connection.inbox.receive(frame(2));
-  world.advance(usageWindowMs / 2);
+  world.advance(500);
   assert.deepEqual(arrivals, []);
-  world.advance(usageWindowMs);
+  world.advance(1_000);
   assert.deepEqual(arrivals, [0, 0]);
 });
 

@@ -20,8 +20,8 @@ export interface InboxOptions {
 /**
  * Decodes the frames of one connection, a message at a time.
  *
- * Messages are handled on arrival, unless the turn has no time left, the client is throttled or it has too many pending
- * requests. Then they wait here and the socket is not read, so TCP slows the sender down.
+ * Messages are handled on arrival, unless the turn has no time left or the client has too many pending requests.
+ * Then they wait here and the socket is not read, so TCP slows the sender down.
  */
 export class Inbox {
   readonly #options: InboxOptions;

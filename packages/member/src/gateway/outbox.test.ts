@@ -35,9 +35,9 @@ interface Fixture {
 
 function setUp(): Fixture {
   const world = new AdmissionWorld();
-  const { pools, throttle } = world.admission;
+  const { pools } = world.admission;
   const [socket, output] = [new Socket(), pools.output.open(world.flow())];
-  const outbox = new Outbox({ flusher: new OutboxFlusher(world.clock, world.timers), throttle }, socket, output);
+  const outbox = new Outbox(new OutboxFlusher(world.clock, world.timers), socket, output);
   return { outbox, output, socket, frames: socket.frames, turn: () => world.turn() };
 }
 
@@ -70,8 +70,8 @@ test('all messages of one turn are sent in one frame, in order', () => {
 
 test('a large event is encoded once for the clients whose watches have the same IDs', () => {
   const world = new AdmissionWorld();
-  const { pools, throttle } = world.admission;
-  const services = { flusher: new OutboxFlusher(world.clock, world.timers), throttle };
+  const { pools } = world.admission;
+  const flusher = new OutboxFlusher(world.clock, world.timers);
   const event = { type: 'watchEvents', watches: [1], more: false, bytes: new Uint8Array(50_000).fill(1) } as const;
   const messages: readonly WatchEvents[] = [
     event,
@@ -82,7 +82,7 @@ test('a large event is encoded once for the clients whose watches have the same 
   ];
   const sockets = messages.map((message) => {
     const socket = new Socket();
-    new Outbox(services, socket, pools.output.open(world.flow())).add(message);
+    new Outbox(flusher, socket, pools.output.open(world.flow())).add(message);
     return socket;
   });
   world.turn();

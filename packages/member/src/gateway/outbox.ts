@@ -6,10 +6,8 @@ import {
   type WatchEvents,
   wireLimits,
 } from '@conclave/protocol';
-import { costMs } from '../admission/cost.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
-import type { Throttle } from '../admission/throttle.ts';
 import type { ClientSocket, Clock, Timers } from '../environment.ts';
 import type { Corkable } from '../replication/replication.ts';
 import type { Reply } from '../service/calls.ts';
@@ -26,24 +24,17 @@ const minSharedEventBytes = 4_096;
 
 type Outgoing = Exclude<MemberMessage, { type: 'result' }> | Reply;
 
-export interface OutboxServices {
-  readonly flusher: OutboxFlusher;
-  readonly throttle: Throttle;
-}
-
 /**
  * Sends the messages of each turn to one client in as few frames as possible.
  *
  * Unsent bytes count in the client's `output` account. While it is full, responses wait and watches fall behind.
  */
 export class Outbox {
-  readonly #services: OutboxServices;
+  readonly #flusher: OutboxFlusher;
   readonly #socket: Pick<ClientSocket, 'bufferedBytes' | 'send'>;
   readonly #output: Account;
   #messages: Uint8Array[] = [];
   #bytes = 0;
-  /** `#bytes` without watch events, because this client does not control their size. */
-  #chargedBytes = 0;
   /** Bytes in the socket's buffer when it was last measured. */
   #socketBytes = 0;
   /** The length of each frame among them, oldest first, and their sum. */
@@ -53,8 +44,8 @@ export class Outbox {
   #stalledSinceMs: number | null = null;
   #isClosed = false;
 
-  constructor(services: OutboxServices, socket: Pick<ClientSocket, 'bufferedBytes' | 'send'>, output: Account) {
-    this.#services = services;
+  constructor(flusher: OutboxFlusher, socket: Pick<ClientSocket, 'bufferedBytes' | 'send'>, output: Account) {
+    this.#flusher = flusher;
     this.#socket = socket;
     this.#output = output;
   }
@@ -69,29 +60,26 @@ export class Outbox {
     const bytes = this.#encode(message);
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
     if (isFull || this.#bytes + bytes.length > bounds.clientFrameBytes - frameHeaderBytes) this.flush();
-    if (this.#messages.push(bytes) === 1) this.#services.flusher.add(this);
+    if (this.#messages.push(bytes) === 1) this.#flusher.add(this);
     this.#bytes += bytes.length;
     this.#output.add(bytes.length);
-    if (message.type !== 'watchEvents') this.#chargedBytes += bytes.length;
   }
 
   #encode(message: Outgoing): Uint8Array {
     if (message.type === 'result') return encodeResultMessage(message);
     const isShared = message.type === 'watchEvents' && message.bytes.length >= minSharedEventBytes;
-    return isShared ? this.#services.flusher.encodeOnce(message) : encodeMemberMessage(message);
+    return isShared ? this.#flusher.encodeOnce(message) : encodeMemberMessage(message);
   }
 
   flush(): void {
     if (this.#messages.length === 0) return;
     const frame = joinFrames(this.#messages);
-    this.#services.throttle.charge(this.#output.flow, 'requests', this.#chargedBytes * costMs.sentByte);
     this.#output.add(frame.length - this.#bytes + bufferedFrameBytes);
     this.#socketBytes += frame.length;
     this.#frameLengths.push(frame.length);
     this.#framesBytes += frame.length;
     this.#messages = [];
     this.#bytes = 0;
-    this.#chargedBytes = 0;
     this.#socket.send(frame);
     this.measure();
   }

@@ -36,7 +36,7 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type HookName = 'audit' | 'checkIssuer' | 'hash' | 'review' | 'verifyJwt';
+type HookName = 'audit' | 'checkIssuer' | 'connections' | 'hash' | 'review' | 'verifyJwt';
 type Hooks = Partial<Pick<Environment, HookName>> & {
   /** Called each time a member starts. */
   readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
@@ -201,7 +201,7 @@ export class MemberCluster {
       this.logs.push({ by: id, fields, message });
     };
     const log = { info: () => {}, warn: record, error: record };
-    const { audit, checkIssuer, hash, memoryOf, releases, review, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, connections, hash, memoryOf, releases, review, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -223,6 +223,7 @@ export class MemberCluster {
       ...(audit && { audit }),
       ...(verifyJwt && { verifyJwt }),
       ...(checkIssuer && { checkIssuer }),
+      ...(connections && { connections }),
       ...(memoryOf && { memory: memoryOf(id) }),
       ...(review && { review }),
       ...(releases && { releases: releases(() => member, log) }),

@@ -10,7 +10,7 @@ import {
 import type { MemberContext } from '../component.ts';
 import { decodeKnown } from '../decode-known.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
-import { putShare } from '../replication/memory-monitor.ts';
+import { putShare } from '../replication/state-capacity.ts';
 import { growsState } from './growth.ts';
 import { MemoryReserve } from './memory-reserve.ts';
 

@@ -153,13 +153,6 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
       maxLength: 8,
     }),
   }),
-  fc.record({
-    type: fc.constant('usage' as const),
-    top: word,
-    topUs: number,
-    totalUs: number,
-    requesters: fc.array(word),
-  }),
   fc.record({ type: fc.constant('reportRequest' as const) }),
   fc.record({ type: fc.constant('stats' as const), update: bytes }),
   fc.record({ type: fc.constant('inspect' as const), request: number }),

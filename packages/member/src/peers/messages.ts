@@ -137,17 +137,6 @@ export const packedMessages = {
     keys: list(pair(member, string)),
   },
 
-  /** The work that clients have caused on one member in about the last second. Sent ten times a second under load. */
-  usage: {
-    /** The client that caused the most work. */
-    top: string,
-    /** Work of that client and of all clients, in microseconds. */
-    topUs: integer,
-    totalUs: integer,
-    /** Up to two clients that have sent requests since the previous report. */
-    requesters: list(string),
-  },
-
   /** A client's request to transfer leadership, forwarded to the leader. `null` selects the most up-to-date voter. */
   transferRequest: { request, to: nullable(member) },
   /** `failure` is `null` if the transfer succeeded. */

@@ -4,7 +4,7 @@ import type { LogStore, StateStore } from '@conclave/storage';
 import type { Environment, HostMemory, Store, Timers } from '../environment.ts';
 import type { MemberSettings } from '../settings.ts';
 import { decodeDigest } from './checkpointer.ts';
-import { configuredCapacity, memoryShares } from './memory-monitor.ts';
+import { configuredCapacity, heapShares } from './state-capacity.ts';
 
 /** Batch size for reading the log during recovery. */
 export const logReadBytes = 8_388_608;
@@ -67,7 +67,7 @@ export async function loadState(
   if (checkpointed === null) return new StateMachine({ values });
   const { digest, position } = checkpointed;
   const loader = new StateLoader({ values, applied: position, digest: decodeDigest(digest) });
-  const { high, max, step } = memoryShares;
+  const { high, max, step } = heapShares;
   const emptyShare = memory?.usedShare() ?? 0;
   for await (const batch of store.state.scan()) {
     for (let start = 0; start < batch.length; start += recordsPerCheck) {

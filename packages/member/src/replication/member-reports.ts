@@ -6,7 +6,7 @@ import type { Peers } from '../peers/peers.ts';
 import { bounds } from '../settings.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { DigestSamples } from './divergence/digest-samples.ts';
-import { configuredCapacity, type MemoryMonitor } from './memory-monitor.ts';
+import { configuredCapacity, type StateCapacity } from './state-capacity.ts';
 
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
@@ -20,7 +20,7 @@ export class MemberReports {
   readonly #context: MemberContext;
   readonly #peers: Peers;
   readonly #disk: DiskMonitor;
-  readonly #memory: MemoryMonitor;
+  readonly #capacity: StateCapacity;
   readonly #digests: DigestSamples;
   readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
   /** This member's commit index at its last two reports, the older one first. */
@@ -28,13 +28,19 @@ export class MemberReports {
   #isStopping = false;
   #timer: Cancel | null = null;
 
-  constructor(context: MemberContext, peers: Peers, disk: DiskMonitor, memory: MemoryMonitor, digests: DigestSamples) {
+  constructor(
+    context: MemberContext,
+    peers: Peers,
+    disk: DiskMonitor,
+    capacity: StateCapacity,
+    digests: DigestSamples,
+  ) {
     this.#context = context;
     this.#peers = peers;
     this.#disk = disk;
-    this.#memory = memory;
+    this.#capacity = capacity;
     this.#digests = digests;
-    memory.onChange = () => this.#broadcast(this.local);
+    capacity.onChange = () => this.#broadcast(this.local);
     peers.messenger.on('report', (peer, report) => {
       this.#received.set(peer, { report, atMs: context.clock.nowMs() });
       this.onReport?.();
@@ -84,7 +90,7 @@ export class MemberReports {
       maxLevel: levels.maxLevel,
       diskLow: this.#disk.isLow,
       capacityBytes: configuredCapacity(settings),
-      loweredCapacityBytes: this.#memory.loweredCapacityBytes,
+      loweredCapacityBytes: this.#capacity.loweredBytes,
       connections: this.connections,
       isStopping: this.#isStopping,
       digests: this.#digests.recent,

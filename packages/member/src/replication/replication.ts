@@ -24,7 +24,6 @@ import { DigestSamples } from './divergence/digest-samples.ts';
 import { DivergenceDetector } from './divergence/divergence-detector.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
 import { MemberReports } from './member-reports.ts';
-import { MemoryMonitor } from './memory-monitor.ts';
 import { Persister } from './persister.ts';
 import { RaftDriver, type TurnHandler } from './raft-driver.ts';
 import { ReadBarrier } from './read-barrier.ts';
@@ -32,6 +31,7 @@ import { Scrubber } from './scrubber.ts';
 import { SnapshotInstaller } from './snapshot/installer.ts';
 import { SnapshotReceiver } from './snapshot/receiver.ts';
 import { SnapshotSender } from './snapshot/sender.ts';
+import { StateCapacity } from './state-capacity.ts';
 
 /** Supplies the commands to replicate, and learns what Raft did with them. */
 export interface ProposalSource {
@@ -60,7 +60,7 @@ export class Replication implements Component, TurnHandler {
   readonly checkpointer: Checkpointer;
   readonly transfers: LeaderTransfers;
   readonly disk: DiskMonitor;
-  readonly memory: MemoryMonitor;
+  readonly capacity: StateCapacity;
   readonly reports: MemberReports;
   readonly divergence: DivergenceDetector;
   readonly scrubber: Scrubber;
@@ -88,8 +88,8 @@ export class Replication implements Component, TurnHandler {
     this.disk = new DiskMonitor(context);
     this.checkpointer = new Checkpointer(context, driver, this.disk);
     this.#applier = new Applier(context, digests, this.checkpointer);
-    this.memory = new MemoryMonitor(context, () => this.isWaitingForState);
-    this.reports = new MemberReports(context, peers, this.disk, this.memory, digests);
+    this.capacity = new StateCapacity(context);
+    this.reports = new MemberReports(context, peers, this.disk, this.capacity, digests);
     this.divergence = new DivergenceDetector(context, peers, digests, this.reports);
     this.scrubber = new Scrubber(context, peers.membership, this.reports);
     this.transfers = new LeaderTransfers(context, driver, messenger);
@@ -110,7 +110,6 @@ export class Replication implements Component, TurnHandler {
     this.divergence.start();
     this.scrubber.start();
     this.disk.start();
-    this.memory.start();
     this.#saveRoster(this.#context.machine.membership());
   }
 
@@ -258,7 +257,6 @@ export class Replication implements Component, TurnHandler {
 
   stop(): void {
     void this.disk.stop();
-    this.memory.stop();
     this.reports.stop();
     this.divergence.stop();
     this.scrubber.stop();

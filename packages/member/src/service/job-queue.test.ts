@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Flow, limits, ProtocolError } from '@conclave/protocol';
-import { AdmissionWorld, exhaustQuota } from '../../testing/event-loop.ts';
+import { AdmissionWorld } from '../../testing/event-loop.ts';
 import { writeCostMs } from '../admission/cost.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import type { WaitingRequest } from './job.ts';
 import { JobQueue } from './job-queue.ts';
 
-const { quantumMs, turnMs, usageWindowMs } = admissionLimits;
+const { quantumMs, turnMs } = admissionLimits;
 const megabyte = 1_000_000;
 
 /** A request that stays in flight until the test completes it. */
@@ -153,20 +153,6 @@ test('clients share the log by cost, so small writes are not crowded out by larg
     const counts = [started(large).length, started(small).length] as const;
     assert.ok(counts[0] > 0 && counts[1] > 300, `${counts.join(' large and ')} small writes`);
   }
-});
-
-test('the writes of a throttled connection wait for its quota, and others overtake them, also from its address', () => {
-  const world = new AdmissionWorld();
-  const [throttled, neighbor, other] = [new Client(world, 'proxy'), new Client(world, 'proxy'), new Client(world, 'b')];
-  exhaustQuota(world.admission, throttled.flow, 'requests');
-  const writes = [throttled.write(100), neighbor.write(100), other.write(100_000)];
-  world.advance(usageWindowMs / 2);
-  assert.deepEqual(
-    writes.map(({ state }) => state),
-    ['waiting', 'started', 'started'],
-  );
-  world.advance(usageWindowMs);
-  assert.equal(started(writes).length, 3);
 });
 
 test('a connection with a hundred long reads does not delay a connection with one', () => {

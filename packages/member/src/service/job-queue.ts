@@ -4,7 +4,6 @@ import { writeWindowUs } from '../admission/cost.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import type { Task, TaskKind } from '../admission/scheduler.ts';
-import type { Throttle } from '../admission/throttle.ts';
 import type { Cancel } from '../environment.ts';
 import { estimateResponseBytes, execute, type Job } from './job.ts';
 
@@ -25,7 +24,6 @@ interface Waiting {
  * response and, if it writes, room in the log. A waiting job takes far less memory than its response would.
  */
 export class JobQueue {
-  readonly #throttle: Throttle;
   readonly #accounts: Accounts;
   readonly #task: Task;
   #waiting: Waiting[] = [];
@@ -33,8 +31,7 @@ export class JobQueue {
   /** Set while the oldest job waits for a pool. */
   #stopWaiting: Cancel | null = null;
 
-  constructor({ scheduler, throttle }: Admission, flow: Flow, accounts: Accounts, kind: TaskKind = 'requests') {
-    this.#throttle = throttle;
+  constructor({ scheduler }: Admission, flow: Flow, accounts: Accounts, kind: TaskKind = 'requests') {
     this.#accounts = accounts;
     this.#task = scheduler.task(flow, kind, () => this.#step());
   }
@@ -67,13 +64,12 @@ export class JobQueue {
       request.outputBytes = responseBytes;
     }
     if (writeCostMs === undefined) return this.#execute(oldest);
-    this.#throttle.charge(this.#task.flow, 'requests', writeCostMs);
     const writeUs = writeWindowUs(writeCostMs, responseBytes);
     const start = (): boolean => {
       request.writeUs = writeUs;
       return this.#execute(oldest);
     };
-    // The write is already charged, so it needs no further turn. Otherwise throttled writes could fill the pool.
+    // The write starts as soon as it has room. Otherwise writes that wait for a turn could fill the pool.
     return this.#accounts.writes.take(writeUs) ? start() : this.#wait('writes', writeUs, start);
   }
 

@@ -5,7 +5,6 @@ import {
   type ProofRequest,
   ProtocolError,
 } from '@conclave/protocol';
-import { costMs } from '../admission/cost.ts';
 import type { MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { FenceClaims } from '../environment.ts';
@@ -30,7 +29,6 @@ export class ProofRequests {
   sign(request: Request, message: ProofRequest): Job {
     const { client } = request;
     const call = copyViews(message);
-    client.charge(costMs.jwt);
     const execute = (): void => {
       const sign = async (): Promise<Reply> => this.#sign(client, call);
       const reply = Promise.resolve(this.#last.get(client)).then(sign, sign);

@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { encodeMetadata, encodeOperation, type Operation, type ProtocolError, type Put } from '@conclave/protocol';
+import { encodeOperation, type Operation, type ProtocolError, type Put } from '@conclave/protocol';
 import { DamagedStateError, StateMachine } from '@conclave/state-machine';
-import { exhaustQuota } from '../../testing/event-loop.ts';
-import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
+import { bytes, get, put } from '../../testing/raw-client.ts';
 import { watch } from '../../testing/secure-members.ts';
 import { virtualTime } from '../../testing/virtual-time.ts';
-import { admissionLimits } from '../admission/limits.ts';
 import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../in-memory/index.ts';
 import type { Member } from '../member.ts';
 import type { Call, CallOf, Notice, Reply } from './calls.ts';
@@ -213,31 +211,13 @@ test('a client whose unsent output overdraws the pool is evicted, and the others
   assert.equal(output.used, 0);
 });
 
-test('the sessions of a throttled address are renewed, and can be resumed on a new connection', async () => {
-  const world = await World.start();
-  const [flooding, secret] = [new DirectClient(world.member), someSecret()];
-  const opening = flooding.send({ type: 'sessionOpen', id: 1, ttlMs: 10_000, secret, metadata: encodeMetadata({}) });
-  await world.advance(50);
-  assert.ok(opening[0]?.type === 'result' && opening[0].result.type === 'sessionOpen');
-  const { session } = opening[0].result;
-  exhaustQuota(world.member.admission, flooding.client.flow, 'requests');
-  const write = flooding.send(mutate(put('k', 'v')));
-  const keepalive = flooding.send({ type: 'keepalive', id: 1, leases: [session], holds: [] });
-  await world.advance(admissionLimits.usageWindowMs / 4);
-  const fresh = new DirectClient(world.member);
-  const resume = fresh.send({ type: 'sessionResume', id: 1, sessions: [{ session, secret, epoch: 1 }] });
-  await world.advance(admissionLimits.usageWindowMs / 4);
-  assert.deepEqual([write, keepalive, resume].map(outcome), ['', 'keepaliveResponse', 'sessionsResumed']);
-  assert.ok(fresh.client.sessions.has(session));
-});
-
 // A client disconnects from a member that does not answer its ping, which leaves the outcome of its writes unknown.
-test('pings and small reads do not wait for the quota that writes have used up', async () => {
+test('pings and small reads overtake writes that wait for room', async () => {
   const world = await World.start();
   const client = new DirectClient(world.member);
-  exhaustQuota(world.member.admission, client.client.flow, 'requests');
+  client.client.writes.add(world.member.admission.pools.writes.limits.total);
   const calls = [mutate(put('k', 'v')), { type: 'ping', id: 1 } as const, query(get('k'))].map((c) => client.send(c));
-  await world.advance(admissionLimits.usageWindowMs / 2);
+  await world.advance(500);
   assert.deepEqual(calls.map(outcome), ['', 'pong', 'range']);
 });
 
@@ -248,11 +228,11 @@ test("reads that a revision releases are estimated in their client's turn", asyn
   const read = { ...query(list, 'local'), minRevision: 2 } as Call;
   const reads = Array.from({ length: 100 }, () => reader.send(read));
   const estimate = context.mock.method(StateMachine.prototype, 'estimateResponseBytes');
-  exhaustQuota(world.member.admission, reader.client.flow, 'input');
   const write = new DirectClient(world.member).send(mutate(put('k', 'v')));
-  await world.advance(admissionLimits.usageWindowMs / 2);
+  world.member.admission.scheduler.pause(1_000);
+  await world.advance(500);
   assert.deepEqual([outcome(write), estimate.mock.callCount()], ['put', 1]);
-  await world.advance(2 * admissionLimits.usageWindowMs);
+  await world.advance(1_000);
   assert.deepEqual(new Set(reads.map(outcome)), new Set(['range']));
 });
 

@@ -4,6 +4,8 @@ import {
   type ClientOperation,
   checkClientMessage,
   decodeClientOperation,
+  type Flow,
+  type LeaseId,
   ProtocolError,
   toErrorBody,
 } from '@conclave/protocol';
@@ -12,11 +14,10 @@ import { AccessControl } from '../access/access-control.ts';
 import { MemberQuotas } from '../access/member-quotas.ts';
 import type { Admission } from '../admission/admission.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
-import type { Cancel, Channel } from '../environment.ts';
+import type { Channel } from '../environment.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { toRequestError } from '../request-error.ts';
-import { bounds } from '../settings.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { Authorizer } from './authorizer.ts';
@@ -72,7 +73,6 @@ export class RequestService implements Component {
   readonly quotas: MemberQuotas;
   readonly writes: WritePipeline;
   readonly #context: MemberContext;
-  readonly #admission: Admission;
   readonly #watches: WatchHub;
   readonly #divergence: Replication['divergence'];
   readonly #clientServices: ClientServices;
@@ -86,13 +86,11 @@ export class RequestService implements Component {
   readonly #proofs: ProofRequests;
   readonly #admin: AdminRequests;
   #nextClient = 1;
-  #sweepTimer: Cancel | null = null;
 
   constructor(context: MemberContext, dependencies: ServiceDependencies) {
     const { admission, peers, replication, stats, unready, watches } = dependencies;
     const { barrier, driver, transfers } = replication;
     this.#context = context;
-    this.#admission = admission;
     this.#watches = watches;
     this.#divergence = replication.divergence;
     this.access = new AccessControl(context, barrier);
@@ -234,11 +232,9 @@ export class RequestService implements Component {
   /** A read first waits for a state that is recent enough. Each job then runs when its client has room for it. */
   #admit(request: Request, job: Job): void {
     const { client } = request;
-    const isRead = job.consistency !== undefined;
     if (job.recheck !== undefined) request.toRecheck = job;
-    if (isRead || job.writeCostMs !== undefined) this.#admission.throttle.requested(client.flow.client);
-    if (isRead) this.#reads.wait(client, job);
-    else client.admit(job);
+    if (job.consistency === undefined) client.admit(job);
+    else this.#reads.wait(client, job);
   }
 
   readonly #respond = (request: Request, result: Reply | ProtocolError | null): void => {
@@ -280,6 +276,13 @@ export class RequestService implements Component {
     return { connections, sessions: this.#sessions.attachments.count, watches: this.#watches.count, pending };
   }
 
+  /** The connections that hold a lock and have few requests pending. */
+  get quietHolders(): ReadonlySet<Flow> {
+    const holdsLock = (session: LeaseId): boolean => (this.#context.machine.describeLease(session)?.holds ?? 0) > 0;
+    const quiet = [...this.#clients.all].filter(({ requests }) => requests.counted === 0);
+    return new Set(quiet.filter(({ sessions }) => sessions.ids.some(holdsLock)).map(({ flow }) => flow));
+  }
+
   get clients(): ClientDetails[] {
     return [...this.#clients.all].map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
       author,
@@ -296,15 +299,10 @@ export class RequestService implements Component {
 
   start(): void {
     this.#clients.start();
-    this.#scheduleSweep();
   }
 
-  /** One periodic sweep enforces all deadlines, which is cheaper than a timer per request. */
-  #scheduleSweep(): void {
-    this.#sweepTimer = this.#context.timers.after(bounds.sweepMs, () => {
-      for (const part of [this.writes, this.#reads, this.#clients]) part.sweep(this.#context.clock.nowMs());
-      this.#scheduleSweep();
-    });
+  sweep(): void {
+    for (const part of [this.writes, this.#reads, this.#clients]) part.sweep(this.#context.clock.nowMs());
   }
 
   leadershipChanged(leadership: Leadership): void {
@@ -346,7 +344,6 @@ export class RequestService implements Component {
   }
 
   stop(reason: ProtocolError): void {
-    this.#sweepTimer?.();
     // Fail pending requests before disconnecting, so that each client learns their exact outcome.
     this.#readServices.staleness.stop();
     for (const part of [this.#admin, this.writes, this.#sessions, this.#reads]) part.stop();

@@ -83,7 +83,7 @@ export class ServiceClient {
     );
     this.#queues = {
       writes: new JobQueue(admission, flow, this),
-      // A ping must not wait for a quota that writes have used up, or the client would take this member for dead.
+      // A ping must not wait behind large responses, or the client would take this member for dead.
       small: new JobQueue(admission, flow, this, 'input'),
       large: new JobQueue(admission, flow, this),
     };
@@ -139,11 +139,6 @@ export class ServiceClient {
     // A small write does not wait for a slow reader. It may be releasing a lock.
     queue.add(job, isWrite && !isLarge ? 0 : responseBytes);
     return queue;
-  }
-
-  /** Charges the client for accepting a call whose work the scheduler does not measure. */
-  charge(costMs: number): void {
-    this.#services.admission.throttle.charge(this.flow, 'input', costMs);
   }
 
   /** Disconnects the client if its transport throws, because it must not miss a notice. */

@@ -1,7 +1,6 @@
 import { type Authenticate, originalClusterId, ProtocolError } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
-import { costMs } from '../admission/cost.ts';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import { bounds } from '../settings.ts';
 import type { Job } from './job.ts';
@@ -134,7 +133,6 @@ export class ServiceClients {
     type: string,
     done: (error: ProtocolError | null) => void,
   ): void {
-    if (credentials?.includes('.') === true) client.charge(costMs.jwt);
     const { certificate, isHostAdmin } = client.transport;
     this.#access.authenticate(client.caller, { certificate, credentials, isHostAdmin }, type, (error) => {
       if (!client.isClosed) done(error);

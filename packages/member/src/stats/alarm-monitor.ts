@@ -8,6 +8,7 @@ import {
   statsLimits,
 } from '@conclave/protocol';
 import { describeExpiringTokens } from '../access/token-expiry.ts';
+import type { MemoryController } from '../admission/memory-controller.ts';
 import type { MemberContext } from '../component.ts';
 import type { LeaderRole } from '../leader/leader.ts';
 import type { Peers } from '../peers/peers.ts';
@@ -46,6 +47,7 @@ interface AlarmSources {
   readonly peers: Peers;
   readonly replication: Replication;
   readonly leaderRole: LeaderRole;
+  readonly memory: MemoryController;
   readonly repairs: Repairs;
   readonly terms: TermHistory;
 }
@@ -119,13 +121,13 @@ export class AlarmMonitor {
 
   #checkSelf(peers: readonly MemberId[], nowMs: number): void {
     const { electionMs, id } = this.#context.settings;
-    const { checkpointer, disk, divergence, memory, scrubber } = this.#sources.replication;
+    const { checkpointer, disk, divergence, scrubber } = this.#sources.replication;
     const { current: leader, expiryAlarm } = this.#sources.leaderRole;
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
-    this.#set('memoryHigh', id, memory.problem);
+    this.#set('memoryHigh', id, this.#sources.memory.problem);
     this.#set('writesRefused', id, leader?.space.shortage ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     const stall =

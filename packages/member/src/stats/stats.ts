@@ -16,6 +16,7 @@ import {
 } from '@conclave/protocol';
 import { estimateMemory, type QuotaGauge } from '@conclave/state-machine';
 import type { Admission } from '../admission/admission.ts';
+import type { MemoryController } from '../admission/memory-controller.ts';
 import type { Task } from '../admission/scheduler.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { Cancel, Host } from '../environment.ts';
@@ -23,9 +24,9 @@ import type { LeaderRole } from '../leader/leader.ts';
 import type { Meters } from '../meters.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Repairs } from '../repair/repairs.ts';
-import { configuredCapacity, putShare } from '../replication/memory-monitor.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
+import { configuredCapacity, putShare } from '../replication/state-capacity.ts';
 import type { StatsService } from '../service/admin-requests.ts';
 import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';
@@ -42,6 +43,7 @@ interface StatsSources {
   readonly admission: Admission;
   readonly service: RequestService;
   readonly leaderRole: LeaderRole;
+  readonly memory: MemoryController;
   readonly repairs: Repairs;
 }
 
@@ -143,8 +145,7 @@ export class Stats implements Component, StatsService {
 
   get quotas(): QuotaGauge[] {
     const { historyBytes, liveBytes } = estimateMemory(this.#context.machine.memoryCounts);
-    const capacityBytes =
-      this.#sources.replication.memory.loweredCapacityBytes ?? configuredCapacity(this.#context.settings);
+    const capacityBytes = this.#sources.replication.capacity.loweredBytes ?? configuredCapacity(this.#context.settings);
     return this.#sources.service.quotas
       .gauges()
       .concat(

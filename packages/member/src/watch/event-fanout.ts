@@ -99,13 +99,10 @@ export class EventFanout {
   /** Sends one message per connection and set of events. */
   send(): void {
     for (const [client, batches] of this.#batches) {
-      let notified = 0;
       for (const [bytes, watches] of batches) {
-        notified += watches.length;
         this.#meters.events += this.eventsIn(bytes) * watches.length;
         sendEvents(client, watches, [bytes]);
       }
-      client.notified(notified);
     }
   }
 }

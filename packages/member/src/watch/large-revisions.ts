@@ -26,7 +26,7 @@ export class LargeRevisions {
   readonly #task: Task;
   /** The watches whose next revision is large. The connection that has waited longest comes first. */
   readonly #waiting = new Map<Watcher, Set<Watch>>();
-  #delivery: { readonly payer: Watcher; readonly steps: Generator<undefined, void> } | null = null;
+  #delivery: Generator<undefined, void> | null = null;
 
   constructor({ clock, machine, meters }: MemberContext, scheduler: Scheduler, listener: DeliveryListener) {
     this.#machine = machine;
@@ -54,19 +54,15 @@ export class LargeRevisions {
   }
 
   #step(): boolean {
-    const startedMs = this.#clock.nowMs();
     const first = this.#delivery === null ? this.#nextWatch() : null;
-    if (first !== null) this.#delivery = { payer: first.client, steps: this.#deliver(first) };
+    if (first !== null) this.#delivery = this.#deliver(first);
     if (this.#delivery === null) return false;
-    const { payer, steps } = this.#delivery;
-    if (steps.next().done === true) this.#delivery = null;
-    payer.charge(this.#clock.nowMs() - startedMs);
+    if (this.#delivery.next().done === true) this.#delivery = null;
     return true;
   }
 
   #nextWatch(): Watch | null {
     for (const [client, watches] of this.#waiting) {
-      if (client.isThrottled) continue;
       for (const watch of watches) {
         if (!watch.canReceive) continue;
         this.#waiting.delete(client);

@@ -24,8 +24,6 @@ type Steps<Page> = Generator<undefined, Page, undefined>;
 interface UnfinishedRead {
   readonly watch: Watch;
   readonly steps: Steps<HistoryPage | Response>;
-  /** Time spent so far. It is charged at the end, so that the read cannot exhaust the quota before it is sent. */
-  tookMs: number;
 }
 
 /**
@@ -62,10 +60,6 @@ export class UnsyncedWatches {
     });
   }
 
-  has(watch: Watch): boolean {
-    return this.#waiting.has(watch);
-  }
-
   /** Replays history from `watch.next`. */
   catchUp(watch: Watch): void {
     watch.phase = 'behind';
@@ -97,24 +91,18 @@ export class UnsyncedWatches {
   #step(): boolean {
     const watch = this.#nextWatch();
     if (watch === null) return false;
-    const { client, isReplaying } = watch;
-    const startedMs = this.#clock.nowMs() - (this.#unfinished?.tookMs ?? 0);
     try {
       if (watch.phase === 'snapshot') this.#sendSnapshotPage(watch);
       else this.#readHistory(watch);
     } catch (error) {
       this.#handleReadError(watch, error);
     }
-    const tookMs = this.#clock.nowMs() - startedMs;
-    if (this.#unfinished !== null) this.#unfinished.tookMs = tookMs;
-    else if (isReplaying) client.charge(tookMs);
     return true;
   }
 
   #nextWatch(): Watch | null {
-    // Ignore the quota for a partly read page, which would otherwise have to be read again from its start.
     const reading = this.#unfinished?.watch;
-    if (reading !== undefined && this.has(reading) && reading.canReceive) return reading;
+    if (reading !== undefined && this.#isReady(reading)) return reading;
     this.#unfinished = null;
     while (this.#served < this.#round.length) {
       // An earlier step may have synced this watch, ended it or used up its credit.
@@ -127,7 +115,7 @@ export class UnsyncedWatches {
   }
 
   #isReady(watch: Watch): boolean {
-    return this.has(watch) && watch.canReceive && !(watch.isReplaying && watch.client.isThrottled);
+    return this.#waiting.has(watch) && watch.canReceive;
   }
 
   /** Starts or resumes a read for `watch`. Returns `null` if it needs another step. */
@@ -136,7 +124,7 @@ export class UnsyncedWatches {
     this.#unfinished = null;
     const { done, value } = steps.next();
     if (done === true) return value;
-    this.#unfinished = { watch, steps, tookMs: 0 };
+    this.#unfinished = { watch, steps };
     return null;
   }
 

@@ -13,10 +13,7 @@ import {
 import type { Caller } from '../access/caller.ts';
 import type { QuotaAccount } from '../access/member-quotas.ts';
 import type { Admission } from '../admission/admission.ts';
-import { costMs } from '../admission/cost.ts';
 import type { Account } from '../admission/pool.ts';
-import type { Throttle } from '../admission/throttle.ts';
-import { bounds } from '../settings.ts';
 import type { Watch, Watcher, WatchMessage } from './watch.ts';
 import type { WatchHub } from './watch-hub.ts';
 
@@ -31,17 +28,13 @@ export interface WatchOwner {
 /** The watches of one client, by the IDs that the client chose. */
 export class WatchClient implements Watcher {
   readonly #hub: WatchHub;
-  readonly #throttle: Throttle;
   readonly #owner: WatchOwner;
   readonly #watches = new Map<number, Watch>();
   readonly #memory: Account;
   readonly #quota: QuotaAccount;
-  /** Whether the last revision exceeded `maxUnthrottledFanOut` on this client, which throttles live events. */
-  #hasLargeFanout = false;
 
-  constructor(hub: WatchHub, { pools, throttle }: Admission, owner: WatchOwner, quota: QuotaAccount) {
+  constructor(hub: WatchHub, { pools }: Admission, owner: WatchOwner, quota: QuotaAccount) {
     this.#hub = hub;
-    this.#throttle = throttle;
     this.#owner = owner;
     this.#memory = pools.watches.open(owner.flow);
     this.#quota = quota;
@@ -59,11 +52,7 @@ export class WatchClient implements Watcher {
   }
 
   get isCongested(): boolean {
-    return !this.#owner.output.hasRoom(0) || (this.#hasLargeFanout && this.isThrottled);
-  }
-
-  get isThrottled(): boolean {
-    return this.#throttle.holds(this.#owner.flow, 'requests', 0);
+    return !this.#owner.output.hasRoom(0);
   }
 
   hasRoomForEvents(bytes: number): boolean {
@@ -72,15 +61,6 @@ export class WatchClient implements Watcher {
 
   send(message: WatchMessage): void {
     this.#owner.notify(message);
-  }
-
-  charge(workMs: number): void {
-    this.#throttle.charge(this.#owner.flow, 'requests', workMs);
-  }
-
-  notified(watches: number): void {
-    this.#hasLargeFanout = watches > bounds.maxUnthrottledFanOut;
-    if (this.#hasLargeFanout) this.charge(watches * costMs.notification);
   }
 
   /** Throws `ProtocolError` if a new watch is refused. Other calls may name a watch that has just ended. */

@@ -221,51 +221,6 @@ test('watch memory is bounded across connections, and is freed when they close',
   other.watch(6, { selectors });
 });
 
-test('a throttled client gets live events at once, and its snapshots and old history when it has quota', (context) => {
-  const world = new WatchWorld();
-  const client = world.client();
-  world.do(put('a', '1'));
-  const throttled = context.mock.method(world.admission.throttle, 'holds', () => true);
-  client.watch(1);
-  client.watch(2, { from: { at: 'revision', revision: 1 } });
-  client.watch(3, { from: { at: 'snapshot' } });
-  world.do(put('a', '2'));
-  world.advance(1_000);
-  assert.deepEqual([client.transcript(1), client.transcript(2), client.transcript(3)], [['3: a=2'], [], []]);
-  throttled.mock.restore();
-  world.advance(1_000);
-  assert.deepEqual(client.transcript(2), ['2: a=1', '3: a=2']);
-  assert.deepEqual(client.transcript(3), ['state 2: a=1', 'synced 2', '3: a=2']);
-});
-
-test('a throttled connection with very many watches of one key falls behind, and misses nothing', (context) => {
-  const world = new WatchWorld();
-  const client = world.client();
-  for (let id = 1; id <= bounds.maxUnthrottledFanOut + 1; id++) client.watch(id, onlyA);
-  const throttled = context.mock.method(world.admission.throttle, 'holds', () => true);
-  for (const value of ['1', '2', '3']) world.do(put('a', value));
-  world.advance(1_000);
-  assert.deepEqual(client.transcript(1), ['2: a=1']);
-  throttled.mock.restore();
-  world.advance(1_000);
-  assert.deepEqual(client.transcript(1), ['2: a=1', '3: a=2', '4: a=3']);
-});
-
-test('history that piled up because a client withheld credit is throttled', (context) => {
-  const world = new WatchWorld();
-  const client = world.client();
-  client.watch(1, { creditBytes: 1 });
-  const revisions = bounds.maxUnthrottledRevisions + 10;
-  for (let i = 0; i < revisions; i++) world.do(put('a', `${i}`));
-  const throttled = context.mock.method(world.admission.throttle, 'holds', () => true);
-  client.client.handle({ type: 'watchCredit', watch: 1, bytes: 1_000_000 });
-  world.advance(1_000);
-  assert.equal(client.transcript(1).length, 1);
-  throttled.mock.restore();
-  world.advance(1_000);
-  assert.equal(client.transcript(1).length, revisions);
-});
-
 test('watches with many selectors leave and rejoin the index over several turns', (context) => {
   const world = new WatchWorld();
   const client = world.client();

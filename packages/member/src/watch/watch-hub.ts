@@ -4,7 +4,7 @@ import type { Applied, AppliedEvents, StateMachine } from '@conclave/state-machi
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
-import type { Clock, Timers } from '../environment.ts';
+import type { Cancel, Clock, Timers } from '../environment.ts';
 import type { Meters } from '../meters.ts';
 import { reportUnexpected } from '../request-error.ts';
 import { bounds } from '../settings.ts';
@@ -14,7 +14,7 @@ import { SharedFilter, Watch, type Watcher } from './watch.ts';
 import { filterKey } from './watch-filter.ts';
 import { mergeRanges, skipReserved, WatchIndex } from './watch-index.ts';
 
-/** Interval for retrying congested watches and sending periodic progress notifications. */
+/** Interval for retrying congested watches, and the precision of periodic progress notifications. */
 const pollIntervalMs = 50;
 
 /** V8 hashes a longer string by its length alone, so a client could make thousands of filter names collide. */
@@ -48,7 +48,7 @@ export class WatchHub implements Component {
   readonly #awaitingProgress = new Set<Watch>();
   /** The lowest revision that a progress request waits for. */
   #nextProgressRevision: Revision = Number.POSITIVE_INFINITY;
-  #isPollScheduled = false;
+  #poll: { readonly atMs: number; readonly cancel: Cancel } | null = null;
   /** Filters that were checked against the current batch of applied entries. */
   #checks = 0;
   /** Work done for the current batch of entries, in bytes. The applier cannot yield within an entry. */
@@ -110,7 +110,7 @@ export class WatchHub implements Component {
   }
 
   credit(watch: Watch, bytes: number): void {
-    watch.grant(bytes, this.#machine.revision);
+    watch.grant(bytes);
     if (watch.phase !== 'live') this.#unsynced.wake();
   }
 
@@ -125,6 +125,7 @@ export class WatchHub implements Component {
       [watch],
       ({ progressRequest }) => progressRequest !== null && progressRequest.first <= this.#machine.revision,
     );
+    if (watch.progressRequest !== null) this.#schedulePoll();
   }
 
   applied(_: Entry, { events }: Applied): void {
@@ -144,7 +145,7 @@ export class WatchHub implements Component {
     const nowMs = this.#clock.nowMs();
     const isDeferred =
       this.#workBytes >= bounds.maxDeliveredBytes ||
-      (this.#checks >= this.#context.tuning.maxWatchChecks && filters.size > bounds.maxUnthrottledFanOut);
+      (this.#checks >= this.#context.tuning.maxWatchChecks && filters.size > bounds.fewFilters);
     this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.
@@ -257,19 +258,39 @@ export class WatchHub implements Component {
     this.#leaveLive(watch);
     watch.next = next;
     this.#unsynced.catchUp(watch);
+    this.#schedulePoll();
   }
 
-  #schedulePoll(): void {
-    if (this.#isPollScheduled || this.#watches.size === 0) return;
-    this.#isPollScheduled = true;
-    this.#timers.after(pollIntervalMs, () => {
-      this.#isPollScheduled = false;
+  /** Polls after `delayMs`, unless a poll is due sooner. */
+  #schedulePoll(delayMs: number = pollIntervalMs): void {
+    const atMs = this.#clock.nowMs() + delayMs;
+    if (atMs >= (this.#poll?.atMs ?? Number.POSITIVE_INFINITY)) return;
+    this.#poll?.cancel();
+    const cancel = this.#timers.after(delayMs, () => {
+      this.#poll = null;
       this.#unsynced.wake();
       this.#nextProgressRevision = 0;
       this.appliedUpTo();
       this.#sendPeriodicProgress();
-      this.#schedulePoll();
+      if (this.#watches.size > 0) this.#schedulePoll(this.#nextPollDelayMs());
     });
+    this.#poll = { atMs, cancel };
+  }
+
+  /** While all watches are live, only their progress notifications need a poll. */
+  #nextPollDelayMs(): number {
+    if (this.#awaitingProgress.size > 0) return pollIntervalMs;
+    const nowMs = this.#clock.nowMs();
+    let delayMs: number = bounds.housekeepingMs;
+    for (const { lastSentMs, phase, progressMs } of this.#watches) {
+      if (phase !== 'live') return pollIntervalMs;
+      if (progressMs !== null) delayMs = Math.min(delayMs, lastSentMs + progressMs - nowMs);
+    }
+    return Math.max(delayMs, pollIntervalMs);
+  }
+
+  stop(): void {
+    this.#poll?.cancel();
   }
 
   /** Starts the watches and completes the progress requests whose revision has been reached. */

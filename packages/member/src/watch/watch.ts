@@ -1,5 +1,4 @@
 import { type KeyRange, type MemberMessage, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
-import { bounds } from '../settings.ts';
 import { WatchFilter } from './watch-filter.ts';
 
 /**
@@ -30,13 +29,8 @@ export interface Watcher {
   readonly transcodeEvents: ((part: Uint8Array) => void) | undefined;
   /** True while events must wait. */
   readonly isCongested: boolean;
-  /** True while snapshots and replays must wait for the client's quota. */
-  readonly isThrottled: boolean;
   hasRoomForEvents(bytes: number): boolean;
   send(message: WatchMessage): void;
-  charge(costMs: number): void;
-  /** Records that one revision was sent to this many of its watches. */
-  notified(watches: number): void;
   ended(watch: Watch): void;
 }
 
@@ -54,8 +48,6 @@ export class Watch {
   readonly filter: SharedFilter;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
-  /** Last revision that counts as replay. A client causes a replay by starting in the past or withholding credit. */
-  #replayUntil: Revision;
   phase: WatchPhase = 'behind';
   /** All matching events before this revision have been sent. */
   next: Revision;
@@ -75,25 +67,16 @@ export class Watch {
     this.filter = filter;
     this.progressMs = options.progressMs;
     this.onCompaction = options.onCompaction;
-    this.#replayUntil = revision;
     this.next = options.from.at === 'revision' ? options.from.revision : revision + 1;
     this.credit = options.creditBytes;
     this.lastSentMs = nowMs;
-  }
-
-  /** True while sending a snapshot or replaying history. Both are throttled like large reads. */
-  get isReplaying(): boolean {
-    return this.phase === 'snapshot' || this.next <= this.#replayUntil;
   }
 
   get canReceive(): boolean {
     return this.credit > 0 && !this.client.isCongested && this.client.hasRoomForEvents(this.blockedBytes);
   }
 
-  /** Adds credit. `revision` is the current revision of the state. */
-  grant(bytes: number, revision: Revision): void {
-    const wasStalled = this.phase === 'behind' && this.credit <= 0;
-    if (wasStalled && revision - this.next > bounds.maxUnthrottledRevisions) this.#replayUntil = revision;
+  grant(bytes: number): void {
     this.credit = Math.min(this.credit + bytes, wireLimits.maxCreditBytes);
   }
 

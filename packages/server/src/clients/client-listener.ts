@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { EtcdApi } from '@conclave/etcd';
-import { clientIdentity, type Member } from '@conclave/member';
+import { clientIdentity, type HostConnections, type Member } from '@conclave/member';
 import { noConnection, statsLimits, subprotocol, wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
@@ -47,9 +47,6 @@ export const clientLiveness: LivenessOptions = {
   silenceMs: bounds.clientSilenceMs,
 };
 
-/** Shares of the present connections that stay allowed. With `hold`, clients still have room to reconnect. */
-const connectionShares = { hold: 9 / 8, halve: 1 / 2 };
-
 /** The port for clients and browsers: WebSocket for the protocol, gRPC for the etcd API, and HTTP for the rest. */
 export class ClientListener {
   readonly #member: Member;
@@ -59,8 +56,6 @@ export class ClientListener {
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #liveness: LivenessMonitor;
-  /** Restores the connection limit. */
-  #shortage: NodeJS.Timeout | undefined;
 
   constructor(
     member: Member,
@@ -110,23 +105,11 @@ export class ClientListener {
     return this.#port.listen(endpoint);
   }
 
-  /** See `Environment.limitConnections`. */
-  limitConnections(action: 'hold' | 'halve'): void {
-    const { connections } = this.#port;
-    if (action === 'halve' || this.#shortage === undefined) {
-      const closed = connections.restrict(connectionShares[action]);
-      this.#log.warn({ limit: connections.limit, closed }, 'memory is short: lowered the connection limit');
-    }
-    clearTimeout(this.#shortage);
-    this.#shortage = setTimeout(() => {
-      this.#shortage = undefined;
-      connections.restrict(null);
-      this.#log.info({ limit: connections.limit }, 'restored the connection limit');
-    }, bounds.memoryShortageMs).unref();
+  get connections(): HostConnections {
+    return this.#port.connections;
   }
 
   async close(): Promise<void> {
-    clearTimeout(this.#shortage);
     this.#liveness.close();
     await this.#port.close();
   }

@@ -1,4 +1,4 @@
-import type { Member } from '@conclave/member';
+import type { HostConnections, Member } from '@conclave/member';
 import type { Logger } from 'pino';
 import { bounds } from '../bounds.ts';
 import { certificateOptions } from '../config/exposure.ts';
@@ -47,9 +47,9 @@ export class ClientPorts {
     return this.#network.listen(endpoint);
   }
 
-  /** Spares the admin socket. */
-  limitConnections(action: 'hold' | 'halve'): void {
-    this.#network.limitConnections(action);
+  /** Leaves out the admin socket, which a shortage of memory never closes. */
+  get connections(): HostConnections {
+    return this.#network.connections;
   }
 
   async close(): Promise<void> {

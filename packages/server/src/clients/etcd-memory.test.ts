@@ -12,6 +12,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { messageType } from '@conclave/etcd/src/schema/codec.ts';
 import { until } from '@conclave/member/testing/until.ts';
+import { clientAdmission } from '../../testing/admission.ts';
 import { startMember } from '../start-member.ts';
 
 setFlagsFromString('--expose-gc');
@@ -120,10 +121,12 @@ test('an etcd call that is canceled while it waits for room does not keep its re
 test('a sign-in that is canceled before its turn does not keep its input', async (context) => {
   const running = await start(context);
   const session = connect(`http://127.0.0.1:${running.clientPort}`);
-  const { pools, throttle } = running.member.admission;
+  const { pools, scheduler } = running.member.admission;
   // A mock would keep its callers in memory.
-  throttle.spares = () => false;
-  throttle.heldClient = (kind) => (kind === 'requests' ? '127.0.0.1' : null);
+  const createTask = scheduler.task.bind(scheduler);
+  const stalled = clientAdmission(() => {}).scheduler;
+  scheduler.task = (flow, kind, step) =>
+    kind === 'requests' ? stalled.task(flow, kind, step) : createTask(flow, kind, step);
   // An empty message, and then a backlog.
   const input = Buffer.alloc(1_000_000);
   const headers = { ':method': 'POST', ':path': '/etcdserverpb.Auth/Authenticate', 'content-type': 'application/grpc' };

@@ -44,7 +44,7 @@ export class SocketReader {
     this.#transport = transport;
     this.#task = admission.scheduler.task(flow, 'input', () => this.#parsePiece());
     this.#input = openInput(admission, transport, (reason) => failWebSocket(socket, reason));
-    this.#uploads = admission.pools.uploads.open(flow);
+    this.#uploads = admission.pools.uploads.open(flow, () => failWebSocket(socket, 'no memory for a large message'));
     // With a `readable` listener, a stream emits `data` only when `read` is called.
     transport.on('readable', () => {
       this.#task.run(transport.readableLength);

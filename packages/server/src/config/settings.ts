@@ -133,7 +133,6 @@ export const settingsSchema = z.strictObject({
   memoryBudget: setting(quantity(budgetProblem).optional(), 'SIZE', 'memory for buffers, connections and the state', {
     defaultHelp: "the container's limit",
   }),
-  throttle: toggle('throttle clients that cause most of the load', true),
   insecure: toggle('allow non-loopback addresses without TLS or authentication'),
 });
 

@@ -34,7 +34,6 @@ test('a member does not start with too few file descriptors', () => {
 
 class FakeSocket extends EventEmitter {
   destroyed = false;
-  writableLength = 0;
   readonly remoteAddress: string;
 
   constructor(remoteAddress: string) {
@@ -122,28 +121,25 @@ test('a shortage of memory closes pending connections, and then the newest of th
     add(table, other);
     establish(table, other);
   }
-  assert.deepEqual([table.restrict(1 / 2), table.limit], [16, 16]);
+  for (const connection of table.list().slice(0, 16)) connection.close();
   assert.deepEqual(new Set(table.sockets), new Set([...sockets.slice(0, 13), ...others]));
-  for (let i = 0; i < 10; i++) table.restrict(1 / 2);
-  assert.equal(table.limit, 4);
-  assert.deepEqual([table.restrict(null), table.limit], [0, 32]);
 });
 
-test('a shortage closes the connections with unsent output first, however many idle ones are newer', () => {
-  const { sockets, table } = filled(32, '10.0.0.1');
-  const [plain, encrypted] = sockets as [FakeSocket, FakeSocket];
-  for (const socket of sockets.slice(0, 20)) establish(table, socket);
-  const transport = new FakeSocket('10.0.0.1');
-  table.alias(transport as unknown as Socket, encrypted as unknown as Socket);
-  for (const socket of [plain, transport]) socket.writableLength = bounds.maxUnreservedBytes + 1;
-  assert.equal(table.restrict(15 / 16), 2);
-  assert.deepEqual([plain.destroyed, encrypted.destroyed], [true, true]);
-});
-
-test('a shortage closes even the last connections, but leaves room for new ones', () => {
+test('every connection that is closed under a cap can come back', () => {
   const table = new ConnectionTable(640);
-  for (const socket of [new FakeSocket('10.0.0.1'), new FakeSocket('10.0.0.1')]) add(table, socket);
-  assert.deepEqual([table.restrict(9 / 8), table.restrict(1 / 2), table.restrict(1 / 2), table.limit], [0, 1, 1, 80]);
+  const connect = (): boolean => {
+    const socket = new FakeSocket('10.0.0.1');
+    return add(table, socket) === null && establish(table, socket);
+  };
+  for (let round = 0; round < 3; round++) {
+    for (let i = 0; i < 300; i++) assert.ok(connect());
+    table.setCapped(true);
+    for (const connection of table.list()) connection.close();
+    table.setCapped(true);
+  }
+  assert.equal(table.limit, 380);
+  table.setCapped(false);
+  assert.equal(table.limit, 640);
 });
 
 test('a closed connection is removed exactly once', () => {

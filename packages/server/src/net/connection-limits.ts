@@ -1,9 +1,10 @@
 // Limits on TCP connections: how many there may be, which to evict, and how fast a client may reconnect.
 import { Socket } from 'node:net';
-import { clientIdentity, connectionsWithin } from '@conclave/member';
+import { clientIdentity, connectionsWithin, type HostConnections } from '@conclave/member';
 import { LRUCache } from 'lru-cache';
 import { bounds } from '../bounds.ts';
 import { OptionError } from '../config/options.ts';
+import { flowOf } from './flow.ts';
 
 export interface ConnectionLimits {
   readonly clients: number;
@@ -56,8 +57,8 @@ interface ClientConnections {
 
 /** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
 const pendingShare = 1 / 16;
-/** A shortage leaves this share of the limit, so that holders and operators can connect again. */
-const minLimitShare = 1 / 8;
+/** A cap leaves this share of the limit for further connections, so that operators can connect. */
+const spareShare = 1 / 8;
 
 /**
  * The TCP connections of one port.
@@ -66,16 +67,15 @@ const minLimitShare = 1 / 8;
  * out other clients, yet a gateway with thousands of users can use the whole port. While pending connections exceed
  * their share, only they count and only they are closed, so a flood without credentials closes no established one.
  */
-export class ConnectionTable {
+export class ConnectionTable implements HostConnections {
   readonly #configuredLimit: number;
   #limit: number;
   readonly #clients = new Map<string, ClientConnections>();
   readonly #tcpSockets = new WeakMap<Socket, Socket>();
-  readonly #transports = new WeakMap<Socket, Socket>();
   /** The client of each pending connection, oldest first. */
   readonly #pending = new Map<Socket, string>();
   #established = 0;
-  #isRestricted = false;
+  #isCapped = false;
 
   constructor(limit: number) {
     this.#configuredLimit = limit;
@@ -103,7 +103,7 @@ export class ConnectionTable {
     connections.pending.add(socket);
     this.#pending.set(socket, client);
     socket.once('close', () => this.#remove(client, socket));
-    if (this.#isRestricted) this.#resetOnDestroy(socket);
+    if (this.#isCapped) this.#resetOnDestroy(socket);
     if (this.#pending.size + this.#established <= this.limit) return null;
     // The oldest pending connection loses a tie, or enough addresses with one each would lock out every newcomer.
     const [oldestClient = client] = this.#pending.values();
@@ -112,44 +112,38 @@ export class ConnectionTable {
         ? this.#largest(client, connections, sizeOf)
         : this.#largest(oldestClient, this.#clients.get(oldestClient) ?? connections, pendingOf);
     const victim = oldest(candidates.pending) ?? newest(candidates.established) ?? socket;
-    this.#remove(largest, victim);
-    victim.destroy();
+    this.#close(largest, victim);
     return victim;
   }
 
   /**
-   * Lowers the limit to `share` of the present connections, or restores it for `null`. Closes the excess: first those
-   * with much unsent output, then pending ones, and then the newest of the clients that have the most. Returns how many
-   * it has closed.
+   * The cap does not fall when connections are closed, so their clients can come back.
    *
-   * Until the limit is restored, every connection ends with a reset. After an ordinary close, the kernel keeps the
-   * unread output for minutes, and charges it to the container.
+   * While it lasts, every connection ends with a reset. After an ordinary close, the kernel keeps the unread output for
+   * minutes, and charges it to the container.
    */
-  restrict(share: number | null): number {
-    this.#isRestricted = share !== null;
-    if (this.#isRestricted) for (const socket of this.sockets) this.#resetOnDestroy(socket);
-    const configured = this.#configuredLimit;
-    const wanted = share === null ? configured : (this.#pending.size + this.#established) * share;
-    this.#limit = Math.min(configured, Math.ceil(Math.max(wanted, configured * minLimitShare)));
-    const ranked = [...this.#clients].flatMap(([client, { established, pending }]) => [
-      ...Array.from(established, (socket, rank) => ({ client, socket, rank })),
-      ...Array.from(pending, (socket, rank) => ({ client, socket, rank: configured + rank })),
-    ]);
-    // Even one connection can hold thousands of calls, so the floor of the limit protects none.
-    const excess = ranked
-      .toSorted((a, b) => this.#backlogOf(a.socket) - this.#backlogOf(b.socket) || a.rank - b.rank)
-      .slice(Math.floor(wanted));
-    for (const { client, socket } of excess) {
-      this.#remove(client, socket);
-      socket.destroy();
-    }
-    return excess.length;
+  setCapped(isCapped: boolean): void {
+    if (isCapped === this.#isCapped) return;
+    this.#isCapped = isCapped;
+    const cap = this.#pending.size + this.#established + Math.ceil(this.#configuredLimit * spareShare);
+    this.#limit = isCapped ? Math.min(cap, this.#configuredLimit) : this.#configuredLimit;
+    if (isCapped) for (const socket of this.sockets) this.#resetOnDestroy(socket);
   }
 
-  /** Returns the unsent bytes of a connection, or 0 if they are few. */
-  #backlogOf(socket: Socket): number {
-    const { writableLength } = this.#transports.get(socket) ?? socket;
-    return writableLength > bounds.maxUnreservedBytes ? writableLength : 0;
+  /** Lists pending connections first, and then the newest of the clients that have the most. */
+  list(): ReturnType<HostConnections['list']> {
+    const ranked = [...this.#clients].flatMap(([client, { established, pending }]) => [
+      ...Array.from(established, (socket, rank) => ({ client, socket, rank })),
+      ...Array.from(pending, (socket, rank) => ({ client, socket, rank: this.#configuredLimit + rank })),
+    ]);
+    return ranked
+      .toSorted((a, b) => b.rank - a.rank)
+      .map(({ client, socket }) => ({ flow: flowOf(socket), close: () => this.#close(client, socket) }));
+  }
+
+  #close(client: string, socket: Socket): void {
+    this.#remove(client, socket);
+    socket.destroy();
   }
 
   /** Node.js cannot set `SO_LINGER` ahead of time, and many layers destroy a socket. */
@@ -157,7 +151,7 @@ export class ConnectionTable {
     // A stream of an HTTP/2 connection has no buffer in the kernel.
     if (!(socket instanceof Socket) || socket.destroyed) return;
     socket.destroy = (error) => {
-      const isReset = this.#isRestricted && !error;
+      const isReset = this.#isCapped && !error;
       // libuv refuses a reset while it sends the FIN, and Node.js would then leak the descriptor.
       const isSendingFin = socket.writableEnded && socket.writableLength === 0 && !socket.writableFinished;
       if (isReset && isSendingFin) return socket.once('finish', () => socket.destroy());
@@ -169,7 +163,6 @@ export class ConnectionTable {
   /** Lets `transport`, which wraps `socket` in TLS, stand for it in later calls. */
   alias(transport: Socket, socket: Socket): void {
     this.#tcpSockets.set(transport, socket);
-    this.#transports.set(socket, transport);
   }
 
   /** Returns `false` if no more connections can be established and this one's client has the most. */

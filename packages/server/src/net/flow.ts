@@ -43,6 +43,6 @@ export function shareFlow(socket: Socket, wrapper: Socket): void {
 /** Opens an account for input that was read from `socket` and waits to be parsed. `close` must close the connection. */
 export function openInput({ pools: { input } }: Admission, socket: Socket, close: (reason: string) => void): Account {
   return input.open(flowOf(socket), () =>
-    close(`the client has the most waiting input, and all clients together exceed ${input.limits.total} bytes`),
+    close('the client has the most waiting input, and the member has no room for more'),
   );
 }

@@ -288,11 +288,11 @@ async function readAfterClose(context: TestContext, bytes: number, restrict: 'ne
   const { dial, port } = await open(context, async (_, response) => {
     response.end(Buffer.alloc(bytes), () => (isSent = true));
   });
-  if (restrict === 'before') port.connections.restrict(1);
+  if (restrict === 'before') port.connections.setCapped(true);
   const socket = dial().pause();
   socket.write(get('/'));
   await until(() => isSent);
-  if (restrict === 'after') port.connections.restrict(1);
+  if (restrict === 'after') port.connections.setCapped(true);
   await port.close();
   await closed(socket.resume());
   return socket.bytesRead;
@@ -316,7 +316,7 @@ test('a connection that is reset while it sends its FIN still closes', async (co
       process.nextTick(() => transport.destroy());
     },
   );
-  port.connections.restrict(1);
+  port.connections.setCapped(true);
   const socket = dial().resume();
   socket.write(get('/', 'Connection: upgrade\r\nUpgrade: websocket\r\n'));
   await closed(socket);

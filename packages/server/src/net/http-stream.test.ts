@@ -20,7 +20,7 @@ function requestWith(rawHeaders: string[]): IncomingMessage {
   return { headers: {}, rawHeaders } as IncomingMessage;
 }
 
-test('a large response reaches the connection one TLS record at a time', async (context) => {
+test('a large response reaches the connection a piece at a time', async (context) => {
   const pieces: Buffer[] = [];
   const transport = new Duplex({
     read: () => {},
@@ -31,9 +31,9 @@ test('a large response reaches the connection one TLS record at a time', async (
   });
   const stream = new HttpStream(transport as Socket, clientAdmission(), () => true);
   context.after(() => stream.destroy());
-  const file = randomBytes(100_000);
+  const file = randomBytes(1_000_000);
   const written = new Promise((resolve) => stream.write(file, resolve));
-  assert.equal(transport.writableLength, 16_384);
+  assert.equal(transport.writableLength, 262_144);
   await written;
   assert.deepEqual(Buffer.concat(pieces), file);
 });

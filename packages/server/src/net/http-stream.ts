@@ -121,9 +121,9 @@ export class HttpStream extends Duplex {
   /** Writes in pieces, so that a client that reads a large response slowly does not time out. */
   override _write(chunk: Buffer, encoding: BufferEncoding, done: (error?: Error | null) => void): void {
     if (this.#isKeptOpen) this.#timeout.refresh();
-    this.transport.write(chunk.subarray(0, bounds.outputPieceBytes), (error) => {
-      if (error instanceof Error || chunk.length <= bounds.outputPieceBytes) done(error);
-      else this._write(chunk.subarray(bounds.outputPieceBytes), encoding, done);
+    this.transport.write(chunk.subarray(0, bounds.maxOutputPieceBytes), (error) => {
+      if (error instanceof Error || chunk.length <= bounds.maxOutputPieceBytes) done(error);
+      else this._write(chunk.subarray(bounds.maxOutputPieceBytes), encoding, done);
     });
   }
 

@@ -37,8 +37,7 @@ export class RepairPorts implements AsyncDisposable {
     this.#log = log;
     this.#endpoints = listenAddresses(options, own);
     this.#certificate = files === null ? null : new CertificateFiles(files, () => own.clientUrl, log);
-    const unthrottled = { isEnabled: false, meters: { throttledMs: 0 }, broadcast: () => {} };
-    const admission = createAdmission({ ...unthrottled, clock, log, timers }, memoryBudgets.min);
+    const admission = createAdmission({ clock, timers }, memoryBudgets.min);
     const createPort = (name: 'clients' | 'peers', tls: TlsAcceptor | null): HttpPort => {
       const sockets = new WebSocketServer({
         ...webSocketServerOptions,

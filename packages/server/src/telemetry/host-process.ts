@@ -1,14 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Host, ProcessUsage } from '@conclave/member';
+import type { Host, ProcessUsage, Timers } from '@conclave/member';
 import type { AlarmKind } from '@conclave/protocol';
 import { isStateName } from '@conclave/storage';
 import { bounds } from '../bounds.ts';
 import { findKeyDamage } from '../peers/member-key.ts';
-
-const nanosecondsPerMs = 1e6;
+import { timers } from '../system-time.ts';
 
 /** The version of the published package into which this file is bundled. */
 export const version: string = String(
@@ -20,30 +18,36 @@ export class HostProcess implements Host {
   readonly version: string = version;
   readonly runtime: string = `Node.js ${process.versions.node}`;
   readonly #directory: string;
-  readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopSampleMs });
   sizes: Host['sizes'] = { logBytes: null, stateBytes: null };
   readonly alarms: Map<AlarmKind, () => string | null> = new Map();
   #measuredAtMs = Number.NEGATIVE_INFINITY;
+  #loopLagMs = 0;
+
+  /** The member's timers. Their delays show the event loop's lag, so no further timer has to wake an idle process. */
+  readonly timers: Timers = {
+    ...timers,
+    after: (delayMs, run) => {
+      const dueMs = performance.now() + Math.max(delayMs, 1);
+      return timers.after(delayMs, () => {
+        this.#loopLagMs = Math.max(this.#loopLagMs, performance.now() - dueMs);
+        run();
+      });
+    },
+  };
 
   constructor(directory: string) {
     this.#directory = directory;
-    this.#delay.enable();
   }
 
   usage(): ProcessUsage {
-    // Node's measurement includes the sampling interval.
-    const lateMs = this.#delay.count === 0 ? 0 : this.#delay.max / nanosecondsPerMs - bounds.loopSampleMs;
-    this.#delay.reset();
+    const loopLagMs = this.#loopLagMs;
+    this.#loopLagMs = 0;
     if (performance.now() - this.#measuredAtMs >= bounds.diskUsageIntervalMs) void this.measureSizes();
-    return { loopLagMs: Math.max(0, lateMs), memoryBytes: process.memoryUsage.rss() };
+    return { loopLagMs, memoryBytes: process.memoryUsage.rss() };
   }
 
   async checkKeyFile(): Promise<string | null> {
     return findKeyDamage(this.#directory);
-  }
-
-  stop(): void {
-    this.#delay.disable();
   }
 
   async measureSizes(): Promise<void> {

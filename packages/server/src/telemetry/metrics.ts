@@ -140,11 +140,6 @@ const metrics: Readonly<Record<string, Definition>> = {
     read: ({ stats }) =>
       stats.quotas.map(({ limit, name, resource }) => ({ labels: { resource, name }, value: limit })),
   },
-  conclave_throttled_seconds_total: {
-    type: 'counter',
-    help: 'Time spent throttling clients that cause most of the load.',
-    read: ({ stats }) => stats.meters.throttledMs / 1_000,
-  },
   conclave_pool_used_ratio: {
     type: 'gauge',
     help: 'Used share of each pool that clients compete for. One client fills at most three quarters.',

@@ -13,100 +13,26 @@ const sweepMs = 20;
 const ownCollectionMs = 2_000;
 const pollMs = 50;
 const closeMs = 5;
-
-/** Shares of the available memory. Relief begins at `urgent` minus `gentle`, and repeats for each `step` of growth. */
-const residentShares = { urgent: 0.9, gentle: 0.15, step: 0.01 };
-/**
- * Relief is also urgent with less free memory than this, because a step cannot be interrupted. Half is for garbage
- * that V8 has not collected yet, and half for what the step keeps, such as a copy of the largest revision.
- */
-const minFreeBytes = 128 * 2 ** 20;
-/** The next sample comes before the fastest growth, which is that of copying, could use half of the free memory. */
-const residentSampleMs = { min: 5, max: 1_000 };
-const fastestBytesPerMs = 2 ** 20;
 /** Socket buffers can grow by tens of megabytes between two samples, so they need a larger margin. */
 const socketWeight = 2;
-
-export interface ResidentWatch extends Disposable {
-  /** Measures soon if that is overdue. No timer fires while one turn of the event loop reads every socket. */
-  readonly catchUp: () => void;
-}
-
-/**
- * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
- * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident. Urgent
- * relief is called for each step of growth, however fast that was.
- *
- * It also collects garbage then. V8 cannot reuse what `malloc` has freed, and would grow its heap on top of that.
- */
-export function watchResidentMemory(
-  availableBytes: number,
-  relieve: (isUrgent: boolean) => void,
-  cgroup: string | null = findOwnCgroup(),
-): ResidentWatch {
-  const urgentShare = Math.min(residentShares.urgent, 1 - minFreeBytes / availableBytes);
-  const high = urgentShare - residentShares.gentle;
-  let toleratedShare = high;
-  let timer: NodeJS.Timeout;
-  let dueMs: number;
-  const collect = collectAfterEachCall();
-  const respondTo = (share: number): void => {
-    const { step } = residentShares;
-    const before = toleratedShare;
-    const nextShare = Math.max(high, share + step);
-    toleratedShare = share > before ? nextShare : Math.min(before, nextShare);
-    if (share <= before) return;
-    relieve(false);
-    for (let passed = Math.max(before, urgentShare); passed < Math.min(share, 1); passed += step) relieve(true);
-    collect();
-  };
-  const sample = (): void => {
-    cancel();
-    const bytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(cgroup);
-    respondTo(bytes / availableBytes);
-    const safeMs = (availableBytes - bytes) / 2 / fastestBytesPerMs;
-    sampleAfter(Math.min(Math.max(safeMs, residentSampleMs.min), residentSampleMs.max));
-  };
-  const sampleAfter = (delayMs: number): void => {
-    dueMs = performance.now() + delayMs;
-    timer = setTimeout(sample, delayMs).unref();
-  };
-  const cancel = (): void => {
-    dueMs = Number.POSITIVE_INFINITY;
-    clearTimeout(timer);
-  };
-  const catchUp = (): void => {
-    if (performance.now() < dueMs) return;
-    cancel();
-    // Relief closes connections, which the caller may be working on.
-    queueMicrotask(sample);
-  };
-  sampleAfter(residentSampleMs.min);
-  return { catchUp, [Symbol.dispose]: cancel };
-}
-
-/** Returns a function that schedules a new collection, because a running one would miss what was just dropped. */
-function collectAfterEachCall(): () => void {
-  let last = Promise.resolve();
-  let isQueued = false;
-  const begin = async (): Promise<void> => {
-    // A destroyed socket keeps its buffers until its `close` event.
-    await delay(closeMs);
-    isQueued = false;
-    await collectIncrementally();
-  };
-  return () => {
-    if (!isQueued) last = last.then(begin);
-    isQueued = true;
-  };
-}
 
 /** Measures this process against both limits that can end it: that of V8's heap, and that of its container. */
 export class ProcessMemory implements HostMemory {
   readonly #limits: MemoryLimits;
+  readonly #availableBytes: number;
+  readonly #cgroup: string | null;
+  #lastCollection = Promise.resolve();
+  #isCollectionQueued = false;
 
-  constructor(limits: MemoryLimits) {
+  constructor(limits: MemoryLimits, availableBytes: number, cgroup: string | null = findOwnCgroup()) {
     this.#limits = limits;
+    this.#availableBytes = availableBytes;
+    this.#cgroup = cgroup;
+  }
+
+  resident(): ReturnType<HostMemory['resident']> {
+    const usedBytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(this.#cgroup);
+    return { usedBytes, limitBytes: this.#availableBytes };
   }
 
   usedShare(): number {
@@ -114,13 +40,26 @@ export class ProcessMemory implements HostMemory {
     return Math.max(heap, all);
   }
 
-  async collect(): Promise<number> {
+  async collect(priority?: 'urgent'): Promise<number> {
     // A full heap is urgent. With full buffers, V8 is often marking, and a request would make that one long pause.
     const { heap, all } = this.#measure();
-    if (heap >= all || !(await collectsByItself())) await collectIncrementally();
+    if (priority === 'urgent' || heap >= all || !(await collectsByItself())) await this.#queueCollection();
     const share = this.usedShare();
     await delay(sweepMs);
     return Math.min(share, this.usedShare());
+  }
+
+  /** Waits for a new collection, because a running one would miss what was just dropped. */
+  async #queueCollection(): Promise<void> {
+    const begin = async (): Promise<void> => {
+      // A destroyed socket keeps its buffers until its `close` event.
+      await delay(closeMs);
+      this.#isCollectionQueued = false;
+      await collectIncrementally();
+    };
+    if (!this.#isCollectionQueued) this.#lastCollection = this.#lastCollection.then(begin);
+    this.#isCollectionQueued = true;
+    await this.#lastCollection;
   }
 
   /** Returns the used shares of the heap, and of all memory. */

@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm';
 
 /** A quarter of the growth at which V8 starts a full collection. */
 const maxGrowthBytes = 16 * 2 ** 20;
-const maxSampleMs = 100;
+const sampleMs = { min: 1, busy: 100, idle: 1_000 };
 
 /**
  * Collects the young generation whenever buffers have grown by `maxGrowthBytes`.
@@ -26,11 +26,16 @@ export function scavengeBuffers(): Disposable {
         collect({ type: 'minor' });
         lowestBytes = bytes;
       }
-      const isChangingFast = Math.abs(bytes - previousBytes) > maxGrowthBytes / 4;
+      sampleAfter(nextDelayMs(delayMs, Math.abs(bytes - previousBytes)));
       previousBytes = bytes;
-      sampleAfter(isChangingFast ? Math.max(1, delayMs / 4) : Math.min(maxSampleMs, delayMs + 1));
     }, delayMs).unref();
   };
-  sampleAfter(maxSampleMs);
+  sampleAfter(sampleMs.busy);
   return { [Symbol.dispose]: () => clearTimeout(timer) };
+}
+
+function nextDelayMs(delayMs: number, changedBytes: number): number {
+  if (changedBytes > maxGrowthBytes / 4) return Math.max(sampleMs.min, Math.min(delayMs, sampleMs.busy) / 4);
+  if (delayMs >= sampleMs.busy && changedBytes < maxGrowthBytes / 16) return sampleMs.idle;
+  return Math.min(sampleMs.busy, delayMs + 1);
 }

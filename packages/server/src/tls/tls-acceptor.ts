@@ -151,7 +151,8 @@ export class TlsAcceptor {
     const options = { ...this.#options, isServer: true, secureContext: this.#secureContext, highWaterMark };
     const maxHandshakeBytes = Math.min(helloBytes(received), recordEnd(received, 0) ?? 0) + maxRestBytes(options);
     const records = new RecordStream(socket, admission, received, maxHandshakeBytes);
-    const transport = new BoundedTlsSocket(records, options).once('secure', () => records.secured());
+    const buffers = admission.pools.tlsBuffers.open(flowOf(socket));
+    const transport = new BoundedTlsSocket(records, options, buffers).once('secure', () => records.secured());
     records.reader = transport;
     if (options.requestCert === true) records.screen = new HandshakeScreen(transport, 'CLIENT');
     this.#records.set(transport, records);

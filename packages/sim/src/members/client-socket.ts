@@ -5,6 +5,7 @@ import type { Trace } from '../trace.ts';
 import { assertInvariant } from '../violation.ts';
 import { tap, type WireObserver } from './access/wiretap.ts';
 import type { MemberHost } from './host.ts';
+import type { OpenConnection } from './process-memory.ts';
 
 export interface SocketWorld {
   readonly scheduler: VirtualScheduler;
@@ -35,6 +36,7 @@ export class SimulatedSocket implements Socket {
   readonly #incarnation: number;
   #connection: ReturnType<Accept> | null = null;
   #reportFrame: ((frame: Uint8Array) => void) | null = null;
+  #listing: OpenConnection | null = null;
   #isClientClosed = false;
   /** Set once the network drops all traffic on this connection. */
   #isLost = false;
@@ -64,7 +66,21 @@ export class SimulatedSocket implements Socket {
   #connectClient(member: Member): ClientConnection {
     const connection = member.connectClient(this.#memberSide());
     if (this.#world.observers !== undefined) this.#reportFrame = tap(member, connection, this.#world.observers);
+    this.#listing = { flow: connection.client.flow, close: () => this.#shed() };
+    if (this.#world.isHostAdmin !== true) this.#host.connections.add(this.#listing);
     return connection;
+  }
+
+  /** The member resets the connection for lack of memory. */
+  #shed(): void {
+    this.#host.counts.shed++;
+    this.#closedByClient();
+    this.lose(true);
+  }
+
+  #closeMemberSide(): void {
+    this.#isMemberClosed = true;
+    if (this.#listing !== null) this.#host.connections.delete(this.#listing);
   }
 
   get isOpen(): boolean {
@@ -82,7 +98,7 @@ export class SimulatedSocket implements Socket {
 
   #closedByClient(): void {
     if (this.#isMemberClosed) return;
-    this.#isMemberClosed = true;
+    this.#closeMemberSide();
     this.#connection?.closed();
   }
 
@@ -203,7 +219,7 @@ export class SimulatedSocket implements Socket {
         );
       },
       close: () => {
-        this.#isMemberClosed = true;
+        this.#closeMemberSide();
         this.#toClient(() => this.#end('closed by the member'));
       },
     };

@@ -3,7 +3,6 @@ import type { Configuration, MemberId } from '@conclave/core';
 import {
   type Cancel,
   type Environment,
-  type HostMemory,
   Member,
   type MemberSettings,
   type PeerTransport,
@@ -25,6 +24,7 @@ import { isInjected, toViolation } from './host-errors.ts';
 import type { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
+import { type OpenConnection, SimulatedMemory } from './process-memory.ts';
 import type { MemberRunSettings } from './settings.ts';
 import { type StoreHooks, TrackedStore } from './tracked-store.ts';
 
@@ -60,7 +60,9 @@ export class MemberHost {
   readonly key: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  readonly counts = { exports: 0, installed: 0, writes: 0, stalls: 0, failed: 0, fatal: 0 };
+  readonly counts = { exports: 0, installed: 0, writes: 0, stalls: 0, failed: 0, fatal: 0, shed: 0 };
+  /** The connections of the client protocol, oldest first. */
+  readonly connections: Set<OpenConnection> = new Set();
   readonly #world: HostWorld;
   readonly #random: Random;
   readonly #disk: MemoryDisk;
@@ -261,6 +263,7 @@ export class MemberHost {
     this.#lingersBeforeCrash = this.lingers;
     this.#isStarted = false;
     this.#member = null;
+    this.connections.clear();
     this.#pausedUntil = 0;
     this.#deferred = { timers: [], arrivals: [] };
     this.#soon = [];
@@ -298,9 +301,9 @@ export class MemberHost {
       this.#deferred[kind].push(action);
       return;
     }
-    // Reviews, the controller and the adapters create promises anywhere in a turn.
-    const { clients, config } = this.#world.settings;
-    if (config !== undefined || clients.adapterShare > 0) this.#world.microtasks.touch();
+    // Reviews, both controllers and the adapters create promises anywhere in a turn.
+    const { clients, config, fullAtBytes } = this.#world.settings;
+    if (config !== undefined || fullAtBytes !== null || clients.adapterShare > 0) this.#world.microtasks.touch();
     action();
     this.#reportApplied();
     if (!this.#world.oracle.hasMutation && this.isDisputed)
@@ -344,16 +347,14 @@ export class MemberHost {
     for (const action of turn) if (incarnation === this.#incarnation) action();
   };
 
-  /** Each process is full at another size, so that a follower can be the first. */
-  #memory(fullAtBytes: number): HostMemory {
-    const limitBytes = fullAtBytes * this.#random.fork('memory').between(1, 2);
-    const usedShare = (): number => {
-      // The member continues in a promise after each sample.
-      this.#world.microtasks.touch();
-      const gauge = this.#member?.stats.quotas.find(({ name }) => name === 'state and history');
-      return this.#isReliable ? 0 : (gauge?.used ?? 0) / limitBytes;
+  #memory(fullAtBytes: number): Pick<Environment, 'connections' | 'memory'> {
+    const gauge = () => this.#member?.stats.quotas.find(({ name }) => name === 'state and history');
+    const process = {
+      connections: this.connections,
+      stateBytes: () => (this.#isReliable ? null : (gauge()?.used ?? 0)),
     };
-    return { usedShare, collect: async () => usedShare() };
+    const memory = new SimulatedMemory(process, fullAtBytes, this.#random.fork('memory'));
+    return { memory, connections: memory };
   }
 
   #environment(store: Environment['store']): Environment {
@@ -381,7 +382,7 @@ export class MemberHost {
       log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') },
       transport: transport(this.id),
       store,
-      ...(settings.fullAtBytes !== null && { memory: this.#memory(settings.fullAtBytes) }),
+      ...(settings.fullAtBytes !== null && this.#memory(settings.fullAtBytes)),
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
       saveRoster: (roster) => {
         if (incarnation === this.#incarnation) this.roster = roster;
@@ -399,7 +400,7 @@ export class MemberHost {
         if (error instanceof UnsupportedLevelError) return this.#exitAsTooOld();
         if (error instanceof Violation) return this.#world.fail(error);
         // An injected disk error must stop the process, and so must a snapshot that does not fit beside the old
-        // state (docs/internals/overload.md#the-backstop). Any other fatal error is a bug.
+        // state (docs/internals/overload.md#the-memory-controller). Any other fatal error is a bug.
         if (!isInjected(error) && !(error instanceof StateTooLargeError))
           return this.#world.fail(new Violation('no unexpected errors', `member ${this.id}: ${error.stack}`));
         this.counts.fatal++;

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { crc32 } from 'node:zlib';
 import { index, member } from '../../testing/conformance/fixtures.ts';
-import { anchorSyncPeriodMs } from '../bounds.ts';
 import { AnchorFile, createAnchor, decodeSlot, encodeSlot } from './anchor.ts';
 import type { VotingState } from './voting-state.ts';
 
@@ -16,24 +15,21 @@ const votingState = (term: number, at: number, vote: number | null = null): Voti
   acknowledged: { term: term as never, index: index(at) },
 });
 
-async function newAnchor(
-  context: TestContext,
-): Promise<{ path: string; clock: { now: number }; open: () => Promise<AnchorFile> }> {
+async function newAnchor(context: TestContext): Promise<{ path: string; open: () => Promise<AnchorFile> }> {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-anchor-'));
   const path = join(directory, 'anchor');
   await createAnchor(path, owner);
-  const clock = { now: 0 };
   const opened: AnchorFile[] = [];
   context.after(async () => {
     await Promise.all(opened.map(async (anchor) => anchor.close()));
     await rm(directory, { recursive: true });
   });
   const open = async (): Promise<AnchorFile> => {
-    const anchor = await AnchorFile.open(path, () => clock.now);
+    const anchor = await AnchorFile.open(path);
     opened.push(anchor);
     return anchor;
   };
-  return { path, clock, open };
+  return { path, open };
 }
 
 test('reopening returns the last write', async (context) => {
@@ -45,8 +41,8 @@ test('reopening returns the last write', async (context) => {
   assert.deepEqual([newest.clusterId, newest.memberId, newest.storeUuid], Object.values(owner));
 });
 
-test('a change of term or vote is synced at once, other changes once a period', async (context) => {
-  const { clock, open } = await newAnchor(context);
+test('only a change of term or vote is synced at once', async (context) => {
+  const { open } = await newAnchor(context);
   const anchor = await open();
   await anchor.write(votingState(1, 1));
   assert.equal(anchor.dirty, false, 'term');
@@ -54,12 +50,6 @@ test('a change of term or vote is synced at once, other changes once a period', 
   assert.equal(anchor.dirty, false, 'vote');
   await anchor.write(votingState(1, 2, 2));
   assert.equal(anchor.dirty, true, 'acknowledged only');
-  clock.now += anchorSyncPeriodMs - 1;
-  await anchor.write(votingState(1, 3, 2));
-  assert.equal(anchor.dirty, true, 'too early');
-  clock.now += 1;
-  await anchor.write(votingState(1, 4, 2));
-  assert.equal(anchor.dirty, false, 'due');
 });
 
 test('writes without a sync never touch the slot that was synced last', async (context) => {

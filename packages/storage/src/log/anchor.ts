@@ -4,7 +4,6 @@ import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import type { Index, MemberId, Term } from '@conclave/core';
-import { anchorSyncPeriodMs } from '../bounds.ts';
 import { fileMode } from '../directory/file-system.ts';
 import { FieldReader, FieldWriter, uuidBytes } from '../encoding.ts';
 import type { Identity } from '../storage.ts';
@@ -33,25 +32,21 @@ export async function createAnchor(path: string, owner: Identity & { readonly st
 /** The open anchor file. Calls to `write` and `sync` must not overlap. */
 export class AnchorFile {
   readonly #file: FileHandle;
-  readonly #now: () => number;
   #newest: Slot;
   /** Slot for the next write. It is never the last synced slot, so one valid slot survives any power loss. */
   #targetSlot: number;
   #durable: VotingState;
-  #syncedAt: number;
   #dirty = false;
 
-  private constructor(file: FileHandle, newest: Slot, targetSlot: number, now: () => number) {
+  private constructor(file: FileHandle, newest: Slot, targetSlot: number) {
     this.#file = file;
-    this.#now = now;
     this.#newest = newest;
     this.#targetSlot = targetSlot;
     this.#durable = newest.votingState;
-    this.#syncedAt = now();
   }
 
   /** Opens the anchor. Rejects with `corrupt` if the file is missing or neither slot is valid. */
-  static async open(path: string, now: () => number): Promise<AnchorFile> {
+  static async open(path: string): Promise<AnchorFile> {
     const file = await openExisting(path);
     try {
       const slots = await Promise.all(slotOffsets.map(async (offset) => readSlot(file, offset)));
@@ -60,7 +55,7 @@ export class AnchorFile {
       if (!newest) throw new StorageError('corrupt', 'Both slots of the anchor file are damaged');
       // After a kill, the newest slot may exist only in the page cache. Sync it before overwriting the other one.
       await file.datasync();
-      return new AnchorFile(file, newest, newest === first ? 1 : 0, now);
+      return new AnchorFile(file, newest, newest === first ? 1 : 0);
     } catch (error) {
       await file.close();
       throw error;
@@ -77,7 +72,7 @@ export class AnchorFile {
   }
 
   /**
-   * Writes the voting state. Syncs if the term or vote changed, or if the last sync is `anchorSyncPeriodMs` old.
+   * Writes the voting state. Syncs only if the term or vote changed, so that a write waits for one sync.
    *
    * The write is synchronous on purpose. Copying 512 bytes to the page cache takes microseconds, while a trip through
    * the thread pool added 10% to every acknowledgement (docs/decisions/anchor-write.md).
@@ -91,7 +86,7 @@ export class AnchorFile {
     this.#newest = slot;
     this.#dirty = true;
     const termOrVoteChanged = votingState.term !== this.#durable.term || votingState.vote !== this.#durable.vote;
-    if (termOrVoteChanged || this.#now() - this.#syncedAt >= anchorSyncPeriodMs) await this.sync();
+    if (termOrVoteChanged) await this.sync();
   }
 
   async sync(): Promise<void> {
@@ -99,7 +94,6 @@ export class AnchorFile {
     await this.#file.datasync();
     this.#dirty = false;
     this.#durable = this.#newest.votingState;
-    this.#syncedAt = this.#now();
     this.#targetSlot = 1 - this.#targetSlot;
   }
 

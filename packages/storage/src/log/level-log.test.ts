@@ -32,7 +32,7 @@ async function gatedLog(directory: string) {
     cacheBytes: 1 << 20,
   });
   await createAnchor(join(directory, 'anchor'), owner);
-  const anchor = await AnchorFile.open(join(directory, 'anchor'), () => 0);
+  const anchor = await AnchorFile.open(join(directory, 'anchor'));
   const head = {
     hardState: { term: initialVotingState.term, vote: null, commit: index(0) },
     acknowledged: initialVotingState.acknowledged,

@@ -216,7 +216,7 @@ export class LevelLog implements LogStore {
     this.#meta = meta;
   }
 
-  /** Syncs the anchor after the last write of a burst, since the next write may be far off. */
+  /** Syncs the anchor within `anchorSyncPeriodMs` of a write, after that write was acknowledged. */
   #syncAnchorLater(): void {
     if (!this.#anchor.dirty || this.#anchorTimer !== null) return;
     this.#anchorTimer = setTimeout(() => {

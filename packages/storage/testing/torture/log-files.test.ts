@@ -159,7 +159,7 @@ test('after a crash between batch and anchor, opening updates the anchor', async
   assert.deepEqual(storage.log.recovered.hardState, { term: 5, vote: 3, commit: 0 });
   await cp(join(directory, 'anchor'), `${directory}-anchor`);
   await storage.close();
-  const reader = await AnchorFile.open(`${directory}-anchor`, () => 0);
+  const reader = await AnchorFile.open(`${directory}-anchor`);
   assert.deepEqual(reader.newest.votingState, { term: 5, vote: 3, acknowledged: { term: 5, index: 4 } });
   await reader.close();
 });

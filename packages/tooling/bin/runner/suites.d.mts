@@ -6,6 +6,6 @@ export interface Suite {
   readonly inputs: readonly string[];
 }
 
-/** The slow tests of every run: the simulator, and one test with real processes for each promise. */
+/** The slow tests of every run: the simulator, the counts of work, and one test with processes for each promise. */
 export const alwaysRun: Readonly<Record<string, string>>;
 export const suites: readonly Suite[];

@@ -8,6 +8,7 @@ const sandbox = e2e('deploy/sandbox', 'deploy/debian-root');
 
 export const alwaysRun = {
   simulator: 'packages/sim/src/members/run.slow.test.ts',
+  cost: 'packages/e2e/src/sdk/cost.test.ts',
   P1: 'packages/e2e/src/failures/kill-members.test.ts',
   P2: 'packages/e2e/src/failures/stopped-leader.test.ts',
   P3: 'packages/e2e/src/failures/paused-holder.test.ts',

@@ -18,10 +18,10 @@ test('the suites name only files that exist', () => {
   );
 });
 
-test('CI always runs the simulator and a test for each promise', () => {
+test('CI always runs the simulator, the counts of work and a test for each promise', () => {
   const covered = Object.entries(alwaysRun).filter(([, path]) => existsSync(join(root, path)));
   assert.deepEqual(
     covered.map(([name]) => name),
-    ['simulator', 'P1', 'P2', 'P3', 'P4', 'P5', 'P6', 'P7'],
+    ['simulator', 'cost', 'P1', 'P2', 'P3', 'P4', 'P5', 'P6', 'P7'],
   );
 });

@@ -11,10 +11,9 @@ const trailers = { 'grpc-status': '0' };
 /** Field 1 of every response is its header, and field 3 of the header is the revision. */
 const header = bytesField(1, numberField(3, 1));
 
-/** Every read returns `readKeys` values. */
-export function createGrpcServer(replica: Replica, valueBytes: number, readKeys: number): Http2Server {
+export function createGrpcServer(replica: Replica, valueBytes: number): Http2Server {
   const entry = bytesField(2, keyValue(Buffer.alloc(valueBytes)));
-  const rangeResponse = message(header, ...Array.from({ length: readKeys }, () => entry));
+  const rangeResponse = message(header, entry);
   const [putResponse, txnResponse] = [message(header), message(header, numberField(2, 1))];
   /** For each watch stream, the encoded ID of each of its watches. */
   const watches = new Map<ServerHttp2Stream, Buffer[]>();

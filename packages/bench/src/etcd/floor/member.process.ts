@@ -1,12 +1,11 @@
-// One member of the floor. Prints its ports for the followers, for gRPC and for native clients.
-// Arguments: ID DIRECTORY VALUE_BYTES READ_KEYS [LEADER_PORT]
+// One member of the floor. Prints its ports for the followers and for gRPC.
+// Arguments: ID DIRECTORY VALUE_BYTES [LEADER_PORT]
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import { createGrpcServer } from './grpc.ts';
-import { createNativeServer } from './native.ts';
 import { Follower, Leader } from './replica.ts';
 
-const [id, directory = '', valueBytes, readKeys, leaderPort] = process.argv.slice(2);
+const [id, directory = '', valueBytes, leaderPort] = process.argv.slice(2);
 
 async function listen(server: Server): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -17,7 +16,6 @@ const replica = new (leaderPort === undefined ? Leader : Follower)(Number(id), d
 if (replica instanceof Follower) await replica.follow(Number(leaderPort));
 const ports = [
   replica instanceof Leader ? await replica.listen() : 0,
-  await listen(createGrpcServer(replica, Number(valueBytes), Number(readKeys))),
-  await listen(createNativeServer(replica, Number(valueBytes) * Number(readKeys))),
+  await listen(createGrpcServer(replica, Number(valueBytes))),
 ];
 console.log(ports.join(':'));

@@ -11,7 +11,6 @@ import {
 } from '@conclave/protocol';
 import type { Response, StateMachine } from '@conclave/state-machine';
 import type { MemberQuotas } from '../../access/member-quotas.ts';
-import { costMs } from '../../admission/cost.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
 import { copyViews } from '../../copy-views.ts';
@@ -55,7 +54,6 @@ export class ReadJob implements Job {
     this.#query = query.type === 'txn' && call.operation.length > maxDecodedBytes ? copyViews(call.operation) : query;
     if (query.type === 'range' && call.first !== undefined) this.#query = Object.assign(query, { first: call.first });
     if (query.type === 'range' && request.envelope.borrowsReply === true) Object.assign(query, lent);
-    request.client.charge(costMs.read);
   }
 
   estimateResponseBytes(): number {

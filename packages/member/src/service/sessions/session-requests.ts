@@ -9,7 +9,7 @@ import {
   type SessionResume,
   wireLimits,
 } from '@conclave/protocol';
-import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
+import { bookkeepingSteps } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import type { MemberReports } from '../../replication/member-reports.ts';
@@ -125,7 +125,6 @@ export class SessionRequests {
 
   keepalive(request: Request, { holds, id, leases }: Keepalive): Job {
     const { client } = request;
-    client.charge((leases.length + holds.length) * costMs.lease);
     // A client that has lost a session must not renew it, or the session could outlive its new owner.
     const isForeign = (lease: LeaseId): boolean =>
       !client.sessions.has(lease) && this.#context.machine.session(lease) !== null;
@@ -151,7 +150,6 @@ export class SessionRequests {
   }
 
   leaseTimes(request: Request, { id, leases }: LeaseTimes): Job {
-    request.client.charge(costMs.read + leases.length * costMs.lease);
     const done = (remainingMs: readonly (number | null)[] | null): void => {
       if (remainingMs === null) return request.fail(unconfirmedError('read'));
       const times = leases.map((lease, i) => ({ lease, remainingMs: remainingMs[i] ?? null }));

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Index } from '@conclave/core';
 import { stubContext } from '../../../testing/stubs.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
+import { Random } from '../../in-memory/random.ts';
 import { VirtualScheduler } from '../../in-memory/scheduler.ts';
 import { defaultTuning } from '../../tuning.ts';
 import { BatchPacer } from './batch-pacer.ts';
@@ -63,7 +64,7 @@ test('lingering times out, and the missing clients are not awaited again', () =>
 });
 
 for (const [writes, holdMs] of [
-  [busy, busy * hold.perWriteMs],
+  [32, 32 * hold.perWriteMs],
   [1_000, hold.maxMs],
 ] as const) {
   test(`a batch of ${writes} writes holds back the next one for ${holdMs} ms`, () => {
@@ -105,4 +106,35 @@ test('a reset ends the wait and cancels its timer', () => {
   assert.equal(pacer.isDue(1, 0), true);
   scheduler.runUntil(hold.maxMs);
   assert.deepEqual(wakes, []);
+});
+
+/** Returns how long writes that arrive at random wait for their batch on average, if a batch takes `batchMs`. */
+function meanWaitMs(perSecond: number, batchMs: number): number {
+  const [scheduler, random] = [new VirtualScheduler(), new Random(1)];
+  const queue: number[] = [];
+  let [lastIndex, waitedMs] = [0, 0];
+  const propose = (): void => {
+    if (queue.length === 0 || !pacer.isDue(queue.length, 0)) return;
+    const index = ++lastIndex as Index;
+    pacer.proposed(index, queue.length);
+    for (const arrivedMs of queue.splice(0)) waitedMs += scheduler.now - arrivedMs;
+    scheduler.after(batchMs, () => pacer.appliedUpTo(index, queue.length));
+  };
+  const pacer = new BatchPacer(stubContext(virtualTime(scheduler)), propose);
+  const writes = 5_000;
+  for (let i = 0; i < writes; i++) {
+    scheduler.runUntil(scheduler.now + random.exponential(1_000 / perSecond));
+    queue.push(scheduler.now);
+    propose();
+  }
+  return waitedMs / writes;
+}
+
+test('writes that arrive independently wait little more than for the batch in flight', () => {
+  for (const perSecond of [20, 200, 2_000, 4_000]) {
+    for (const batchMs of [2, 5, 10]) {
+      const waitMs = meanWaitMs(perSecond, batchMs);
+      assert.ok(waitMs < batchMs / 2 + 1, `${waitMs} ms at ${perSecond}/s, with batches of ${batchMs} ms`);
+    }
+  }
 });
