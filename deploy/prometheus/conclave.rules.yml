@@ -191,7 +191,6 @@ groups:
 
       - alert: ConclaveMemoryHigh
         expr: conclave_alarm{kind="memoryHigh"} == 1
-        for: 1m
         labels: { severity: critical }
         annotations:
           summary: The memory of member {{ $labels.about }} is nearly full

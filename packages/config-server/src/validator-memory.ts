@@ -2,6 +2,10 @@ import { ProtocolError } from '@conclave/protocol';
 
 /** Enough to start a validator's process, or to check an ordinary document: 32 MiB. */
 export const minReservationBytes = 33_554_432;
+/** A kill switch must pass when memory is short, so emergencies may also use half of the member's smallest reserve. */
+const emergencyBytes = 67_108_864;
+
+export type Lane = 'ordinary' | 'emergency';
 
 export interface Reservation extends Disposable {
   readonly bytes: number;
@@ -20,10 +24,10 @@ export class ValidatorMemory {
   }
 
   /** Reserves up to `wantedBytes` until the result is disposed. Throws UNAVAILABLE if too little memory is left. */
-  reserve(wantedBytes: number): Reservation {
-    const freeBytes = this.#measureSpareBytes() - this.#reservedBytes;
+  reserve(wantedBytes: number, lane: Lane = 'ordinary'): Reservation {
+    const freeBytes = this.#measureSpareBytes() + (lane === 'emergency' ? emergencyBytes : 0) - this.#reservedBytes;
     if (freeBytes < minReservationBytes) throw memoryShortage();
-    // The other half remains for the member, and for the validator of emergencies.
+    // The other half remains for the member.
     const bytes = Math.min(wantedBytes, Math.max(Math.floor(freeBytes / 2), minReservationBytes));
     this.#reservedBytes += bytes;
     return {

@@ -41,6 +41,12 @@ test('a reservation leaves half of the free memory', () => {
   assert.deepEqual(reservedMib, [100, 200, 100]);
 });
 
+test('an emergency gets memory when ordinary jobs have taken all that is spare', () => {
+  const memory = new ValidatorMemory(() => 32 * mib);
+  using _ordinary = memory.reserve(100 * mib);
+  assert.equal(memory.reserve(100 * mib, 'emergency').bytes, 32 * mib);
+});
+
 test('stopping fails the validation in progress without blaming its schema, and the next one runs', async (context) => {
   const { validate, validator } = setUp(context, 1_024);
   assert.equal(await validate({ type: 'number' }, 1), null);

@@ -4,7 +4,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { FairQueue, type ReviewRequest } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
-import { memoryShortage, minReservationBytes, type ValidatorMemory } from './validator-memory.ts';
+import { type Lane, memoryShortage, minReservationBytes, type ValidatorMemory } from './validator-memory.ts';
 import type { Comparison } from './webhooks/change-summary.ts';
 
 const validatorLimits = {
@@ -67,6 +67,7 @@ export class Validator {
   readonly #queue = new FairQueue<Job>();
   readonly #heapMib: number;
   readonly #memory: ValidatorMemory;
+  readonly #lane: Lane;
   #child: ChildProcess | null = null;
   #isBusy = false;
   /** How long the child has worked in the current turn. */
@@ -74,10 +75,11 @@ export class Validator {
   #grownBytes = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
-  constructor(memoryBudgetBytes: number, memory: ValidatorMemory) {
+  constructor(memoryBudgetBytes: number, memory: ValidatorMemory, lane: Lane = 'ordinary') {
     const { heapShare, maxHeapMib } = validatorLimits;
     this.#heapMib = Math.min(maxHeapMib, Math.floor((memoryBudgetBytes * heapShare) / 2 ** 20));
     this.#memory = memory;
+    this.#lane = lane;
   }
 
   /** Implements `Validate`. */
@@ -122,9 +124,11 @@ export class Validator {
   async #run({ isWanted, question }: Job): Promise<Answer['result']> {
     const { otherMib, validationMs } = validatorLimits;
     if (!isWanted()) throw new ProtocolError('UNAVAILABLE', 'the request has ended');
+    // A document must not fail for the memory that earlier jobs have left behind.
+    if (this.#grownBytes > (this.#heapMib / 2 + otherMib) * 2 ** 20) this.stop();
     const child = this.#child?.connected === true ? this.#child : await this.#start();
     const wantedBytes = Math.max(0, (this.#heapMib + otherMib) * 2 ** 20 - this.#grownBytes);
-    using reservation = this.#memory.reserve(wantedBytes);
+    using reservation = this.#memory.reserve(wantedBytes, this.#lane);
     child.send({ question, reservedBytes: reservation.bytes } satisfies Assignment);
     const startMs = performance.now();
     const answer = await this.#nextAnswer(child, validationMs);
@@ -139,7 +143,7 @@ export class Validator {
   }
 
   async #start(): Promise<ChildProcess> {
-    using _reservation = this.#memory.reserve(minReservationBytes);
+    using _reservation = this.#memory.reserve(minReservationBytes, this.#lane);
     const child = spawnChild(this.#heapMib);
     this.#child = child;
     const started = await this.#nextAnswer(child, validatorLimits.startupMs);

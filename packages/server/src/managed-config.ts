@@ -28,7 +28,7 @@ export class ManagedConfig {
     this.#log = dependencies.log;
     const memory = new ValidatorMemory(dependencies.measureSpareBytes);
     this.#ordinary = new Validator(dependencies.memoryBudgetBytes, memory);
-    this.#emergency = new Validator(dependencies.memoryBudgetBytes, memory);
+    this.#emergency = new Validator(dependencies.memoryBudgetBytes, memory, 'emergency');
   }
 
   /** Input from a client must not stop the member, so a bug here only fails the request. */

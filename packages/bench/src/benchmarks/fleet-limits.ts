@@ -26,7 +26,7 @@ const sizingTable = [
 const keyNameBytes = 40;
 
 /** In a burst, every worker writes a value, reads it several times, and lists keys. */
-const burst = { intervalMs: 10_000, workersPerMember: 16, valueBytes: mib, reads: 4, listedKeys: 3_000 } as const;
+const burst = { intervalMs: 10_000, workersPerMember: 4, valueBytes: mib, reads: 4, listedKeys: 3_000 } as const;
 
 export interface LimitsOptions {
   /** Selects the first row that allows this many. */

@@ -498,11 +498,18 @@ test('a client that never closes its finished streams loses them', async () => {
 });
 
 test('the time for a call is charged to its principal', async (t) => {
-  const tasks = t.mock.method(cluster.member(1).member.admission.scheduler, 'task');
+  const { scheduler } = cluster.member(1).member.admission;
+  const createTask = scheduler.task.bind(scheduler);
+  const payers: string[] = [];
+  const recordPayer: typeof createTask = (flow, kind, step) =>
+    createTask(flow, kind, () => {
+      payers.push(flow.client);
+      return step();
+    });
+  t.mock.method(scheduler, 'task', recordPayer);
   using client = dial();
   await client.call(paths.range, key);
-  tasks.mock.resetCalls();
+  payers.length = 0;
   await client.call(paths.txn, wideTransaction());
-  const payers = tasks.mock.calls.map(({ arguments: [flow] }) => flow.client);
   assert.ok(payers.includes('@hostile') && !payers.includes('127.0.0.1'), `charged ${payers.join()}`);
 });

@@ -95,10 +95,15 @@ for (const measure of ['heap', 'resident'] as const) {
 
     const returned = new RawClient(member, {}, [claim]);
     host.clients.set('holder', returned);
-    await cluster.sleep(5_000);
+    const peakShare = host.shares[measure];
+    for (const share of [peakShare - 0.02, peakShare]) {
+      host.shares[measure] = share;
+      await cluster.sleep(35_000);
+      assert.notEqual(alarm(), undefined, 'the alarm has cleared although the memory is still full');
+    }
     assert.ok(
       member.service.quietHolders.has(returned.client.flow),
-      'memory that stays high has closed the holder again',
+      'memory that returns to its peak has closed the holder again',
     );
 
     host.shares[measure] = restingShare;

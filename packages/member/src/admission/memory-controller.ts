@@ -78,6 +78,8 @@ interface Shortage {
   cause: string;
   untilMs: number;
   closedConnections: number;
+  /** The highest share of each measure at which connections were shed. */
+  readonly peaks: Record<Measure, number>;
 }
 
 /**
@@ -157,12 +159,14 @@ export class MemoryController implements Component {
     const safeMs = (limitBytes - usedBytes) / 2 / fastestBytesPerMs;
     this.#busySampleMs = Math.min(Math.max(safeMs, sampleMs.min), sampleMs.busy);
     const reserveStart = 1 - reserveOf(limitBytes) / limitBytes;
-    const steps = this.#growth.resident.stepsTo(Math.min(usedBytes / limitBytes, 1) - reserveStart);
-    if (steps.length === 0) return;
+    const share = Math.min(usedBytes / limitBytes, 1) - reserveStart;
+    const steps = this.#growth.resident.stepsTo(share);
+    // Within the reserve, the shortage lasts even if the memory has stopped growing.
+    if (steps.length === 0 && share < memoryLevels.evict.resident) return;
     this.#delayLargeRequests(`it was using ${Math.round(usedBytes / mib)} of ${Math.round(limitBytes / mib)} MiB`);
-    for (const share of steps) this.#free('resident', share);
+    for (const step of steps) this.#free('resident', step);
     // V8 cannot reuse what `malloc` has freed, and would grow its heap on top of that.
-    this.#inBackground(this.#memory.collect('urgent'));
+    if (steps.length > 0) this.#inBackground(this.#memory.collect('urgent'));
   }
 
   #checkHeap(usedShare: number): void {
@@ -200,7 +204,7 @@ export class MemoryController implements Component {
   #delayLargeRequests(cause: string): void {
     if (this.#shortage === null) this.#consumers.admission.resizePools(shrunkPoolShare);
     const untilMs = this.#context.clock.nowMs() + shortageMs;
-    this.#shortage = { closedConnections: 0, ...this.#shortage, cause, untilMs };
+    this.#shortage = { closedConnections: 0, peaks: { heap: 0, resident: 0 }, ...this.#shortage, cause, untilMs };
   }
 
   /** Takes the actions of all further levels that `share` has reached. */
@@ -212,7 +216,10 @@ export class MemoryController implements Component {
     let closed = 0;
     for (const pool of Object.values(pools)) closed += pool.evictAbove(largeBufferBytes);
     if (hasReached('shed')) {
-      closed += this.#closeHalf(hasReached('shedHolders'));
+      // Holders that come back raise the memory to where it was, which must not close them again.
+      const isNewPeak = share > this.#shortage.peaks[measure] + growthStep / 2;
+      if (isNewPeak) this.#shortage.peaks[measure] = share;
+      closed += this.#closeHalf(isNewPeak && hasReached('shedHolders'));
       this.#consumers.suspendOwnClients();
       this.#context.stopValidators?.();
     }

@@ -276,10 +276,12 @@ export class RequestService implements Component {
     return { connections, sessions: this.#sessions.attachments.count, watches: this.#watches.count, pending };
   }
 
-  /** The connections that hold a lock and have few requests pending. */
+  /** The connections that hold a lock and have few requests and watches. */
   get quietHolders(): ReadonlySet<Flow> {
     const holdsLock = (session: LeaseId): boolean => (this.#context.machine.describeLease(session)?.holds ?? 0) > 0;
-    const quiet = [...this.#clients.all].filter(({ requests }) => requests.counted === 0);
+    const quiet = [...this.#clients.all].filter(
+      ({ requests, watches }) => requests.counted + watches.memory.counted === 0,
+    );
     return new Set(quiet.filter(({ sessions }) => sessions.ids.some(holdsLock)).map(({ flow }) => flow));
   }
 

@@ -27,16 +27,16 @@ export interface WatchOwner {
 
 /** The watches of one client, by the IDs that the client chose. */
 export class WatchClient implements Watcher {
+  readonly memory: Account;
   readonly #hub: WatchHub;
   readonly #owner: WatchOwner;
   readonly #watches = new Map<number, Watch>();
-  readonly #memory: Account;
   readonly #quota: QuotaAccount;
 
   constructor(hub: WatchHub, { pools }: Admission, owner: WatchOwner, quota: QuotaAccount) {
     this.#hub = hub;
     this.#owner = owner;
-    this.#memory = pools.watches.open(owner.flow);
+    this.memory = pools.watches.open(owner.flow);
     this.#quota = quota;
   }
 
@@ -87,7 +87,7 @@ export class WatchClient implements Watcher {
     }
     const refusal = this.#quota.refusal();
     if (refusal !== null) throw refusal;
-    if (!this.#memory.hasRoom(estimateMemory(message))) {
+    if (!this.memory.hasRoom(estimateMemory(message))) {
       const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
       throw new ProtocolError('OVERLOADED', reason);
     }
@@ -98,7 +98,7 @@ export class WatchClient implements Watcher {
 
   /** Accounts for watches that were added or removed. `bytes` is the change in their memory usage. */
   #updateUsage(bytes: number): void {
-    this.#memory.add(bytes);
+    this.memory.add(bytes);
     this.#quota.use(this.#watches.size);
   }
 
@@ -117,7 +117,7 @@ export class WatchClient implements Watcher {
   close(): void {
     for (const watch of this.#watches.values()) this.#hub.forget(watch);
     this.#watches.clear();
-    this.#updateUsage(-this.#memory.used);
+    this.#updateUsage(-this.memory.used);
   }
 }
 
