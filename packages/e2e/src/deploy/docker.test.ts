@@ -144,7 +144,8 @@ describe('the image', { skip: requires(...sandboxFacilities, 'podman', 'docker',
     // The state is still full after a restart. Inside the container, the operator is a different client.
     await run('docker restart conclave');
     await logged('conclave', 'member is running', 2);
-    await assert.rejects(run('conclave put after attacks'), /memory is low: the state takes/);
+    // The attacks stop at their first refusal, which can be for their client's share or for the whole state.
+    await assert.rejects(run('conclave put after attacks'), /memory is low: .* \(NO_SPACE\)/);
     await run('conclave delete --prefix hostile/ --timeout 2m');
     await run('docker exec conclave conclave put after attacks --timeout 2m');
   });
