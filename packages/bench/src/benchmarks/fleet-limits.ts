@@ -40,7 +40,7 @@ export interface LimitsOptions {
   readonly progress: (text: string) => void;
 }
 
-/** What has gone wrong since the clients began to connect. */
+/** The failures since the clients began to connect. */
 interface Incidents {
   /** The reason for each connection that a client has lost. */
   readonly closedConnections: string[];

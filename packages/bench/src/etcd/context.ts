@@ -1,4 +1,4 @@
-// What the parts of the comparison with etcd share.
+// The context that all parts of the comparison with etcd share.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConclaveCluster } from '../harness/conclave-cluster.ts';
