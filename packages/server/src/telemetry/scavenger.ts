@@ -5,25 +5,34 @@ import { runInNewContext } from 'node:vm';
 const maxGrowthBytes = 16 * 2 ** 20;
 const sampleMs = { min: 1, busy: 100, idle: 1_000 };
 
+interface Heap {
+  bufferBytes(): number;
+  scavenge(): void;
+}
+
+function v8Heap(): Heap {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as (options: { readonly type: 'minor' }) => void;
+  return { bufferBytes: () => getHeapStatistics().external_memory, scavenge: () => collect({ type: 'minor' }) };
+}
+
 /**
  * Collects the young generation whenever buffers have grown by `maxGrowthBytes`.
  *
  * V8 schedules a scavenge by the size of young objects, and a buffer of any length is a small object. Under a load of
  * large values, Node.js 24 would free dead buffers only in full collections, which take many times as long.
  */
-export function scavengeBuffers(): Disposable {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as (options: { readonly type: 'minor' }) => void;
-  let previousBytes = getHeapStatistics().external_memory;
+export function scavengeBuffers(heap: Heap = v8Heap()): Disposable {
+  let previousBytes = heap.bufferBytes();
   let lowestBytes = previousBytes;
   let timer: NodeJS.Timeout;
   const sampleAfter = (delayMs: number): void => {
     timer = setTimeout(() => {
-      const bytes = getHeapStatistics().external_memory;
+      const bytes = heap.bufferBytes();
       // V8 frees buffers in the background, so a later sample finds the result of a scavenge.
       lowestBytes = Math.min(lowestBytes, bytes);
       if (bytes - lowestBytes >= maxGrowthBytes) {
-        collect({ type: 'minor' });
+        heap.scavenge();
         lowestBytes = bytes;
       }
       sampleAfter(nextDelayMs(delayMs, Math.abs(bytes - previousBytes)));
