@@ -30,7 +30,8 @@ export interface GroupState {
   /** The reason for each lost connection. A move to another member loses none. */
   readonly closeReasons: readonly string[];
   readonly reconnectedAtMs: readonly number[];
-  readonly lostLocks: number;
+  /** The cause of each lost lock, as the SDK reports it. */
+  readonly lostLocks: readonly string[];
   /** New values of the document that clients have received, and when the last one arrived. */
   readonly changes: number;
   readonly changedAtMs: number;
@@ -97,7 +98,7 @@ function merge(states: readonly GroupState[]): GroupState {
     waiting: sum(states.map(({ waiting }) => waiting)),
     closeReasons: states.flatMap(({ closeReasons }) => closeReasons),
     reconnectedAtMs: states.flatMap(({ reconnectedAtMs }) => reconnectedAtMs),
-    lostLocks: sum(states.map(({ lostLocks }) => lostLocks)),
+    lostLocks: states.flatMap(({ lostLocks }) => lostLocks),
     changes: sum(states.map(({ changes }) => changes)),
     changedAtMs: Math.max(...states.map(({ changedAtMs }) => changedAtMs)),
   };

@@ -44,7 +44,8 @@ export interface LimitsOptions {
 interface Incidents {
   /** The reason for each connection that a client has lost. */
   readonly closedConnections: string[];
-  lostLocks: number;
+  /** The cause of each lost lock. */
+  readonly lostLocks: string[];
   /** The error code of each failed request. */
   readonly failedRequests: string[];
 }
@@ -84,7 +85,7 @@ export async function measureLimits(options: LimitsOptions): Promise<LimitsRepor
   progress(`connecting ${clients} clients`);
   using fleet = await FleetClients.start({ access, count: clients, document, ttlMs });
 
-  const incidents: Incidents = { closedConnections: [], lostLocks: 0, failedRequests: [] };
+  const incidents: Incidents = { closedConnections: [], lostLocks: [], failedRequests: [] };
   await using bulk = await connectBulkJob({ ...access, credentials }, incidents);
   let bursts = 0;
   for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs; ) {
@@ -92,15 +93,15 @@ export async function measureLimits(options: LimitsOptions): Promise<LimitsRepor
     await Promise.all([bulk.runBurst(), countFailure(change, incidents), sleep(burst.intervalMs)]);
     const { closeReasons, lostLocks } = await fleet.until(({ waiting }) => waiting === 0);
     incidents.closedConnections.push(...closeReasons);
-    incidents.lostLocks += lostLocks;
-    const counts = `${incidents.closedConnections.length} connections closed, ${incidents.lostLocks} locks lost`;
+    incidents.lostLocks.push(...lostLocks);
+    const counts = `${incidents.closedConnections.length} connections closed, ${incidents.lostLocks.length} locks lost`;
     progress(`burst ${bursts}: ${counts}, ${alarms.seen.size} alarms, peaks of ${formatPeaks(readPeaksMiB(cluster))}`);
   }
 
   // An exit is a result of this benchmark. The cluster would otherwise throw when it is disposed.
   for (const { child } of cluster.processes) child.expectExit();
   const peakMiB = readPeaksMiB(cluster);
-  const met = incidents.closedConnections.length === 0 && incidents.lostLocks === 0 && !peakMiB.includes(null);
+  const met = incidents.closedConnections.length === 0 && incidents.lostLocks.length === 0 && !peakMiB.includes(null);
   return { clients, keys, memoryMiB, minutes, bursts, ...incidents, alarms: [...alarms.seen], peakMiB, met };
 }
 
@@ -192,7 +193,7 @@ export function formatLimits(report: LimitsReport): string {
   return [
     `${clients} clients and ${keys} keys in ${memoryMiB} MiB, with ${bursts} bursts in ${minutes} min:`,
     ...formatTally('closed connections', report.closedConnections),
-    `- lost locks: ${report.lostLocks}`,
+    ...formatTally('lost locks', report.lostLocks),
     ...formatTally('failed requests', report.failedRequests),
     `- alarms: ${alarms.join(', ') || 'none'}`,
     `- peak resident memory: ${formatPeaks(report.peakMiB)}`,

@@ -1,5 +1,5 @@
 // A part of the fleet. The only argument is a `GroupOptions` as JSON. Responds to each message with a `GroupState`.
-import type { Client, Lock, StandardSchema } from '@conclave/client';
+import type { Client, ConclaveError, Lock, StandardSchema } from '@conclave/client';
 import { createClient, realEnvironment } from '@conclave/client/internal';
 import { monotonicMs } from '../harness/monotonic-clock.ts';
 import type { GroupOptions, GroupState } from './fleet-clients.ts';
@@ -14,7 +14,7 @@ const { access, count, document, ttlMs } = JSON.parse(process.argv[2] ?? '') as 
 const instances: { readonly client: Client; lock: Lock | null }[] = [];
 let closeReasons: string[] = [];
 let reconnectedAtMs: number[] = [];
-let lostLocks = 0;
+let lostLocks: string[] = [];
 let changes = 0;
 let changedAtMs = 0;
 
@@ -24,8 +24,9 @@ let changedAtMs = 0;
  */
 async function hold(instance: (typeof instances)[number], lockName: string, waitMs: number): Promise<void> {
   instance.lock = await instance.client.lock(lockName, { timeoutMs: waitMs, ...(ttlMs !== null && { ttlMs }) });
-  instance.lock.signal.addEventListener('abort', () => {
-    lostLocks++;
+  const { signal } = instance.lock;
+  signal.addEventListener('abort', () => {
+    lostLocks.push(`${(signal.reason as ConclaveError).details['cause']}`);
     instance.lock = null;
     void hold(instance, lockName, Number.POSITIVE_INFINITY);
   });
@@ -54,6 +55,6 @@ await Promise.all(Array.from({ length: concurrency }, async (_, first) => startE
 process.on('message', () => {
   const waiting = instances.filter(({ client, lock }) => client.state !== 'ready' || lock === null).length;
   process.send?.({ waiting, closeReasons, reconnectedAtMs, lostLocks, changes, changedAtMs } satisfies GroupState);
-  [closeReasons, reconnectedAtMs, lostLocks, changes] = [[], [], 0, 0];
+  [closeReasons, reconnectedAtMs, lostLocks, changes] = [[], [], [], 0];
 });
 process.send?.('ready');

@@ -145,7 +145,7 @@ async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<
     const startedMs = monotonicMs();
     await admin.put(`config/${document}`, `${round}`);
     const state = await fleet.until(({ changes }) => changes >= clients);
-    lostLocks += state.lostLocks;
+    lostLocks += state.lostLocks.length;
     if (state.changes < clients) return { deliveryMs: Number.NaN, lostLocks };
     timesMs.push(state.changedAtMs - startedMs);
   }
@@ -194,7 +194,7 @@ async function disrupt(
 
   const waitsMs = recovery.reconnectedAtMs.map((atMs) => atMs - startedMs);
   const result = { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), ...usage };
-  if (recovery.waiting > 0) return { ...result, lostLocks: recovery.lostLocks, stranded: recovery.waiting };
+  if (recovery.waiting > 0) return { ...result, lostLocks: recovery.lostLocks.length, stranded: recovery.waiting };
 
   await cluster.kill(id);
   cluster.run(id);
@@ -202,7 +202,7 @@ async function disrupt(
   await Promise.all([sleep(ttlMs), waitForCatchUp(admin, id)]);
   await waitForMoves(admin, id);
   const { lostLocks, waiting } = await fleet.until((state) => state.waiting === 0);
-  return { ...result, lostLocks: recovery.lostLocks + lostLocks, stranded: waiting };
+  return { ...result, lostLocks: recovery.lostLocks.length + lostLocks.length, stranded: waiting };
 }
 
 /** Waits until a restarted member has applied all that is committed now. */
