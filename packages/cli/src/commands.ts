@@ -55,6 +55,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<Comm
     login: async () => (await import('./commands/login.ts')).login,
     logout: async () => (await import('./commands/login.ts')).logout,
     auth: async () => (await import('./commands/auth.ts')).auth,
+    namespace: async () => (await import('./commands/namespace.ts')).namespace,
     role: async () => (await import('./commands/auth/roles.ts')).role,
     principal: async () => (await import('./commands/auth/principals.ts')).principal,
     token: async () => (await import('./commands/auth/tokens.ts')).token,

@@ -14,7 +14,7 @@ export interface NamespaceFlags {
   readonly namespace?: string | undefined;
 }
 
-function parseNamespace(_label: string, prefix: string): string {
+export function parseNamespace(_label: string, prefix: string): string {
   const mistake = findNamespaceMistake(prefix);
   if (mistake !== null) warnOnce(mistake);
   return prefix;

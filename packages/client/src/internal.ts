@@ -24,9 +24,9 @@ export {
   type TermRecord,
   type Timings,
 } from '@conclave/protocol';
-export { escapeScope } from './admin/grants.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
 export { connectedMember } from './admin/members.ts';
+export { listNamespaces, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
 export { perform } from './admin/perform.ts';
 export { findProblems, type Problem } from './admin/problems.ts';
 export { type AccessRules, getAccessRules } from './admin/rules.ts';

@@ -1,7 +1,17 @@
 // The schema `flagd`. flagd's strict parser checks the shape of a flags document, but not whether its names refer to
 // anything. It would accept rules that fail for every user, or only for those whom they match.
-import { booleanOperators, expandFlags, otherOperators, spellOutVersions } from '@conclave/client/internal';
-import { MemoryStorage } from '@openfeature/flagd-core';
+
+import {
+  booleanOperators,
+  expandFlags,
+  findShapeProblem,
+  otherOperators,
+  shortText,
+  spellOutVersions,
+} from '@conclave/client/internal';
+import { configLimits, flagsOf, offTextOf, textOf } from '@conclave/config/internal';
+import { utf8Length } from '@conclave/protocol';
+import { FeatureFlag, type Flag, MemoryStorage } from '@openfeature/flagd-core';
 import { isObject, pointerTo } from './json.ts';
 import type { Problem } from './review.ts';
 
@@ -13,9 +23,15 @@ interface Place {
   readonly path: string;
 }
 
+interface FlagsDocument {
+  readonly flags: Readonly<Record<string, Flag>>;
+}
+
 const flagFields = new Set(['state', 'variants', 'defaultVariant', 'targeting', 'metadata', 'description']);
 
 const maxTotalWeight = 2 ** 31 - 1;
+
+const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 class FlagError extends Error {
   readonly path: string;
@@ -26,8 +42,8 @@ class FlagError extends Error {
   }
 }
 
-/** Returns the first problem of a flags document, or `null` if there is none. */
-export function validateFlags(value: unknown): Problem | null {
+/** Returns the first problem of a flags document, or `null` if there is none. `value` is the parsed `text`. */
+export function validateFlags(value: unknown, text: string): Problem | null {
   const document = { value, path: '' };
   const evaluators = field(document, '$evaluators');
   try {
@@ -39,6 +55,7 @@ export function validateFlags(value: unknown): Problem | null {
     // Evaluators come first, because the paths of their copies do not exist in the stored document.
     for (const evaluator of children(evaluators)) parseEvaluator(evaluator);
     parseStrictly(expanded);
+    checkKillSwitches(value as FlagsDocument, text);
     return null;
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
@@ -46,12 +63,50 @@ export function validateFlags(value: unknown): Problem | null {
   }
 }
 
-function expand(document: unknown): unknown {
+function expand(document: unknown, condition = ''): unknown {
   try {
     return expandFlags(document);
   } catch (error) {
-    throw new FlagError({ path: '' }, (error as Error).message);
+    throw new FlagError({ path: '' }, (error as Error).message + condition);
   }
+}
+
+/** R8. Checks that each flag can be switched off, in any order, and that the document is still valid then. */
+function checkKillSwitches(document: FlagsDocument, text: string): void {
+  const { maxFlagNameBytes, maxFlagsBytes } = configLimits;
+  const condition = ' once its flags are switched off';
+  const bytesInRecord = (json: string): number => utf8Length(JSON.stringify(json));
+  let bytes = bytesInRecord(text);
+  const flags = [...flagsOf(text)].map(([name, node]): [string, Flag] => {
+    if (!shortText(maxFlagNameBytes).accepts(name) || /\p{Cc}/u.test(name))
+      throw new FlagError({ path: '/flags' }, `must have names of at most ${maxFlagNameBytes} bytes of printable text`);
+    const off = offTextOf(node);
+    bytes += Math.max(0, bytesInRecord(off) - bytesInRecord(textOf(node)));
+    return [name, largerOf(document.flags[name] as Flag, JSON.parse(off) as Flag)];
+  });
+  if (bytes > maxFlagsBytes)
+    throw new FlagError({ path: '' }, `has ${bytes} bytes as a JSON string${condition}, the limit is ${maxFlagsBytes}`);
+  const largest = { ...document, flags: Object.fromEntries(flags) };
+  const problem = findShapeProblem(largest);
+  if (problem !== null) throw new FlagError({ path: '' }, problem + condition);
+  for (const [name, flag] of Object.entries((expand(largest, condition) as FlagsDocument).flags)) checkOff(name, flag);
+}
+
+/** A kill switch only adds to a flag, except that it can shorten these two fields. */
+function largerOf(on: Flag, off: Flag): Flag {
+  const { defaultVariant } = (on.defaultVariant?.length ?? 0) > (off.defaultVariant?.length ?? 0) ? on : off;
+  return { ...off, state: 'DISABLED', ...(typeof defaultVariant === 'string' && { defaultVariant }) };
+}
+
+/** flagd still parses the rules that a kill switch has set aside, and computes their constant parts. */
+function checkOff(name: string, flag: Flag): void {
+  const kept = field(field({ value: flag.targeting, path: '' }, 'if'), '2');
+  if (kept.value === undefined || !Object.values(flag.variants).includes(false)) return;
+  const place = { path: `${pointerTo('/flags', name)}/targeting` };
+  if (children(kept).length === 0) throw new FlagError(place, 'must not refer to an empty evaluator');
+  const loaded = new FeatureFlag(name, { ...flag, state: 'ENABLED' }, silent, { disableDynamicCodeGeneration: true });
+  if (loaded.evaluate({}, silent).value !== false)
+    throw new FlagError(place, 'must not have a part that always fails, such as a division by zero');
 }
 
 /** Applications may give the stored document to flagd itself, which inserts evaluators by replacing text. */
@@ -159,7 +214,7 @@ function parseStrictly(document: unknown, toStoredPath = (parsedPath: string): s
   const refuse = (): never => {
     throw new Error('unusable rule');
   };
-  const logger = { debug: () => {}, info: () => {}, warn: refuse, error: refuse };
+  const logger = { ...silent, warn: refuse, error: refuse };
   try {
     const text = JSON.stringify(document, spellOutVersions);
     new MemoryStorage(logger, { disableDynamicCodeGeneration: true }).setConfigurations(text, true);

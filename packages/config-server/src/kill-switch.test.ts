@@ -10,6 +10,7 @@ import {
   setConfigs,
   switchOffFlag,
 } from '@conclave/config';
+import { findRevivedFlags, readFlags } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 import { Notifiers, Receiver } from '../testing/receiver.ts';
@@ -68,8 +69,8 @@ test('a waiting proposal survives a kill switch, and neither it nor its rollback
   );
   const ifRevision = (await read()).revisions.release;
   const { revision, ...result } = await switchOffFlag(cy, 'flags', 'b', { reason: 'outage' });
-  assert.deepEqual([result, (await read()).text], [{ changed: true, amended: true }, flags('off', 'off')]);
-  assert.deepEqual(await switchOffFlag(cy, 'flags', 'b'), { revision, changed: false, amended: false });
+  assert.deepEqual([result, (await read()).text], [{ changed: true, amended: true, ended: [] }, flags('off', 'off')]);
+  assert.deepEqual(await switchOffFlag(cy, 'flags', 'b'), { revision, changed: false, amended: false, ended: [] });
 
   const [latest] = (await listConfigHistory(cy, 'flags')).revisions;
   assert.deepEqual([latest?.author, latest?.reason, latest?.emergency], ['cy', 'outage', 'kill-switch']);
@@ -216,4 +217,39 @@ test('a policy can forbid the kill switch, and only flags have one', async () =>
     ];
     await refused(world.root.txn({ then }, { emergency: 'kill-switch' }), 'kill-switch', /forbids|not flagd/);
   }
+});
+
+test('the kill switch of a flag that is already off outlasts rollbacks and later releases', async () => {
+  await using world = await start();
+  const { ann, approve, cluster, cy, read, root } = world;
+  const release = async (text: string): Promise<void> => {
+    await setConfigs(ann, [{ name: 'flags', text }]);
+    await approve();
+    await cluster.ended(ann, 'flags');
+  };
+  const to = (await read()).revisions.text;
+  await release(flags('off', 'off'));
+  const { changed, revision } = await switchOffFlag(cy, 'flags', 'b');
+  assert.deepEqual([changed, (await switchOffFlag(cy, 'flags', 'b')).changed], [true, false]);
+  await assert.rejects(rollbackConfig(ann, 'flags'), /kill switch/);
+  await release(flags('on', 'off'));
+  const result = await rollbackConfig(ann, 'flags', { to });
+  assert.deepEqual([result.ok && result.keptOff, (await read()).text], [['b'], flags('off', 'off')]);
+  const revived = await findRevivedFlags(root, key, flags('off', 'off'), flags('on', 'on'), {});
+  assert.deepEqual(revived, [{ flag: 'b', author: 'cy', reason: null, revision }]);
+});
+
+test('a rollback to a revision without the flag keeps it off, and a second rollback does not undo that', async () => {
+  await using world = await start();
+  const { ann, approve, cluster, cy, read } = world;
+  const complete = async (): Promise<unknown> => approve().then(async () => cluster.ended(ann, 'flags'));
+  const to = (await read()).revisions.text;
+  await setConfigs(ann, [{ name: 'flags', text: flags('on', 'on').replace('"a"', '"new"') }]);
+  await complete();
+  await switchOffFlag(cy, 'flags', 'new');
+  await rollbackConfig(ann, 'flags', { to });
+  await complete();
+  const states = readFlags((await read()).text ?? '').map(({ name, state }) => `${name} ${state}`);
+  assert.deepEqual(states, ['new off', 'a off', 'b on']);
+  await assert.rejects(rollbackConfig(ann, 'flags'), /already rolled back/);
 });

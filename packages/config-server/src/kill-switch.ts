@@ -8,6 +8,8 @@ export interface Switched {
   readonly flag: string;
   readonly before: string;
   readonly value: Uint8Array;
+  /** Set if the kill switch changes no value. One of these texts must have the flag. */
+  readonly unchanged?: readonly string[];
 }
 
 /**
@@ -27,6 +29,7 @@ export function checkKillSwitch({ document, key, policy, release }: DocumentChan
   const switched = [{ flag, before, value: document.after }];
   if (release.before !== null && isOpen(release.before))
     switched.push({ flag, before: release.before.text, value: bytesOf(release.after.text) });
-  if (switched.every((item) => item.before === documentText(item.value))) throw refuse('must change the flag');
-  return switched;
+  if (switched.some((item) => item.before !== documentText(item.value))) return switched;
+  const unchanged = switched.map((item) => item.before);
+  return switched.map((item) => ({ ...item, unchanged }));
 }

@@ -13,7 +13,7 @@ import {
   rollbackConfig,
   setConfigs,
 } from '@conclave/config';
-import { policyKey, releaseKey, setNamespaceRoles } from '@conclave/config/internal';
+import { createNamespace, policyKey, releaseKey } from '@conclave/config/internal';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 import type { Validate } from './review.ts';
@@ -80,7 +80,7 @@ test('the documented grants suffice for each party, from the first policy to the
 /** Sets up the namespace `shop/`, and connects a principal with each of its roles. */
 async function setUpShop(cluster: ConfigCluster): Promise<Record<'app' | 'editor' | 'reviewer', Client>> {
   await cluster.secure();
-  for (const _ of [1, 2]) await setNamespaceRoles(cluster.admin, 'shop/');
+  for (const _ of [1, 2]) await createNamespace(cluster.admin, 'shop/');
   const connect = async (role: string): Promise<Client> =>
     cluster.connect({ credentials: (await createToken(cluster.admin, role, { roles: [role] })).token });
   const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
@@ -137,7 +137,7 @@ test('the roles of a namespace reach no policy and no other namespace, and its a
   await cluster.sleep(2_000);
   await assert.rejects(app.put('conclave/instances/shop/2', ''), { code: 'LIMIT_EXCEEDED' });
   for (const namespace of ['shop', 'shop:', 'conclave/', 'shop/config/'])
-    await assert.rejects(setNamespaceRoles(cluster.admin, namespace), /the namespace must/);
+    await assert.rejects(createNamespace(cluster.admin, namespace), /a namespace must/);
 });
 
 test('past a later proposal, an editor can restore the value before the live release, and no other', async () => {

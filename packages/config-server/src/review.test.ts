@@ -222,6 +222,22 @@ test('R6: a proposal cannot be forged', async () => {
   await refused(write(putRelease(a, { documents }), putRelease(b, { documents, step })), 'transition');
 });
 
+test('R6: a release stays within one namespace', async () => {
+  await using fixture = await setUp();
+  const { client } = fixture;
+  for (const namespace of ['shop/', 'shop/eu/', 'blog/']) await manage(client.namespace(namespace), 'a', { rollout });
+  for (const name of ['a', 'shop/config/a']) await manage(client, name, { rollout });
+  const proposal = (documents: string[]): TxnStep[] => documents.map((key) => putRelease(key, { documents }));
+  const never = [{ key: 'other', target: 'mod', op: '>', value: 0 }] as const;
+  for (const other of ['blog/config/a', 'shop/eu/config/a', 'config/a', 'config/shop/config/a']) {
+    const steps = proposal(['shop/config/a', other]);
+    await refused(client.txn({ then: steps }, { emergency: 'rollback' }), 'transition', /in another namespace/);
+    await refused(client.txn({ if: never, then: [], else: steps }), 'transition', /in another namespace/);
+    await refused(client.txn({ then: steps }, { emergency: 'kill-switch' }), 'transition');
+  }
+  await client.txn({ then: proposal(['config/a', 'config/shop/config/a']) });
+});
+
 test('R6: only the leader advances a release, and a rollback changes nothing else', async () => {
   await using fixture = await setUp();
   const { client, cluster, write } = fixture;
@@ -249,6 +265,9 @@ test('R6: only the leader advances a release, and a rollback changes nothing els
   await refused(write(...(await change(withdrawal)), ...puts), 'release-required');
   await write(...(await change(withdrawal)));
   await refused(write(...(await change({ state: 'completed', text: '1' })), ...puts), 'transition', /not open/);
+  const discarded = { documents: ['config/a'], text: '' };
+  await refused(write(await changeRelease(client, 'a', { ...discarded, outcome: 'yes' })), 'transition');
+  await refused(write(await changeRelease(client, 'a', discarded), ...puts.slice(0, 1)), 'release-required');
 });
 
 test('R6: undoing a release restores exactly the replaced value, once, and only if it is still valid', async () => {

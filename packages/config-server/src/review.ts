@@ -16,7 +16,7 @@ export interface Validation {
   readonly recipients?: readonly string[] | undefined;
   /** The value that `value` replaces. Its secrets may stay, even if they are for other recipients. */
   readonly previous?: Uint8Array | null;
-  /** If set, `value` must be exactly `before` with this flag switched off. */
+  /** If set, `value` must be exactly `before` with this flag switched off, and nothing else is checked. */
   readonly switched?: Omit<Switched, 'value'>;
 }
 
@@ -127,7 +127,7 @@ function openRelease(key: string): ProtocolError {
   return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
 }
 
-/** R1 and R8. The wrapped rules of a flag are a little larger, so they could exceed a limit of the schema. */
+/** R8. The schema has accepted these values in advance, so its limits and its time cannot stop a kill switch. */
 async function checkSwitched(
   { key }: DocumentChanges,
   values: readonly Switched[],

@@ -1,7 +1,9 @@
 // R6: how a release may change, and who may change it.
 import type { Policy } from '@conclave/config';
 import {
+  completionBytes,
   isOpen,
+  namespaceOfDocument,
   personOf,
   type ReleaseRecord,
   releaseSettings,
@@ -9,11 +11,20 @@ import {
   whyNotAuthor,
 } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
-import { limits, type ProtocolError, utf8Length } from '@conclave/protocol';
+import { limits, type ProtocolError } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';
 import { violation } from './violation.ts';
 
-export type Transition = 'propose' | 'approve' | 'advance' | 'complete' | 'withdraw' | 'undo' | 'switch-off' | 'amend';
+export type Transition =
+  | 'propose'
+  | 'approve'
+  | 'advance'
+  | 'complete'
+  | 'withdraw'
+  | 'undo'
+  | 'switch-off'
+  | 'amend'
+  | 'discard';
 
 type Sender = ReviewRequest['sender'];
 type Field = keyof ReleaseRecord;
@@ -24,6 +35,7 @@ const fields: readonly Field[] = [
   'text',
   'author',
   'authorSub',
+  'applied',
   'reason',
   'emergency',
   'switchedOff',
@@ -36,7 +48,7 @@ const fields: readonly Field[] = [
 
 /** The fields that each transition may change. A new release starts from an empty record. */
 const changeable: Readonly<Record<Transition, readonly Field[]>> = {
-  propose: ['state', 'documents', 'text', 'author', 'authorSub', 'reason', 'emergency'],
+  propose: ['state', 'documents', 'text', 'author', 'authorSub', 'applied', 'reason', 'emergency'],
   approve: ['approver', 'comment'],
   advance: ['state', 'id', 'step'],
   complete: ['state', 'id', 'text'],
@@ -44,10 +56,8 @@ const changeable: Readonly<Record<Transition, readonly Field[]>> = {
   undo: ['state', 'outcome', 'text'],
   'switch-off': ['state', 'documents', 'text', 'author', 'reason', 'emergency', 'switchedOff'],
   amend: ['state', 'id', 'step', 'text', 'switchedOff'],
+  discard: ['documents', 'text'],
 };
-
-/** Room for the fields that a record gains after its proposal, even if every character needs an escape. */
-const recordGrowthBytes = 24_576;
 
 /** Returns the transition that the command makes, or `null` if it puts no release. Throws if it is not allowed. */
 export function checkTransition(
@@ -70,6 +80,7 @@ export function checkTransition(
   else if (transition === 'advance' || transition === 'complete') checkAdvance(key, after, policy.before, sender);
   else if (after.outcome === undefined) throw refusal(key, 'needs an outcome to be rolled back', '/outcome');
   if (transition === 'complete' || transition === 'undo') checkSwap(changes, transition);
+  if ((transition === 'propose' || transition === 'amend') && key === after.documents[0]) checkSize(key, siblings);
   return transition;
 }
 
@@ -83,6 +94,8 @@ function classify(key: string, before: ReleaseRecord | null, after: ReleaseRecor
   }
   if (after.state === 'proposed') return 'propose';
   if (before?.state === 'completed' && after.state === 'rolled-back') return 'undo';
+  const isEmptied = after.state === 'rolled-back' && after.text === '' && after.documents.length === 1;
+  if (before?.state === 'rolled-back' && isEmptied) return 'discard';
   throw refusal(key, `cannot become ${after.state}, because it is not open`, '/state');
 }
 
@@ -134,19 +147,18 @@ function checkProposal(
   const person = personOf(policy.after, sender);
   if (after.authorSub !== person)
     throw refusal(key, `must have ${person === undefined ? 'no authorSub' : `the authorSub ${person}`}`, '/authorSub');
+  const foreign = after.documents.find((other) => namespaceOfDocument(other) !== namespaceOfDocument(key));
+  if (foreign !== undefined)
+    throw refusal(key, `cannot include ${foreign}, which is in another namespace`, '/documents');
   const settings = releaseSettings(policy.after);
   const odd = siblings.find((sibling) => releaseSettings(sibling.policy.after ?? {}) !== settings);
   if (odd !== undefined)
     throw refusal(key, `cannot include ${odd.key}, whose approval or rollout differs`, '/documents');
-  if (key === after.documents[0]) checkSize(key, siblings);
 }
 
 /** A release that has started must be able to end. Its completion writes each candidate and each replaced value. */
 function checkSize(key: string, siblings: readonly DocumentChanges[]): void {
-  const sizes = siblings.map(({ document, release }) => {
-    const replacedBytes = utf8Length(JSON.stringify(documentText(document.before)));
-    return release.bytes + replacedBytes + recordGrowthBytes;
-  });
+  const sizes = siblings.map(({ document, release }) => completionBytes(release.bytes, documentText(document.after)));
   const total = sizes.reduce((sum, size) => sum + size, 0);
   if (total <= limits.maxValueBytes) return;
   throw refusal(key, `needs ${total} bytes for its old and new values, the limit is ${limits.maxValueBytes}`, '/text');

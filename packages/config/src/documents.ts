@@ -93,6 +93,24 @@ export async function setConfigs(
   changes: readonly DocumentChange[],
   options: SetOptions = {},
 ): Promise<SetResult> {
+  return writeConfigs(client, changes, options, {});
+}
+
+/** Like `setConfigs`, but marks each release as `applied`. */
+export async function applyConfigs(
+  client: Client,
+  changes: readonly DocumentChange[],
+  options: WriteOptions,
+): Promise<SetResult> {
+  return writeConfigs(client, changes, options, { applied: true });
+}
+
+async function writeConfigs(
+  client: Client,
+  changes: readonly DocumentChange[],
+  options: SetOptions,
+  origin: Pick<ReleaseRecord, 'applied'>,
+): Promise<SetResult> {
   check('changes', changes, array);
   const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
   for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
@@ -116,6 +134,7 @@ export async function setConfigs(
   const proposer = {
     author: user.principal ?? author,
     reason: write.reason ?? null,
+    ...origin,
     ...(write.emergency === 'rollback' && { emergency: write.emergency }),
   };
   return untilCommitted(client, write, async (attempt): Promise<SetResult | null> => {
@@ -158,7 +177,7 @@ export async function replaceDocument(
 
 function planReleases(
   planned: readonly Planned[],
-  proposer: Pick<ReleaseRecord, 'author' | 'reason' | 'emergency'>,
+  proposer: Pick<ReleaseRecord, 'author' | 'reason' | 'applied' | 'emergency'>,
   user: AccessInfo,
 ): Plan {
   const released = planned.filter(({ stored }) => requiresRelease(stored.policy));

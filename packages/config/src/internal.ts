@@ -1,25 +1,28 @@
 // The parts that this project's other packages need. Not a stable API.
 
-export { configKeys, isEncrypted, secretPaths } from '@conclave/protocol';
+export { configKeys, findNamespaceProblem, isEncrypted, namespaceOfDocument, secretPaths } from '@conclave/protocol';
 export * from './approval.ts';
 export * from './changes.ts';
 export { differences } from './difference.ts';
 export * from './document-history.ts';
-export { type PolicyResult, replaceDocument } from './documents.ts';
-export { type Condition, inputFor, itemsOf, operators, parseValue } from './flags/conditions.ts';
+export { applyConfigs, type PolicyResult, replaceDocument } from './documents.ts';
+export { type Condition, inputFor, itemsOf, operators, parseValue, writeCondition } from './flags/conditions.ts';
+export { copyFlag } from './flags/copy-flag.ts';
 export type { ChangedLine } from './flags/flag-changes.ts';
 export * from './flags/flags.ts';
+export { findPendingChanges } from './flags/pending-changes.ts';
 export { type Outcome, type Rule, type Split, type Targeting, weightsPerPercent, withShare } from './flags/rules.ts';
+export { isUnambiguous, reveal } from './flags/words.ts';
 export * from './fleet.ts';
 export { readVersions } from './history.ts';
 export { childrenOf, compactText, fieldsOf, type JsonNode, locateJson, textOf } from './json-text.ts';
 export { whyNoKillSwitch } from './kill-switch.ts';
 export { findRevivedFlags } from './killed-flags.ts';
 export { findLiveRelease, undoLiveRelease } from './live-release.ts';
+export { createNamespace, namespaceRoles } from './namespaces.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
-export { setNamespaceRoles } from './roles.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';

@@ -9,27 +9,33 @@ import {
   unwrap,
   writeRules,
 } from '@conclave/client/internal';
-import { untilCommitted } from './conflicts.ts';
-import { flagsOf, withFlagOff } from './flags/flags.ts';
-import { configLimits, isOpen, type Policy, type ReleaseRecord, releaseKey } from './records.ts';
+import { limits, utf8Length } from '@conclave/protocol';
+import { untilCommittedPastReleases } from './conflicts.ts';
+import { flagsOf, losesFalse, withFlagOff } from './flags/flags.ts';
+import { completionBytes, configLimits, isOpen, type Policy, type ReleaseRecord, releaseKey } from './records.ts';
+import { endOpenRelease } from './releases.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
 
 /** The result of `switchOffFlag`. */
 export interface SwitchOffResult {
   /** The revision of the write. If nothing changed, the document's `modRevision`. */
   readonly revision: Revision;
-  /** `false` if the flag was already off, also in any open release, so nothing was written. */
+  /** `false` if this repeats the document's latest kill switch, so nothing was written. */
   readonly changed: boolean;
   /** Whether the document has an open release, in which the flag is now off too. */
   readonly amended: boolean;
+  /** The whole keys of the documents whose open release had to end, because it could not keep the flag off. */
+  readonly ended: readonly string[];
 }
 
 /**
  * Switches a feature flag off at once, without approval or steps. A flag with a variant `false` then gives everyone
- * `false`, and keeps its rules. Any other flag is disabled.
+ * `false`, and keeps its rules. Any other flag is disabled. No rollback switches it on, even if it was already off.
  *
  * An open release stays open and keeps its approval, but has the flag off too. If it was rolling, it starts again from
- * its first step. This needs the grants of an editor, and works when disks or quotas are full.
+ * its first step. It ends instead if it removes the flag's variant `false`, or has no room for the change.
+ *
+ * This needs the grants of an editor, and works when disks or quotas are full.
  * @throws `NOT_FOUND` if neither the document nor its open release has the flag.
  * @throws `POLICY_VIOLATION` if the document lacks the schema `flagd`, or its policy sets `killSwitch: false`.
  */
@@ -44,7 +50,7 @@ export async function switchOffFlag(
   const { author, root } = unwrap(client);
   const key = keyOf(client, name);
   const { principal } = await whoami(root, pickCallOptions(checked));
-  return untilCommitted(client, checked, async (call) => {
+  return untilCommittedPastReleases(client, checked, async (call, ended) => {
     const stored = await readStored(root, key, pickCallOptions(call));
     const { policy, release, revisions, text } = stored;
     if (text === null) throw new ConclaveError('NOT_FOUND', `${key} does not exist`);
@@ -54,25 +60,30 @@ export async function switchOffFlag(
     const candidate = isOpen(release) ? release?.text : undefined;
     const [value, amendment] = [withFlagOff(text, flag), candidate === undefined ? null : withFlagOff(candidate, flag)];
     if (value === null && amendment === null) {
+      // The flag existed only in the release that has just ended.
+      if (ended.length > 0) return { revision: revisions.release, changed: true, amended: false, ended };
       const suggestion = suggestName(flag, [...flagsOf(text).keys()]);
       throw new ConclaveError('NOT_FOUND', `${key} has no flag ${flag}${suggestion}`);
     }
-    if ((value ?? text) === text && (amendment ?? candidate) === candidate)
-      return { revision: revisions.text, changed: false, amended: false };
     const amended = candidate !== undefined;
+    if ((value ?? text) === text && isLatestKillSwitch(stored, flag))
+      return { revision: revisions.text, changed: false, amended: false, ended };
     const documents = amended ? await readReleased(root, stored, pickCallOptions(call)) : [stored];
     const recordOf = (other: StoredDocument): object => {
       if (!amended) return completedAtOnce(stored, flag, principal ?? author, call.reason ?? null);
       const restarted = restart(other.release as ReleaseRecord);
       return other === stored ? { ...restarted, text: amendment ?? candidate, switchedOff: flag } : restarted;
     };
-    const then: TxnStep[] = [
-      { put: key, value: value ?? text },
-      ...documents.map((other) => ({ put: releaseKey(other.key), value: JSON.stringify(recordOf(other)) })),
-    ];
+    const records = documents.map((other) => ({ put: releaseKey(other.key), value: JSON.stringify(recordOf(other)) }));
+    const texts = documents.map((other) => (other === stored ? (value ?? text) : other.text));
+    if (amended && (losesFalse(flagsOf(text).get(flag), flagsOf(candidate).get(flag)) || !fits(records, texts))) {
+      ended.push(...(await endOpenRelease(client, name, stored, 'it cannot keep a switched-off flag off', call)));
+      return null;
+    }
+    const then: TxnStep[] = [{ put: key, value: value ?? text }, ...records];
     const unchanged = [isAt(key, revisions.text), ...documents.flatMap(recordsUnchanged)];
     const { ok, revision } = await root.txn({ if: unchanged, then }, { ...call, emergency: 'kill-switch' });
-    return ok ? { revision, changed: true, amended } : null;
+    return ok ? { revision, changed: true, amended, ended } : null;
   });
 }
 
@@ -80,6 +91,17 @@ export async function switchOffFlag(
 export function whyNoKillSwitch(key: string, policy: Policy | null): string | null {
   if (policy?.schema !== 'flagd') return `${key} has no kill switch, because its schema is not flagd`;
   return policy.killSwitch === false ? `the policy of ${key} forbids the kill switch: propose the change` : null;
+}
+
+function isLatestKillSwitch({ release, revisions }: StoredDocument, flag: string): boolean {
+  const isLive = release?.state === 'completed' && revisions.release === revisions.text;
+  return release?.switchedOff === flag && (isOpen(release) || isLive);
+}
+
+/** Returns whether a release with these records could still replace the stable `texts` in one write. */
+function fits(records: readonly { readonly value: string }[], texts: readonly (string | null)[]): boolean {
+  const bytes = records.reduce((sum, { value }, i) => sum + completionBytes(utf8Length(value), texts[i] ?? null), 0);
+  return bytes <= limits.maxValueBytes;
 }
 
 /** Instances that passed have tried another candidate, so a rolling release must earn its steps again. */

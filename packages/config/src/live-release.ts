@@ -2,10 +2,10 @@
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
-import { pickCallOptions, unwrap, withUnknownOutcome } from '@conclave/client/internal';
-import { untilCommitted } from './conflicts.ts';
-import { isOpen, type ReleaseRecord, requiresRelease } from './records.ts';
-import { isAt, keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
+import { pickCallOptions, unwrap } from '@conclave/client/internal';
+import { untilCommittedPastReleases } from './conflicts.ts';
+import { isOpen, type ReleaseRecord, releaseKey, requiresRelease } from './records.ts';
+import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
 import { endedBy, transition } from './transition.ts';
 
 /** The completed release whose values all its documents still have. */
@@ -21,7 +21,7 @@ export interface LiveRelease {
   readonly current: readonly StoredDocument[];
 }
 
-/** Returns `null` unless the latest change of the document is an ordinary release that the caller could undo. */
+/** Returns `null` unless the latest change of the document is a release that the caller could undo. */
 export async function findLiveRelease(client: Client, name: string, options: CallOptions): Promise<LiveRelease | null> {
   const [{ root }, key] = [unwrap(client), keyOf(client, name)];
   try {
@@ -30,7 +30,7 @@ export async function findLiveRelease(client: Client, name: string, options: Cal
     const revision = stored.revisions.text;
     const first = await readStored(root, key, { ...options, revision });
     const { release } = first;
-    if (release?.state !== 'completed' || release.emergency !== undefined || first.revisions.release !== revision)
+    if (release?.state !== 'completed' || release.emergency === 'kill-switch' || first.revisions.release !== revision)
       return null;
     const now = { ...options, revision: stored.revision };
     const current = await Promise.all(release.documents.map(async (other) => readStored(root, other, now)));
@@ -60,27 +60,45 @@ export async function undoLiveRelease(
 ): Promise<UndoResult> {
   const { author, root } = unwrap(client);
   const person = (await whoami(root, pickCallOptions(given))).principal ?? author;
-  const ended: string[] = [];
-  return untilCommitted(client, given, async (options): Promise<UndoResult | null> => {
+  return untilCommittedPastReleases(client, given, async (options, ended): Promise<UndoResult | null> => {
     const live = await findLiveRelease(client, name, pickCallOptions(options));
     if (live?.revision !== completedAt) return { ok: false };
     const write: WriteOptions = { ...options, emergency: 'rollback' };
-    const open = live.current.find(({ release }) => isOpen(release));
-    if (open?.release) {
-      const ending = endedBy(person, open.release, options.reason ?? 'the release before it was undone');
-      const { ok } = await root.txn(
-        transition(await readReleased(root, open, pickCallOptions(options)), ending),
-        write,
-      );
-      if (ok) ended.push(...open.release.documents);
-      return null;
+    const open = live.current.filter(({ release }) => isOpen(release));
+    // Documents that share a release name the same first document.
+    for (const stored of new Map(open.map((item) => [item.release?.documents[0], item])).values()) {
+      const release = stored.release as ReleaseRecord;
+      const ending = endedBy(person, release, options.reason ?? 'the release before it was undone');
+      const released = await readReleased(root, stored, pickCallOptions(options));
+      if ((await root.txn(transition(released, ending), write)).ok) ended.push(...release.documents);
     }
+    if (open.length > 0) return null;
     const documents = live.completed.map((stored, i) => ({ ...stored, revisions: live.current[i]!.revisions }));
     const undo = transition(documents, endedBy(person, live.release, options.reason));
     const unchanged = documents.map(({ key }) => isAt(key, completedAt));
-    const { ok, revision } = await root.txn({ ...undo, if: [...undo.if, ...unchanged] }, write);
-    return ok ? { ok, revision, ended } : null;
-  }).catch((error: unknown) => {
-    throw ended.length > 0 ? withUnknownOutcome(error) : error;
+    try {
+      const { ok, revision } = await root.txn({ ...undo, if: [...undo.if, ...unchanged] }, write);
+      return ok ? { ok, revision, ended } : null;
+    } catch (error) {
+      if (ConclaveError.is(error, 'TOO_LARGE') && (await discardCandidates(root, live.current, write))) return null;
+      throw error;
+    }
   });
+}
+
+/**
+ * The review of an undo reads each record that it replaces, and the candidates of several ended releases can exceed
+ * what one review may read. They remain in the history. Returns whether there were any.
+ */
+async function discardCandidates(
+  root: Client,
+  documents: readonly StoredDocument[],
+  options: WriteOptions,
+): Promise<boolean> {
+  const ended = documents.filter(({ release }) => release?.state === 'rolled-back' && release.text !== '');
+  for (const stored of ended) {
+    const value = JSON.stringify({ ...stored.release, documents: [stored.key], text: '' });
+    await root.txn({ if: recordsUnchanged(stored), then: [{ put: releaseKey(stored.key), value }] }, options);
+  }
+  return ended.length > 0;
 }

@@ -1,5 +1,5 @@
 // The records that belong to a document. They are JSON in ordinary keys. See docs/internals/configuration.md.
-import { configKeys, type Revision } from '@conclave/protocol';
+import { configKeys, type Revision, utf8Length } from '@conclave/protocol';
 
 /** A JSON Schema of draft 2020-12 or draft 7, or `flagd` for a document of feature flags. */
 export type Schema = Readonly<Record<string, unknown>> | boolean | 'flagd';
@@ -49,8 +49,10 @@ export interface Release {
   readonly author: string | null;
   /** The `sub` claim of an author who is one of the policy's `people`. */
   readonly authorSub?: string;
+  /** Set if `conclave config apply` proposed it, so that a later run notices a reverted file. */
+  readonly applied?: true;
   readonly reason: string | null;
-  /** `rollback` if it restores an older value. `kill-switch` if it only switched a flag off, and completed at once. */
+  /** `rollback` if its author says that it restores an older value. `kill-switch` if it only switched a flag off. */
   readonly emergency?: 'rollback' | 'kill-switch';
   /** The flag of this document that the latest kill switch during the release has switched off. */
   readonly switchedOff?: string;
@@ -113,6 +115,8 @@ export const configLimits = {
   maxSteps: 10,
   maxStepBytes: 128,
   maxFlagNameBytes: 1_024,
+  /** A document of flags as a JSON string, with any of them off. A kill switch writes it twice in one transaction. */
+  maxFlagsBytes: 983_040,
   maxBakeMs: 604_800_000,
   maxBucket: 0xffff_ffff,
   maxInstanceIdBytes: 128,
@@ -132,6 +136,14 @@ export const reportsPrefix = (key: string, release: number): string => `${instan
 /** Returns whether a release is `proposed` or `rolling`. */
 export function isOpen(release: Release | null): boolean {
   return release?.state === 'proposed' || release?.state === 'rolling';
+}
+
+/** Room for the fields that a record gains after its proposal, even if every character needs an escape. */
+const recordGrowthBytes = 24_576;
+
+/** Returns one document's share of the write that completes a release: its record, and the value that it replaces. */
+export function completionBytes(recordBytes: number, stable: string | null): number {
+  return recordBytes + utf8Length(JSON.stringify(stable)) + recordGrowthBytes;
 }
 
 /** Returns whether a policy lets its document change only through releases. */

@@ -69,8 +69,6 @@ export async function undoRelease(
     if (release === null) throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
     if (release.state === 'rolled-back')
       throw new ConclaveError('NOT_FOUND', `the latest release of ${key} has already ended (${release.outcome})`);
-    if (!isOpen(release) && release.emergency === 'rollback')
-      throw new ConclaveError('NOT_FOUND', `${key} is already rolled back`);
     if (release.emergency === 'kill-switch')
       throw new ConclaveError('NOT_FOUND', `the latest change of ${key} is a kill switch, which no rollback undoes`);
     const isIntact = (other: StoredDocument): boolean =>
@@ -79,6 +77,21 @@ export async function undoRelease(
     if (changed === undefined) return endedBy(author, release, options.reason);
     throw new ConclaveError('NOT_FOUND', `the release cannot be undone, because ${changed.key} has changed since`);
   });
+}
+
+/**
+ * Ends the open release that stands in the way of an emergency change. Returns the whole keys of its documents, or none
+ * if it has changed since it was read.
+ */
+export async function endOpenRelease(
+  client: Client,
+  name: string,
+  { revisions }: StoredDocument,
+  reason: string,
+  options: WriteOptions,
+): Promise<readonly string[]> {
+  const result = await undoRelease(client, name, revisions.release, { ...options, reason: options.reason ?? reason });
+  return result.ok ? result.documents : [];
 }
 
 /** `decide` gets the named document first. */

@@ -13,15 +13,14 @@ import {
   writeRules,
 } from '@conclave/client/internal';
 import { compareBytes } from '@conclave/protocol';
-import { untilCommitted } from './conflicts.ts';
+import { untilCommittedPastReleases } from './conflicts.ts';
 import { readChanges } from './document-history.ts';
 import { replaceDocument, type SetOptions } from './documents.ts';
-import { describeFlagChanges } from './flags/flag-changes.ts';
-import { withFlagOff } from './flags/flags.ts';
 import { listConfigHistory } from './history.ts';
+import { keepKillSwitches } from './killed-flags.ts';
 import { findLiveRelease, undoLiveRelease } from './live-release.ts';
 import { isOpen, policyKey, type ReleaseState, releaseKey, requiresRelease } from './records.ts';
-import { undoRelease } from './releases.ts';
+import { endOpenRelease, undoRelease } from './releases.ts';
 import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
 
 /** Options for `rollbackConfig`. `force` requires `to`. */
@@ -43,7 +42,7 @@ export type RollbackResult =
   | {
       readonly ok: true;
       readonly revision: Revision;
-      /** `false` if the document already had the value, so nothing was written. */
+      /** `false` if the document or its open release already had the value, so nothing was written. */
       readonly changed: boolean;
       /** Whether the value waits in a release, because the document's policy requires one. */
       readonly proposed: boolean;
@@ -53,7 +52,7 @@ export type RollbackResult =
       readonly restored: Revision | null;
       /** The flags that stay off because of a kill switch, although the restored revision has them on. */
       readonly keptOff: readonly string[];
-      /** The whole keys of the documents whose open release had to end, so that an earlier one could be undone. */
+      /** The whole keys of the documents whose open release had to end first. */
       readonly ended: readonly string[];
       /**
        * The state that the release was in, or `null` if a value was restored. If it was `proposed` or `rolling`, the
@@ -69,6 +68,9 @@ const emergencyPhrases = {
   'kill-switch': 'had a flag switched off',
 } as const;
 
+/** A release that restores an even older value counts as an ordinary one. */
+const maxConfirmingChanges = 20;
+
 const rollbackRules: Rules<RollbackOptions> = {
   ...writeRules,
   force: boolean,
@@ -81,7 +83,7 @@ const rollbackRules: Rules<RollbackOptions> = {
  * steps. Any other value is restored as `setConfigs` would write it. This works when disks or quotas are full.
  *
  * If `to` has the value before the release that is live, that release is undone at once too, even if others were
- * proposed since. Any open release of its documents then ends.
+ * proposed since. With `to`, any open release that is in the way ends.
  * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback, a forced change and a
  * kill switch.
  * @throws `COMPACTED` if the revision `to` is no longer available.
@@ -94,11 +96,16 @@ export async function rollbackConfig(
 ): Promise<RollbackResult> {
   const call = beginCall(client, options, rollbackRules);
   if (call.force && call.to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
-  return untilCommitted(client, call, async (attempt) => tryRollback(client, name, attempt));
+  return untilCommittedPastReleases(client, call, async (attempt, ended) => tryRollback(client, name, attempt, ended));
 }
 
-/** Returns `null` if the release to stop has changed meanwhile. The leader advances it without any other writer. */
-async function tryRollback(client: Client, name: string, options: RollbackOptions): Promise<RollbackResult | null> {
+/** Returns `null` after it has ended a release, or if the leader has advanced the release to stop meanwhile. */
+async function tryRollback(
+  client: Client,
+  name: string,
+  options: RollbackOptions,
+  ended: string[],
+): Promise<RollbackResult | null> {
   const { force = false, ifRevision, to, ...call } = options;
   const key = keyOf(client, name);
   const stored = await readIfAllowed(client, key, pickCallOptions(call));
@@ -112,10 +119,7 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     stored.text !== null &&
     stored.revisions.release >= stored.revisions.text
   ) {
-    if (ifRevision === undefined && (await isUnderWay(client, name, stored, pickCallOptions(call)))) {
-      const state = stored.release?.state === 'rolling' ? 'rolling out' : 'proposed';
-      throw new ConclaveError('NOT_FOUND', `a rollback of ${key} is already ${state}, but is not live yet`);
-    }
+    if (ifRevision === undefined) await checkNotRepeated(client, name, stored, pickCallOptions(call));
     return undo(ifRevision);
   }
   const current = await client.get(documentKey(name), pickCallOptions(call));
@@ -125,8 +129,9 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     : client.get(documentKey(name), { ...pickCallOptions(call), revision: to }));
   if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
-  const { keptOff, value } = await keepKillSwitches(client, name, current, old, pickCallOptions(call));
-  const restoration = { documents: [key], restored: old.modRevision, keptOff, ended: [], previous: null };
+  const { root } = unwrap(client);
+  const { keptOff, value } = await keepKillSwitches(root, key, current?.text() ?? '{}', old, pickCallOptions(call));
+  const restoration = { documents: [key], restored: old.modRevision, keptOff, ended, previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
     if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text) {
@@ -145,6 +150,12 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     return result.ok ? { ...result, changed: true, proposed: false, ...undone } : result;
   }
   const reason = call.reason ?? `rollback to revision ${old.modRevision}`;
+  if (!force && stored !== null && isOpen(stored.release)) {
+    if (stored.release?.text === toExactText(value) && stored.release.documents.length === 1)
+      return { ok: true, revision: stored.revisions.release, changed: false, proposed: true, ...restoration };
+    ended.push(...(await endOpenRelease(client, name, stored, reason, call)));
+    return null;
+  }
   const result = await replaceDocument(client, name, current, value, {
     ...call,
     force,
@@ -152,33 +163,6 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     emergency: 'rollback',
   });
   return result.ok ? { ...result, changed: true, proposed: result.proposed.length > 0, ...restoration } : result;
-}
-
-/** Returns the value of `old`, but with the flags off that a kill switch has switched off since, and that still are. */
-async function keepKillSwitches(
-  client: Client,
-  name: string,
-  current: Entry | null,
-  old: Entry,
-  options: CallOptions,
-): Promise<{ readonly keptOff: string[]; readonly value: Uint8Array }> {
-  const changedFlags = (a: Entry | null, b: Entry | null): string[] =>
-    describeFlagChanges(a?.text() ?? null, b?.text() ?? null).map((flag) => flag.name);
-  const stable = current?.text() ?? '{}';
-  const affected = changedFlags(current, old);
-  const keptOff: string[] = [];
-  let text = old.text();
-  const changes = affected.length === 0 ? [] : readChanges(client, documentKey(name), options);
-  for await (const { emergency, entry, previous, revision } of changes) {
-    if (revision <= old.modRevision) break;
-    for (const flag of emergency === 'kill-switch' ? changedFlags(previous, entry) : []) {
-      if (!affected.includes(flag) || withFlagOff(stable, flag) !== stable) continue;
-      const switched = withFlagOff(text, flag) ?? text;
-      if (switched !== text) keptOff.push(flag);
-      text = switched;
-    }
-  }
-  return { keptOff, value: keptOff.length === 0 ? old.value : new TextEncoder().encode(text) };
 }
 
 /** Returns `null` if the caller may not read the records. Trying it out would put a refusal into the audit log. */
@@ -189,16 +173,39 @@ async function readIfAllowed(client: Client, key: string, options: CallOptions):
   return isAllowed ? readStored(root, key, options) : null;
 }
 
-/** Returns whether the open release undoes the latest change. Withdrawing it would bring the bad value back. */
-async function isUnderWay(
+/**
+ * Throws if the latest release is itself a rollback, because undoing it would bring the bad value back. Any author can
+ * mark a release as one, so the history must confirm the mark.
+ */
+async function checkNotRepeated(
   client: Client,
   name: string,
-  stored: StoredDocument,
+  { key, release }: StoredDocument,
   options: CallOptions,
-): Promise<boolean> {
-  if (!isOpen(stored.release) || stored.release?.emergency !== 'rollback') return false;
+): Promise<void> {
+  if (release?.emergency !== 'rollback') return;
+  if (release.state === 'completed' && (await hasEarlierValue(unwrap(client).root, key, options)))
+    throw new ConclaveError('NOT_FOUND', `${key} is already rolled back`);
+  if (!isOpen(release)) return;
   const previous = await findPrevious(client, name, options);
-  return typeof previous !== 'string' && previous.text() === stored.release?.text;
+  if (typeof previous === 'string' || previous.text() !== release.text) return;
+  const state = release.state === 'rolling' ? 'rolling out' : 'proposed';
+  throw new ConclaveError('NOT_FOUND', `a rollback of ${key} is already ${state}, but is not live yet`);
+}
+
+/** Returns whether the document has a value that it had before, apart from flags that a rollback keeps off. */
+async function hasEarlierValue(root: Client, key: string, options: CallOptions): Promise<boolean> {
+  let current: string | undefined;
+  let searched = 0;
+  let hasKillSwitch = false;
+  for await (const { emergency, entry, previous } of readChanges(root, key, options)) {
+    current ??= entry?.text() ?? '';
+    hasKillSwitch ||= emergency === 'kill-switch';
+    if (previous === null || ++searched > maxConfirmingChanges) break;
+    const { value } = hasKillSwitch ? await keepKillSwitches(root, key, current, previous, options) : previous;
+    if (toExactText(value) === current) return true;
+  }
+  return false;
 }
 
 /** Returns the value before the latest change, or why there is none to restore. Skips writes that changed nothing. */

@@ -8,10 +8,11 @@ import { OutageBanner } from './connection-status.tsx';
 import { Callout, Empty, Notices } from './design/feedback.tsx';
 import { formatError } from './design/format.ts';
 import { lazyPage, preloadPages } from './lazy-pages.tsx';
+import { UnknownNamespace } from './namespaces/switcher.tsx';
 import { offeredPages, pagePermissions, startPage } from './page-permissions.ts';
 import { ClusterPage } from './pages/cluster/cluster-page.tsx';
 import { InboxPage } from './pages/inbox/inbox-page.tsx';
-import { type PageName, pages, route } from './router.ts';
+import { chosenNamespace, type PageName, pages, route } from './router.ts';
 import { Shortcuts } from './shortcuts.tsx';
 import { Sidebar } from './sidebar.tsx';
 
@@ -35,10 +36,13 @@ export function App(): JSX.Element {
 
 function Dashboard(): JSX.Element {
   const page = route.value.page ?? startPage.value;
+  const namespace = chosenNamespace.value;
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
   useEffect(() => {
-    document.title = `${pages[page][1]} · Conclave`;
+    document.title = [namespace, pages[page][1], 'Conclave'].filter(Boolean).join(' · ');
+  }, [page, namespace]);
+  useEffect(() => {
     // Move focus to the new page for keyboard and screen reader users.
     if (!isFirst.current) main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
@@ -54,7 +58,8 @@ function Dashboard(): JSX.Element {
       <main ref={main} tabIndex={-1} aria-label={pages[page][1]}>
         <OutageBanner hasVerdict={page === 'cluster'} />
         <AccountBanner />
-        <Page key={page} page={page} />
+        <UnknownNamespace />
+        <Page key={`${page} ${namespace}`} page={page} />
       </main>
       <Notices />
       <Shortcuts />

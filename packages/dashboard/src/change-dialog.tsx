@@ -3,8 +3,19 @@ import { useEdit } from './auth/kept-edits.ts';
 import { refreshNow } from './cluster/polling.ts';
 import { ReasonField, toReasonOption } from './design/controls.tsx';
 import { Dialog, type DialogProps } from './design/dialog.tsx';
+import { TargetNamespace, type TargetProps } from './namespaces/target-namespace.tsx';
 
-export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'> {
+/** Names the namespace of its target. Every dialog that changes something in the cluster is one. */
+export function TargetDialog({ children, target, ...dialog }: DialogProps & TargetProps): JSX.Element {
+  return (
+    <Dialog {...dialog}>
+      <TargetNamespace target={target} />
+      {children}
+    </Dialog>
+  );
+}
+
+export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'>, TargetProps {
   readonly change: (options: { readonly reason?: string }) => Promise<unknown>;
   readonly needsReason?: boolean;
   readonly defaultReason?: string;
@@ -19,9 +30,9 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
     refreshNow();
   };
   return (
-    <Dialog {...dialog} disabled={disabled || (needsReason && reason.trim() === '')} onSubmit={submit}>
+    <TargetDialog {...dialog} disabled={disabled || (needsReason && reason.trim() === '')} onSubmit={submit}>
       {children}
       <ReasonField value={reason} onInput={setReason} />
-    </Dialog>
+    </TargetDialog>
   );
 }

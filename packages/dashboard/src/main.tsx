@@ -4,6 +4,7 @@ import './design/base.css';
 import './design/components.css';
 import './design/layout.css';
 import './auth/auth.css';
+import './namespaces/namespaces.css';
 import './pages/access/access.css';
 import './pages/cluster/cluster.css';
 import './pages/cluster/problems.css';

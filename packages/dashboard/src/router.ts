@@ -1,4 +1,4 @@
-import { type ReadonlySignal, signal } from '@preact/signals';
+import { computed, type ReadonlySignal, signal } from '@preact/signals';
 
 /** The navigation label, title and group of each page. The order also determines the keyboard shortcuts. */
 export const pages = {
@@ -31,15 +31,19 @@ export function parseRoute(hash: string): Route {
   return { page, query: Object.fromEntries(new URLSearchParams(search)) };
 }
 
-/** Builds a link to a page, omitting `null` parameters. */
+/** Builds a link to a page, omitting `null` parameters. It keeps the chosen namespace unless `query` has one. */
 export function hrefTo(page: PageName, query: Readonly<Record<string, string | null>> = {}): string {
-  const entries = Object.entries(query).filter((entry): entry is [string, string] => entry[1] !== null);
+  const parameters = { namespace: chosenNamespace.value || null, ...query };
+  const entries = Object.entries(parameters).filter((entry): entry is [string, string] => entry[1] !== null);
   return `#/${page}${entries.length === 0 ? '' : `?${new URLSearchParams(entries).toString()}`}`;
 }
 
 const current = signal<Route>(parseRoute(typeof location === 'undefined' ? '' : location.hash));
 
 export const route: ReadonlySignal<Route> = current;
+
+/** The namespace to which lists are limited, or `''` for none. A page is mounted anew when it changes. */
+export const chosenNamespace: ReadonlySignal<string> = computed(() => current.value.query['namespace'] ?? '');
 
 if (typeof addEventListener === 'function') {
   addEventListener('hashchange', () => {

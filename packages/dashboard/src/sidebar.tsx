@@ -5,6 +5,7 @@ import { problems, status } from './cluster/status.ts';
 import { ConnectionStatus } from './connection-status.tsx';
 import { Icon } from './design/icon.tsx';
 import { switchTheme, theme } from './design/theme.ts';
+import { NamespaceSwitcher } from './namespaces/switcher.tsx';
 import { offeredPages } from './page-permissions.ts';
 import { toneOf } from './pages/cluster/health.ts';
 import { inbox } from './pages/inbox/inbox.ts';
@@ -36,6 +37,7 @@ export function Sidebar({ current }: { readonly current: PageName }): JSX.Elemen
           <div class="muted truncate">{status.value?.clusterId ?? location.host}</div>
         </div>
       </div>
+      <NamespaceSwitcher page={current} />
       <nav class={`nav ${isMenuOpen ? 'open' : ''}`} aria-label="Pages">
         {[...groups].map(([group, members]) => (
           <div key={group}>

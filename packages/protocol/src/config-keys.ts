@@ -9,7 +9,20 @@ export const configKeys = {
 } as const;
 
 /** Returns whether a prefix can be a namespace. Its keys then include whole sets of documents, but no records. */
-export function isNamespace(prefix: string): boolean {
+export function canBeNamespace(prefix: string): boolean {
   const records = 'conclave/';
   return !prefix.includes(configKeys.document) && !prefix.startsWith(records) && !records.startsWith(prefix);
+}
+
+/** Returns the rule that keeps an admin from creating this namespace, or `null`. */
+export function findNamespaceProblem(prefix: string): string | null {
+  // Otherwise its roles would cover longer names.
+  if (!prefix.endsWith('/')) return 'a namespace must end with /';
+  if (!/^[\w./:-]+$/.test(prefix)) return 'a namespace must consist of ASCII letters, digits and . _ - : /';
+  return canBeNamespace(prefix) ? null : `a namespace must be outside conclave/ and not contain ${configKeys.document}`;
+}
+
+/** Returns the part of a document's whole key before `config/`. It is empty for a document of the root. */
+export function namespaceOfDocument(key: string): string {
+  return key.slice(0, Math.max(0, key.indexOf(configKeys.document)));
 }

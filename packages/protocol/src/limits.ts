@@ -109,6 +109,11 @@ export const limits = {
   maxRuleTextBytes: 1_024,
   /** The key set or the CA bundle of an issuer. */
   maxIssuerDocumentBytes: 32_768,
+  /** The five roles of each must fit in `maxRoles`. */
+  maxNamespaces: 200,
+  maxNamespaceBytes: 128,
+  maxRolePrefixBytes: 96,
+  /** Prefixes with quotas, apart from namespaces. */
   maxPrefixQuotas: 64,
   maxQuotaPrefixBytes: 256,
   /** Principals with limits of their own. */

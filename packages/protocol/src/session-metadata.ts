@@ -30,3 +30,6 @@ export const metadata: Schema<Uint8Array> = {
 export function processName({ host, pid, program }: SessionMetadata = {}): string | null {
   return [host, pid, program].filter(Boolean).join(' ') || null;
 }
+
+/** Length at which the cluster cuts off a `processName`, which it repeats for every lock request that it lists. */
+export const maxProcessCharacters = 120;

@@ -353,6 +353,7 @@ function compareLock(found: Result | ErrorResponse, model: Model, name: LockName
       count: claim.mode === 'permits' ? claim.count : 1,
       sinceWallMs,
       owner: null,
+      process: null,
     };
   };
   const occupants = model.occupants(name);

@@ -1,4 +1,5 @@
 // Applies one command: check access, deduplicate, execute, advance the revision, cache the response.
+
 import {
   type AuditRecord,
   type Command,
@@ -17,7 +18,7 @@ import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnsupportedLevelError } from './errors.ts';
-import { compact } from './keys/compaction.ts';
+import { compact, historyTrim } from './keys/compaction.ts';
 import { type AppliedEvents, LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
 import { retentionApply, retentionSet } from './keys/retention.ts';
@@ -27,6 +28,7 @@ import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
 import { clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
+import { namespaceSet } from './quotas/namespaces.ts';
 import { quotaSet } from './quotas/operations.ts';
 import { memberRepair, memberRepairClose } from './repair.ts';
 import { cacheResponse, checkEpoch, checkNumbered, findDuplicate, resolveSession } from './sessions/deduplication.ts';
@@ -104,7 +106,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
     if (!(error instanceof ProtocolError)) throw error;
     return withoutEffects(state, toErrorResponse(error), false);
   }
-  if (!state.prefixQuotas.isEmpty) state.prefixQuotas.count(keysCountedPerCommand);
+  if (state.prefixQuotas.isCounting) state.prefixQuotas.count(keysCountedPerCommand);
   const context = createContext(state, entry, command, session, sequence);
   context.principal = principalOf(command);
   context.emergency = command.emergency;
@@ -241,10 +243,15 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return rulesSet(state, context, operation);
     case 'quotaSet':
       return quotaSet(state, context, operation);
+    case 'namespaceSet':
+      return namespaceSet(state, operation);
     case 'retentionSet':
       return retentionSet(state, operation);
     case 'retentionApply':
       return retentionApply(state);
+    case 'historyTrim':
+      historyTrim(state, operation);
+      return null;
     case 'memberSeed':
       memberSeed(state, context, operation);
       return null;
@@ -277,6 +284,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'members':
     case 'rules':
     case 'quotas':
+    case 'namespaces':
       throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query and cannot be applied as a command`);
   }
 }

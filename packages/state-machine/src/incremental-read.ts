@@ -36,11 +36,6 @@ export function giveUp(): never {
 /** Returns a function that reports whether a later compaction may have removed versions from `oldest` on. */
 function createCompactionCheck({ counters, retention }: State, oldest: Revision): () => boolean {
   const { compacted } = counters;
-  const { extendedFrom, prefixes } = retention;
-  const hasPassedOldest = (floor: Revision, initialFloor: Revision): boolean =>
-    floor !== initialFloor && floor > oldest;
-  return () =>
-    hasPassedOldest(counters.compacted, compacted) ||
-    hasPassedOldest(retention.extendedFrom, extendedFrom) ||
-    retention.prefixes !== prefixes;
+  const { prefixes } = retention;
+  return () => counters.compacted > oldest && (counters.compacted !== compacted || retention.prefixes !== prefixes);
 }

@@ -4,6 +4,7 @@ import { queryTxnInSteps } from './keys/operations.ts';
 import { queryRange, queryRangeInSteps } from './keys/range.ts';
 import { listLocks, queryLock, queryLockRequest } from './locks/queries.ts';
 import { listMembers } from './members.ts';
+import { listNamespaces } from './quotas/namespaces.ts';
 import { queryQuotas } from './quotas/operations.ts';
 import { listLeasesInSteps, queryLease, queryLeaseKeys } from './sessions/operations.ts';
 import type { State } from './state.ts';
@@ -40,6 +41,8 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
       return state.rules.current.listing;
     case 'quotas':
       return queryQuotas(state, query);
+    case 'namespaces':
+      return listNamespaces(state);
     case 'members':
       return listMembers(state);
   }

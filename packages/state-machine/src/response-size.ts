@@ -1,4 +1,12 @@
-import { type Compare, type Delete, limits, type Operation, type Range, type Txn } from '@conclave/protocol';
+import {
+  type Compare,
+  type Delete,
+  limits,
+  maxProcessCharacters,
+  type Operation,
+  type Range,
+  type Txn,
+} from '@conclave/protocol';
 import { overheadBytes } from './bounds.ts';
 import { spanOf } from './encoding/key-bytes.ts';
 import { type Lock, lockKey } from './locks/lock.ts';
@@ -11,8 +19,11 @@ const maxEntries = 64;
 /** Cost of counting the keys in a range, expressed as bytes read. */
 const countBytes = 1_024;
 
+/** Upper bound on the size of a principal and the name of a process. */
+const requesterBytes = limits.maxPrincipalBytes + 4 * maxProcessCharacters;
+
 /** Upper bound on the size of one lease or lock in a list. */
-const maxListedBytes = 1_280 + limits.maxPrincipalBytes;
+const maxListedBytes = 1_280 + requesterBytes;
 
 /**
  * Estimates the size of the response from the index alone. An estimate below `limits.maxRangeBytes` is an upper bound
@@ -29,6 +40,7 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   if (type === 'history' || type === 'quotas') return limits.maxRangeBytes;
   // Even the smallest page sorts all keys of the lease.
   if (type === 'leaseKeys') return listBytes(0, state.leases.get(operation.lease)?.keys.size ?? 0);
+  if (type === 'namespaces') return listBytes(0, state.prefixQuotas.quotas.length);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
   if (type === 'locks') return listBytes(operation.limit, state.locks.size);
   if (type === 'lock') return requestsBytes(state.locks.get(lockKey(operation.name)));
@@ -122,5 +134,5 @@ function listBytes(limit: number, count: number): number {
 
 function requestsBytes(lock: Lock | undefined): number {
   const requests = lock === undefined ? 0 : lock.holders.size + lock.queue.size;
-  return overheadBytes + requests * (overheadBytes + limits.maxPrincipalBytes);
+  return overheadBytes + requests * (overheadBytes + requesterBytes);
 }

@@ -7,6 +7,7 @@ import {
   everything,
   expire,
   lock,
+  namespace,
   one,
   put,
   range,
@@ -60,6 +61,7 @@ test('a restore ends all sessions and holds, advances fences, and compacts histo
 
 test('restores keep the history of documents, and refuse the revisions that they have skipped', () => {
   const member = new MachineMember();
+  member.do(namespace('shop/'));
   const key = 'shop/config/limits';
   const write = (value: string): number => {
     member.do(put('other', value));

@@ -24,7 +24,7 @@ import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, t
 import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
-import { documentsFrom, isRetentionDue } from './keys/retention.ts';
+import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
@@ -117,11 +117,6 @@ export class StateMachine {
   /** The oldest revision that can be read and watched from. */
   get compacted(): Revision {
     return this.#state.counters.compacted;
-  }
-
-  /** The oldest revision at which documents can be read, or `null` if they have no extended retention. */
-  get documentsFrom(): Revision | null {
-    return documentsFrom(this.#state);
   }
 
   /** Grows by one with each put or deleted key. It differs between members, and a snapshot resets it. */
@@ -425,7 +420,7 @@ export class StateMachine {
   sweep(maxVersions: number): Sweep {
     this.#assertHealthy();
     const { counters, retention, sweeper } = this.#state;
-    return sweeper.sweep(counters.compacted, retention, maxVersions);
+    return sweeper.sweep(counters.compacted, retention.prefixes, maxVersions);
   }
 
   /** Returns the digest of the whole state. This encodes all pending changes. */

@@ -107,6 +107,9 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'rules':
     case 'quotaSet':
     case 'quotas':
+    case 'namespaceSet':
+    case 'namespaces':
+    case 'historyTrim':
     case 'memberRepair':
     case 'memberRepairClose':
       throw new Error(`${operation.type} is not modeled, and has its own tests`);

@@ -10,6 +10,7 @@ import {
   type LockName,
   type LockRelease,
   type LockRequestId,
+  type NamespaceSet,
   type Proclaim,
   type Put,
   type Range,
@@ -135,4 +136,9 @@ interface SessionCommand {
   readonly sequence: number;
   readonly acknowledgedBelow: number;
   readonly epoch: number;
+}
+
+/** Creates a namespace, or deletes it if `rolePrefix` is `null`. */
+export function namespace(prefix: string, rolePrefix: string | null = prefix): NamespaceSet {
+  return { type: 'namespaceSet', prefix: bytes(prefix), rolePrefix };
 }

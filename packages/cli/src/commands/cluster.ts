@@ -29,8 +29,8 @@ const inspect = command({
       ['level', level],
       ['lease reads', leaseReads ? 'on' : 'off'],
       ['history', `starts at revision ${oldest}, ${formatRetention(ageMs, revisions, 'revisions', bytes)}`],
-      ...extendedPrefixes.map((prefix) => [
-        `  ${formatKey(prefix)}`,
+      ...['documents', 'audit trail', ...extendedPrefixes.map((prefix) => formatKey(prefix))].map((name) => [
+        `  ${name}`,
         formatRetention(extendedMs, extendedChanges, 'changes', bytes),
       ]),
     ]);
@@ -54,12 +54,12 @@ const set = command({
     historyRevisions: integer('N', 'maximum number of revisions in history, 0 for no limit', 0),
     historyBytes: parsed('SIZE', 'maximum size of history, such as 256MiB, 0 for no limit', parseSize),
     extendedPrefix: {
-      ...repeatable(text('P', 'prefix with extended retention, replacing the current list')),
+      ...repeatable(text('P', 'prefix that keeps its history like documents, replacing the current list')),
       conflicts: ['noExtendedPrefix'],
     },
-    noExtendedPrefix: toggle('clear the prefixes with extended retention'),
+    noExtendedPrefix: toggle('clear that list'),
     extendedAgeMs: duration('maximum age of extended history, 0 for no limit', 0, maxAgeMs),
-    extendedChanges: integer('N', 'maximum number of changes in extended history, 0 for no limit', 0),
+    extendedChanges: integer('N', 'maximum number of changes for each namespace, 0 for no limit', 0),
     reason,
     base64,
     ...clientFlags,

@@ -4,9 +4,9 @@ import { edit } from './config/edit.ts';
 import { diff, history } from './config/history.ts';
 import { exportDocuments, list } from './config/listing.ts';
 import { policy, schema } from './config/policies.ts';
+import { promote } from './config/promote.ts';
 import { approve, status } from './config/releases.ts';
 import { render } from './config/render.ts';
-import { roles } from './config/roles.ts';
 import { rollback } from './config/rollback.ts';
 import { rekey, secret } from './config/secrets.ts';
 import { switchOff } from './config/switch-off.ts';
@@ -23,6 +23,7 @@ export const config: Command = {
     get,
     set,
     edit,
+    promote,
     secret,
     rekey,
     delete: remove,
@@ -32,7 +33,6 @@ export const config: Command = {
     'switch-off': switchOff,
     schema,
     policy,
-    roles,
     status,
     approve,
     export: exportDocuments,

@@ -12,12 +12,14 @@ import {
   readJobInstances,
   readJobRecord,
   suggestName,
+  unwrap,
 } from '@conclave/client/internal';
 import { type Connection, clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult } from '../exit.ts';
 import { type NamespaceFlags, namespace } from '../namespace.ts';
 import { type Cell, formatCount, type OutputFlags, report } from '../output.ts';
+import { listScopes, type Scope, tabulate } from '../scopes.ts';
 
 const kinds = ['cron', 'once'] as const;
 const maxRuns = 20;
@@ -25,20 +27,26 @@ const maxRuns = 20;
 const recheckMs = 1_000;
 const noRecord = { cron: null, running: null, runs: [] } as const;
 
-interface Inspection extends JobName, Job {
+interface ScopedJob extends JobName, Scope {}
+
+interface Inspection extends ScopedJob, Job {
   readonly status: JobStatus;
 }
 
 const jobFlags = { namespace, ...clientFlags };
-const jobsJson = '{jobs:[{kind,name,status,problem,schedule,timezone,next,instances,running,runs}]}';
+const jobsJson = '{jobs:[{namespace,kind,name,status,problem,schedule,timezone,next,instances,running,runs}]}';
 
 const list = command({
-  summary: 'List the scheduled and one-time jobs of the namespace.',
+  summary: 'List the scheduled and one-time jobs.',
   json: jobsJson,
   flags: jobFlags,
   async run(flags) {
     const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, [], 1));
-    reportJobs(flags, jobs, [['NAME', 'SCHEDULE', 'STATUS', 'LAST RUN', 'NEXT RUN', ''], ...jobs.map(summaryRow)]);
+    reportJobs(
+      flags,
+      jobs,
+      tabulate(flags, jobs, summaryRow, ['NAME', 'SCHEDULE', 'STATUS', 'LAST RUN', 'NEXT RUN', '']),
+    );
   },
 });
 
@@ -55,15 +63,14 @@ const inspect = command({
 
 const check = command({
   summary: 'Exit with 1 if a job has failed, is overdue or has no instance.',
-  details: ['Checks the named jobs, or all jobs of the namespace. A name that matches no job is a failure too.'],
+  details: ['Checks the named jobs, or all jobs. A name that matches no job is a failure too.'],
   json: jobsJson,
   arguments: ['[NAME…]'],
   flags: jobFlags,
   async run(flags, names) {
     const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, names, 1));
-    const rows = jobs
-      .filter((job) => problemOf(job) !== null)
-      .map((job) => [job.name, job.status.text, problemOf(job)]);
+    const troubled = jobs.filter((job) => problemOf(job) !== null);
+    const rows = tabulate(flags, troubled, (job) => [job.name, job.status.text, problemOf(job)]);
     reportJobs(flags, jobs, rows.length > 0 ? rows : `No problems found in ${formatCount(jobs.length, 'job')}.`);
     return rows.length > 0 ? exitCode.negative : exitCode.ok;
   },
@@ -71,7 +78,10 @@ const check = command({
 
 export const jobs: Command = {
   summary: 'List, inspect or check the jobs of `cron()` and `once()`.',
-  details: ['Exits with 1 if there is no such job. See docs/guides/jobs.md.'],
+  details: [
+    'Without --namespace, these commands cover the root and every namespace that you may see.',
+    'Exits with 1 if there is no such job. See docs/guides/jobs.md.',
+  ],
   subcommands: { list, inspect, check },
 };
 
@@ -82,20 +92,21 @@ async function inspectJobs(
   names: readonly string[],
   limit: number,
 ): Promise<Inspection[]> {
-  const { call, client } = connection;
-  const all = await listJobs(connection);
+  const all = await listJobs(flags, connection);
   const known = all.map(({ name }) => name);
-  const where = flags.namespace === undefined ? 'outside a namespace' : `in the namespace ${flags.namespace}`;
+  const where =
+    flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
   if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}: pass the application's --namespace`);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
-  const { allows } = await whoami(client, call);
-  const inspectJob = async (id: JobName): Promise<Inspection> => {
+  const { allows } = await whoami(unwrap(connection.client).root, connection.call);
+  const inspectJob = async (id: ScopedJob): Promise<Inspection> => {
+    const { call, client } = id;
     try {
       const record = (await readJobRecord(client, id, limit, call)) ?? noRecord;
       const needsInstance = record.cron !== null || record.running !== null;
-      const isCounted = needsInstance && allows('locks read', jobKey(id));
+      const isCounted = needsInstance && allows('locks read', id.namespace + jobKey(id));
       const job = { ...record, instances: isCounted ? await readJobInstances(client, id, call) : null };
       return { ...id, ...job, status: assessJob(job, Date.now()) };
     } catch (error) {
@@ -111,12 +122,14 @@ async function inspectJobs(
   return found;
 }
 
-async function listJobs({ call, client }: Connection): Promise<JobName[]> {
-  const ids: JobName[] = [];
-  for (const kind of kinds) {
-    const prefix = `jobs/${kind}/`;
-    for await (const { key } of client.list(prefix, { ...call, keysOnly: true }))
-      ids.push({ kind, name: unescapeName(key.slice(prefix.length)) });
+async function listJobs(flags: NamespaceFlags, connection: Connection): Promise<ScopedJob[]> {
+  const folderOf = (kind: string): string => `jobs/${kind}/`;
+  const ids: ScopedJob[] = [];
+  for (const scope of await listScopes(flags, connection, 'keys read', kinds.map(folderOf))) {
+    for (const kind of kinds) {
+      for await (const { key } of scope.client.list(folderOf(kind), { ...scope.call, keysOnly: true }))
+        ids.push({ ...scope, kind, name: unescapeName(key.slice(folderOf(kind).length)) });
+    }
   }
   return ids;
 }
@@ -131,7 +144,8 @@ function reportJobs(flags: OutputFlags, found: readonly Inspection[], text: stri
     const { cron, instances, kind, name, running, runs, status } = job;
     const { next = null, schedule = null, timezone = null } = cron ?? {};
     const state = { status: status.text.toLowerCase(), problem: problemOf(job) };
-    return { kind, name, ...state, schedule, timezone, next, instances: instances?.count ?? null, running, runs };
+    const id = { namespace: job.namespace, kind, name };
+    return { ...id, ...state, schedule, timezone, next, instances: instances?.count ?? null, running, runs };
   });
   report(flags, { jobs: items }, text);
 }
@@ -144,7 +158,8 @@ function summaryRow(job: Inspection): Cell[] {
   return [name, cron?.schedule ?? kind, status.text, ...times, problemOf(job) ?? ''];
 }
 
-function detailRows({ cron, instances, kind, name, running, runs, status }: Inspection): Cell[][] {
+function detailRows(job: Inspection): Cell[][] {
+  const { cron, instances, kind, name, running, runs, status } = job;
   const start = ({ attempt, by, startedAt }: NonNullable<Job['running']>): string =>
     `${startedAt.toISOString()} on ${by}${attempt === 1 ? '' : `, attempt ${attempt}`}`;
   const describe = (run: Job['runs'][number]): string => {
@@ -153,6 +168,7 @@ function detailRows({ cron, instances, kind, name, running, runs, status }: Insp
   };
   return [
     ['job', name],
+    ...(job.namespace === '' ? [] : [['namespace', job.namespace]]),
     ['schedule', cron === null ? kind : `${cron.schedule} (${cron.timezone})`],
     ['status', [status.text, ...(status.advice === undefined ? [] : [status.advice])].join('. ')],
     ['next run', cron?.next?.toISOString() ?? null],

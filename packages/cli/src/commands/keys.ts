@@ -1,6 +1,22 @@
 import { readFileSync } from 'node:fs';
-import { type CompareFailed, ConclaveError, type DeleteDone, type Selector } from '@conclave/client';
-import { base64, clientFlags, type KeyFlags, parseKey, reason, type WriteConnection, withClient } from '../client.ts';
+import {
+  type CompareFailed,
+  ConclaveError,
+  type DeleteDone,
+  type Entry,
+  type ListOptions,
+  type Selector,
+} from '@conclave/client';
+import {
+  base64,
+  type Connection,
+  clientFlags,
+  type KeyFlags,
+  parseKey,
+  reason,
+  type WriteConnection,
+  withClient,
+} from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, type FlagTable, given, integer, text, toggle, withDefault } from '../command-line/flag.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
@@ -16,6 +32,7 @@ import {
   printValue,
   report,
 } from '../output.ts';
+import { listScopes } from '../scopes.ts';
 import { checkNamespace, checkSelection } from '../unknown-names.ts';
 
 interface SelectorFlags extends KeyFlags {
@@ -101,7 +118,10 @@ export const list: Command = command({
     await withClient(flags, async (connection) => {
       const { call, client } = connection;
       const options = { ...call, consistency: flags.consistency, ...given({ limit }) };
-      const { entries, more, revision } = await client.list(selector, options);
+      const { entries, more, revision } =
+        (prefix ?? flags.namespace) === undefined
+          ? await listVisible(connection, options)
+          : await client.list(selector, options);
       // The check needs a quorum, which a local read must not.
       if (entries.length === 0 && flags.consistency !== 'local') await checkSelection(flags, connection, { prefix });
       if (flags.json) {
@@ -114,6 +134,31 @@ export const list: Command = command({
     });
   },
 });
+
+interface Listing {
+  readonly entries: readonly Entry[];
+  readonly more: boolean;
+  readonly revision: number;
+}
+
+/** Lists the keys of every namespace that the caller may read, at one revision. */
+async function listVisible(connection: Connection, options: ListOptions): Promise<Listing> {
+  const { limit = Infinity } = options;
+  let listing: Listing = { entries: [], more: false, revision: 0 };
+  for (const { namespace: prefix } of await listScopes({}, connection, 'keys read')) {
+    const at = listing.revision === 0 ? {} : { revision: listing.revision };
+    const page = await connection.client.list(prefix === '' ? { all: true } : { prefix }, { ...options, ...at });
+    const entries = [...listing.entries, ...page.entries];
+    listing = {
+      entries: entries.slice(0, limit),
+      more: page.more || entries.length > limit,
+      revision: page.revision,
+      ...at,
+    };
+    if (listing.more) break;
+  }
+  return listing;
+}
 
 export const remove: Command = command({
   summary: 'Delete one or more keys.',

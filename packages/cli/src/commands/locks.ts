@@ -23,12 +23,13 @@ import { choice, integer, toggle, withDefault } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { namespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnce } from '../output.ts';
+import { listScopes } from '../scopes.ts';
 import { fetchSessions, formatMetadata, type Sessions } from '../session-metadata.ts';
 import { checkNamespace } from '../unknown-names.ts';
 
 const clientDetails = [
   'The cluster has verified the PRINCIPAL. CLIENT is what the session says about itself. It is empty if the session',
-  "has ended, or is another principal's and you lack the permission `sessions read`.",
+  "has ended, or is another principal's and you may neither revoke the lock nor read sessions.",
 ];
 
 const maxSuggestedLocks = 10_000;
@@ -53,8 +54,10 @@ const list = command({
     const prefix = Buffer.from(flags.namespace ?? '');
     const listings: LockListing[] = [];
     const sessions = await withClient(flags, async ({ call, client }) => {
-      for await (const listing of listLocks(client, { prefix, kind: flags.kind, ...call }))
-        listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
+      for (const scope of await listScopes(flags, { call, client }, `${flags.kind}s read`)) {
+        for await (const listing of listLocks(client, { prefix: scope.namespace, kind: flags.kind, ...call }))
+          listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
+      }
       if (listings.length === 0) await checkNamespace(flags, { call, client });
       const holders = listings.flatMap(({ holder }) => holder ?? []);
       return fetchSessions({ call, client }, holders);
@@ -71,7 +74,7 @@ const list = command({
     const rows = listings.map(({ delayed, holder, holding, nameBytes, waiting }) => {
       const { fence = null, owner = null, session = null, since } = holder ?? {};
       const state = delayed ? 'delayed' : '';
-      const client = formatMetadata(sessions.get(session ?? 0)?.metadata);
+      const client = formatMetadata(sessions.get(session ?? 0)?.metadata) || (holder?.process ?? '');
       return [
         formatKey(nameBytes),
         session,
@@ -94,8 +97,8 @@ const inspect = command({
   details: clientDetails,
   json: [
     '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,past}',
-    '  holders: [{session,sequence,owner,mode,count,since,fence,delayMs,metadata}]',
-    '  queue:   [{session,sequence,owner,mode,count,since,priority,metadata}]',
+    '  holders: [{session,sequence,owner,process,mode,count,since,fence,delayMs,metadata}]',
+    '  queue:   [{session,sequence,owner,process,mode,count,since,priority,metadata}]',
     '  past:    [{session,sequence,fence,since,until,end,metadata}]',
   ].join('\n'),
   arguments: ['NAME'],
@@ -139,16 +142,8 @@ function printInfo({ holders, kind, nameBytes, past, permits, queue }: LockInfo,
     const fence = 'fence' in request ? request.fence : null;
     const session = sessions.get(request.session);
     const owner = 'owner' in request ? request.owner : (session?.owner ?? null);
-    return [
-      state,
-      request.session,
-      mode,
-      fence,
-      request.since.toISOString(),
-      note,
-      owner,
-      formatMetadata(session?.metadata),
-    ];
+    const client = formatMetadata(session?.metadata) || ('process' in request ? (request.process ?? '') : '');
+    return [state, request.session, mode, fence, request.since.toISOString(), note, owner, client];
   };
   const rows = [
     ...holders.map((holder) => row(holder.delayMs === null ? 'holds' : 'delayed', holder, '')),

@@ -141,10 +141,10 @@ function reportContents(flags: OutputFlags, file: string, inspected: InspectedSn
   const { chunks, contents, fileBytes, head, records } = inspected;
   const { clusterId, digest, meta, savedAtMs } = head;
   const { id, position } = meta;
-  const { compacted, documentsFrom, holds, incarnation, keys, leases, level, revision, sessions } = contents;
+  const { compacted, holds, incarnation, keys, leases, level, revision, sessions } = contents;
   const savedAt = new Date(savedAtMs).toISOString();
   const digestHex = Buffer.from(digest).toString('hex');
-  const state = { incarnation, level, revision, compacted, documentsFrom, keys, leases, sessions, holds, records };
+  const state = { incarnation, level, revision, compacted, keys, leases, sessions, holds, records };
   const source = { clusterId, snapshot: id, savedAt, index: position.index, term: position.term };
   report(flags, { file, intact: true, fileBytes, chunks, ...source, digest: digestHex, ...state }, [
     ['file', `${file}: ${fileBytes} bytes, ${chunks} chunks, all verified`],
@@ -152,12 +152,7 @@ function reportContents(flags: OutputFlags, file: string, inspected: InspectedSn
     ['saved', `${savedAt}, snapshot ${id}`],
     ['log', `up to entry ${position.index} of term ${position.term}`],
     ['revision', `${revision}`],
-    [
-      'history',
-      documentsFrom === null
-        ? 'a restore drops that of documents, because config/ has no extended retention'
-        : `a restore keeps that of documents from revision ${documentsFrom}, but not that of ordinary keys`,
-    ],
+    ['history', 'a restore keeps that of documents and the audit trail, but not that of ordinary keys'],
     [
       'contents',
       `${keys} keys, ${leases} leases, ${sessions} sessions, ${holds} locks and elections, in ${records} records`,

@@ -16,11 +16,12 @@ export interface ClusterSettings<Prefix = Key> {
   readonly leaseReads: boolean;
   readonly historyMs: number;
   readonly historyRevisions: number;
-  /** Each old version counts as its key and value plus 1 KiB. Extended history has an allowance of the same size. */
+  /** Each old version counts as its key and value plus 1 KiB. Each namespace's documents have the same allowance. */
   readonly historyBytes: number;
-  /** Keys under these prefixes keep their history for `extendedMs`, up to `extendedChanges` changes in total. */
+  /** Keys under these prefixes keep their history for `extendedMs`, as documents and audit records always do. */
   readonly extendedPrefixes: readonly Prefix[];
   readonly extendedMs: number;
+  /** Applies separately to each namespace, the root, each subject of the audit trail, and all `extendedPrefixes`. */
   readonly extendedChanges: number;
 }
 

@@ -84,7 +84,7 @@ function formatScope(range: KeyRange | null): string {
 }
 
 /** Escapes everything but visible ASCII, so that different scopes never look the same. */
-export function escapeScope(bytes: Uint8Array): string {
+function escapeScope(bytes: Uint8Array): string {
   return toLatin1(bytes).replace(
     /[^!-~]|[*\\,'"]|\.(?=\.)/g,
     (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,

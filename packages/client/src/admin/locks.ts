@@ -35,6 +35,11 @@ export interface LockRequestId {
 export interface LockRequestInfo extends LockRequestId {
   /** The principal of the session, or `null` if its client had no credentials. */
   readonly owner: string | null;
+  /**
+   * The host, PID and program that the session names. `null` if it names none, or if it is another principal's and
+   * you may neither revoke the lock nor read sessions.
+   */
+  readonly process: string | null;
   readonly mode: 'exclusive' | 'shared' | 'permits';
   /** Number of permits. Always 1 for a lock. */
   readonly count: number;
@@ -206,11 +211,12 @@ function toRequest({
   count,
   mode,
   owner,
+  process,
   sequence,
   session,
   sinceWallMs,
 }: Omit<LockWaiter, 'priority'>): LockRequestInfo {
-  return { session, sequence, owner, mode, count, since: new Date(sinceWallMs) };
+  return { session, sequence, owner, process, mode, count, since: new Date(sinceWallMs) };
 }
 
 function toPastHold({ end, endedWallMs, fence, sequence, session, sinceWallMs }: PastHold): PastHoldInfo {

@@ -16,6 +16,7 @@ import {
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
+import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
 import { failAfterWrite } from '../error.ts';
 import { toBytes } from '../text.ts';
@@ -103,7 +104,7 @@ export async function listQuotas(client: Client, options: ListQuotasOptions = {}
  * For a prefix, it resolves once the existing keys are counted, which takes one request per 10,000 keys. `timeoutMs`
  * applies to each. If the count is interrupted, the quota stays set, and it is safe to call this again.
  * @throws `NOT_FOUND` if the principal or issuer does not exist.
- * @throws `LIMIT_EXCEEDED` if 64 other prefixes or 1,024 other principals have quotas.
+ * @throws `LIMIT_EXCEEDED` if 64 prefixes besides namespaces, or 1,024 principals, already have quotas.
  */
 export async function setQuota(client: Client, quota: Quota, options: WriteOptions = {}): Promise<void> {
   await change(client, 'setQuota', quota, undefined, options);
@@ -141,8 +142,8 @@ async function change(
     const prefix = toBytes(name, 'quota.prefix');
     checkSize('quota.prefix', prefix, 0, limits.maxQuotaPrefixBytes);
     const prefixes = changesOf(given, prefixRules).map((limit) => ({ prefix, ...limit }));
-    let { counting } = await mutate(core, label, { ...noChanges, prefixes }, options);
-    while (counting) ({ counting } = await mutate(core, label, noChanges, options).catch(failAfterWrite));
+    const { counting } = await mutate(core, label, { ...noChanges, prefixes }, options);
+    if (counting) await finishCounting(core, label, options);
   } else if ('principal' in quota) {
     const { principal, ...given } = quota;
     check('quota.principal', principal, nameRule);
@@ -153,4 +154,10 @@ async function change(
     if (!cluster) throw invalidArgument('quota', 'an object with prefix, principal or cluster: true', quota);
     await mutate(core, label, { ...noChanges, cluster: changesOf(given, clusterRules) }, options);
   }
+}
+
+/** Resolves once the cluster has counted the existing keys under every new prefix. */
+export async function finishCounting(core: ClientCore, label: string, options: WriteOptions): Promise<void> {
+  let counting = true;
+  while (counting) ({ counting } = await mutate(core, label, noChanges, options).catch(failAfterWrite));
 }

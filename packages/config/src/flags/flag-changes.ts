@@ -2,7 +2,7 @@ import { differences } from '../difference.ts';
 import { compactText, fieldsOf, type JsonNode, locateJson, textOf } from '../json-text.ts';
 import { type Flag, hasRules, readFlag } from './flags.ts';
 import { compareLists, type ListChanges } from './list-changes.ts';
-import type { Outcome, Rule } from './rules.ts';
+import { describeOutcome, describeRule, describeVariant, reveal } from './words.ts';
 
 export interface FlagChange {
   readonly name: string;
@@ -42,7 +42,7 @@ export function describeFlagChanges(before: string | null, after: string | null)
 
 type Fields = ReadonlyMap<string, JsonNode>;
 
-function readParts(text: string | null): { readonly flags: Fields; readonly evaluators: Fields } {
+export function readParts(text: string | null): { readonly flags: Fields; readonly evaluators: Fields } {
   const fields = fieldsOf(text === null ? undefined : locateJson(text));
   return { flags: fieldsOf(fields.get('flags')), evaluators: fieldsOf(fields.get('$evaluators')) };
 }
@@ -52,7 +52,7 @@ function isFlag(node: JsonNode): boolean {
   return fields.get('variants')?.kind === 'object' && fields.get('state')?.kind === 'scalar';
 }
 
-function differ(a: JsonNode | undefined, b: JsonNode | undefined): boolean {
+export function differ(a: JsonNode | undefined, b: JsonNode | undefined): boolean {
   return a === undefined || b === undefined ? a !== b : differences(textOf(a), textOf(b)).length > 0;
 }
 
@@ -60,8 +60,10 @@ function changedNames(before: Fields, after: Fields): Set<string> {
   return new Set([...before.keys(), ...after.keys()].filter((name) => differ(before.get(name), after.get(name))));
 }
 
-function evaluatorsOf(flag: JsonNode | undefined): string[] {
-  const references = flag === undefined ? [] : textOf(flag).matchAll(/"\$ref"\s*:\s*"([^"\\]*)"/g);
+export function evaluatorsOf(flag: JsonNode | undefined): string[] {
+  // Printing it anew removes the escapes that could hide a reference.
+  const text = flag === undefined ? '' : JSON.stringify(JSON.parse(textOf(flag)));
+  const references = text.matchAll(/"\$ref":"([^"\\]*)"/g);
   return [...new Set(Array.from(references, ([, name = '']) => name))];
 }
 
@@ -91,7 +93,8 @@ function describeAudience(flag: Flag): string {
   const { state, targeting, variants } = flag;
   if (state !== 'on') return state === 'off' ? 'off for everyone' : 'disabled';
   const { otherwise, rules } = targeting;
-  const nameOf = (variant: string | null): string => (variants.has(variant ?? '') ? `${variant}` : 'the default');
+  const nameOf = (variant: string | null): string =>
+    variants.has(variant ?? '') ? describeVariant(variant) : 'the default';
   const first = rules.length === 0 ? '' : `${rules.length} ${rules.length === 1 ? 'rule' : 'rules'}, then `;
   if ('json' in otherwise) return `${first}a custom rule`;
   if ('variant' in otherwise) return `${first}${nameOf(otherwise.variant)} for everyone${first && ' else'}`;
@@ -118,7 +121,7 @@ function compareFlags(from: Flag | undefined, to: Flag | undefined): ChangedLine
   for (const field of fields) {
     const describe = (flag?: Flag): string[] => {
       const node = fieldsOf(flag?.node).get(field);
-      return node === undefined ? [] : [`${field}: ${compactText(node)}`];
+      return node === undefined ? [] : [`${field}: ${reveal(compactText(node))}`];
     };
     lines.push(...compareLines(describe(from), describe(to)));
   }
@@ -142,38 +145,19 @@ function compareLines(before: readonly string[], after: readonly string[]): Chan
   ];
 }
 
-const codeDefault = 'the default in the code';
-
 type Shortened = ListChanges['shortened'] | undefined;
 
 function describeEffect(flag: Flag | undefined, shortened: Shortened): string[] {
   if (flag === undefined) return [];
   if (flag.state === 'on') return describeRules(flag, shortened);
-  return [`Everyone: ${flag.state === 'off' ? flag.booleans?.off : codeDefault}`];
+  return [`Everyone: ${describeVariant(flag.state === 'off' ? (flag.booleans?.off ?? null) : null)}`];
 }
 
 function describeRules({ targeting: { defaultVariant, otherwise, rules } }: Flag, shortened?: Shortened): string[] {
   const canYieldNothing = [otherwise, ...rules.map(({ outcome }) => outcome)].some((each) => !('variant' in each));
   return [
-    ...rules.map(
-      ({ conditions, outcome }) => `If ${describeConditions(conditions, shortened)}: ${describeOutcome(outcome)}`,
-    ),
+    ...rules.map((rule) => describeRule(rule, shortened)),
     `${rules.length === 0 ? 'Everyone' : 'Everyone else'}: ${describeOutcome(otherwise)}`,
-    ...(canYieldNothing ? [`Users without an ID: ${defaultVariant ?? codeDefault}`] : []),
+    ...(canYieldNothing ? [`Users without an ID: ${describeVariant(defaultVariant)}`] : []),
   ];
-}
-
-function describeConditions(conditions: Rule['conditions'], shortened: Shortened): string {
-  return conditions
-    .map((each) =>
-      'json' in each ? each.json : `${each.attribute} ${each.operator} ${shortened?.get(each) ?? each.text}`,
-    )
-    .join(' and ');
-}
-
-function describeOutcome(outcome: Outcome): string {
-  if ('json' in outcome) return outcome.json;
-  if ('variant' in outcome) return outcome.variant ?? codeDefault;
-  const shares = outcome.shares.map(({ percent, variant }) => `${percent}% get ${variant}`).join(', ');
-  return outcome.by === null ? shares : `${shares}, assigned by ${outcome.by}`;
 }

@@ -31,6 +31,14 @@ export function flagsOf(text: string): ReadonlyMap<string, JsonNode> {
 }
 
 export function readFlag(name: string, node: JsonNode): Flag {
+  const [fields, position] = [fieldsOf(node), readSwitch(node)];
+  const targeting = readTargeting(position.kept ?? fields.get('targeting'), stringOf(fields.get('defaultVariant')));
+  const description = stringOf(fieldsOf(fields.get('metadata')).get('description') ?? fields.get('description'));
+  return { name, node, description, targeting, ...position };
+}
+
+/** Reads all that a kill switch needs. That excludes the rules, which can take seconds to read. */
+export function readSwitch(node: JsonNode): Pick<Flag, 'variants' | 'booleans' | 'state' | 'kept'> {
   const fields = fieldsOf(node);
   const variants = new Map([...fieldsOf(fields.get('variants'))].map(([key, value]) => [key, compactText(value)]));
   const [on, off] = ['true', 'false'].map((json) => [...variants].find(([, value]) => value === json)?.[0]);
@@ -39,12 +47,10 @@ export function readFlag(name: string, node: JsonNode): Flag {
   const [condition, result, rules, ...more] = operandsOf(fields.get('targeting'), 'if') ?? [];
   const isWrapped = condition !== undefined && textOf(condition) === 'true' && isOff(stringOf(result));
   const kept = isWrapped && rules?.kind === 'object' && more.length === 0 ? rules : undefined;
-  const targeting = readTargeting(kept ?? fields.get('targeting'), stringOf(fields.get('defaultVariant')));
-  const { otherwise } = targeting;
-  const isOffForAll = targeting.rules.length === 0 && 'variant' in otherwise && isOff(otherwise.variant);
+  const isOffForAll = fieldsOf(fields.get('targeting')).size === 0 && isOff(stringOf(fields.get('defaultVariant')));
   const isDisabled = stringOf(fields.get('state')) === 'DISABLED';
   const state = isDisabled ? 'disabled' : kept !== undefined || isOffForAll ? 'off' : 'on';
-  return { name, node, description: stringOf(fields.get('description')), variants, booleans, state, targeting, kept };
+  return { variants, booleans, state, kept };
 }
 
 /** Returns true if users can get different variants while the flag is on. */
@@ -58,7 +64,35 @@ export function hasRules({ targeting }: Flag): boolean {
  */
 export function withFlagOff(text: string, name: string): string | null {
   const node = flagsOf(text).get(name);
-  return node && fieldsOf(node).has('variants') ? switchFlag(readFlag(name, node), false).node.source : null;
+  return node && fieldsOf(node).has('variants') ? replaceNode(node, offTextOf(node)) : null;
+}
+
+/** Returns the JSON of one flag after its kill switch. */
+export function offTextOf(node: JsonNode): string {
+  const { booleans, state } = readSwitch(node);
+  if (booleans === null) return setFields(node, { state: '"DISABLED"' });
+  if (state === 'disabled') return offTextOf(locateJson(setFields(node, { state: '"ENABLED"' })));
+  const targeting = fieldsOf(node).get('targeting');
+  return state === 'off' ? textOf(node) : setFields(node, offFields(booleans.off, targeting && textOf(targeting)));
+}
+
+/**
+ * Returns whether a change removes a flag that can be `false`, or that variant. Applications would then get the default
+ * in their code, even if the flag is switched off.
+ */
+export function losesFalse(before: JsonNode | undefined, after: JsonNode | undefined): boolean {
+  const [had, has] = [before, after].map((node) => node !== undefined && readSwitch(node).booleans !== null);
+  return had === true && has === false;
+}
+
+/** Returns the document with a flag added or replaced, or unchanged if it has no object `flags`. */
+export function withFlagText(text: string, name: string, json: string): string {
+  const flags = fieldsOf(locateJson(text)).get('flags');
+  if (flags?.kind !== 'object') return text;
+  const old = fieldsOf(flags).get(name);
+  if (old !== undefined) return replaceNode(old, json);
+  const member = `${JSON.stringify(name)}: ${json}${flags.members.length > 0 ? ',' : ''}`;
+  return replaceNode(flags, `{${member}${textOf(flags).slice(1)}`);
 }
 
 /**
@@ -67,11 +101,9 @@ export function withFlagOff(text: string, name: string): string | null {
  */
 export function switchFlag(flag: Flag, isOn: boolean): Flag {
   const { booleans, kept, node, state } = flag;
-  if (booleans === null) return withFields(flag, { state: isOn ? '"ENABLED"' : '"DISABLED"' });
-  if (state === 'disabled') return switchFlag(withFields(flag, { state: '"ENABLED"' }), isOn);
-  if (isOn === (state === 'on')) return flag;
-  const targeting = fieldsOf(node).get('targeting');
-  if (!isOn) return withFields(flag, offFields(booleans.off, targeting && textOf(targeting)));
+  if (!isOn) return withText(flag, offTextOf(node));
+  if (state === 'on') return flag;
+  if (booleans === null || state === 'disabled') return switchFlag(withFields(flag, { state: '"ENABLED"' }), true);
   if (kept !== undefined) return switchFlag(withFields(flag, { targeting: textOf(kept) }), true);
   return withTargeting(flag, { ...flag.targeting, otherwise: { variant: booleans.on } });
 }
@@ -94,14 +126,27 @@ function offFields(variant: string, targeting = '{}'): Readonly<Record<string, s
 /** The JSON that means the same as a missing field. */
 const absent: Readonly<Record<string, string>> = { targeting: '{}', defaultVariant: 'null' };
 
+function withFields(flag: Flag, fields: Readonly<Record<string, string>>): Flag {
+  return withText(flag, setFields(flag.node, fields));
+}
+
+function withText({ name, node }: Flag, text: string): Flag {
+  return readFlag(name, flagsOf(replaceNode(node, text)).get(name) as JsonNode);
+}
+
+function replaceNode({ end, source, start }: JsonNode, text: string): string {
+  return source.slice(0, start) + text + source.slice(end);
+}
+
 /** Sets fields to the given JSON. Every byte outside the values that have to change stays as it is. */
-function withFields({ name, node }: Flag, fields: Readonly<Record<string, string>>): Flag {
-  let text = textOf(node);
+function setFields(node: JsonNode, fields: Readonly<Record<string, string>>): string {
+  let text: string | undefined;
   for (const [field, json] of Object.entries(fields)) {
-    const old = fieldsOf(locateJson(text)).get(field);
-    if (old !== undefined) text = text.slice(0, old.start) + json + text.slice(old.end);
-    else if (json !== absent[field]) text = `${text.slice(0, -1).trimEnd()}, "${field}": ${json}}`;
+    const flag: JsonNode = text === undefined ? node : locateJson(text);
+    const old = fieldsOf(flag).get(field);
+    if (old !== undefined)
+      text = flag.source.slice(flag.start, old.start) + json + flag.source.slice(old.end, flag.end);
+    else if (json !== absent[field]) text = `${textOf(flag).slice(0, -1).trimEnd()}, "${field}": ${json}}`;
   }
-  const document = node.source.slice(0, node.start) + text + node.source.slice(node.end);
-  return readFlag(name, flagsOf(document).get(name) as JsonNode);
+  return text ?? textOf(node);
 }

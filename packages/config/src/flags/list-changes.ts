@@ -1,6 +1,8 @@
 // One changed ID is hard to find in two long lists, so a review shortens them and names their changes.
+
 import { type Condition, itemsOf } from './conditions.ts';
 import type { Rule } from './rules.ts';
+import { isUnambiguous } from './words.ts';
 
 /** Two lists are versions of each other, and are shortened, if they have this many items in common. */
 const minUnchangedItems = 6;
@@ -48,12 +50,13 @@ function longListsOf(rules: readonly Rule[]): Map<string, List[]> {
   const groups = new Map<string, List[]>();
   for (const [index, { conditions }] of rules.entries()) {
     for (const condition of conditions) {
-      if ('json' in condition) continue;
+      if ('json' in condition || !isUnambiguous(condition)) continue;
       const items = new Set(itemsOf(condition));
       if (items.size < minUnchangedItems) continue;
       const subject = `${condition.attribute} ${condition.operator}`;
       const group = groups.get(subject) ?? [];
-      group.push({ condition, items, ruleNumber: index + 1 });
+      // Changes are named by their subject and rule, so a second such list stays in full.
+      if (group.at(-1)?.ruleNumber !== index + 1) group.push({ condition, items, ruleNumber: index + 1 });
       groups.set(subject, group);
     }
   }

@@ -19,6 +19,8 @@ export interface Split {
   readonly by: string | null;
   /** The JSON as it is stored, until a share is edited. Percentages are rounded, and weights need not add up to 100. */
   readonly stored?: string;
+  /** The stored weights, if the percentages are not exact. */
+  readonly weights?: readonly number[];
 }
 
 /** A `null` variant gives applications the default in their code. */
@@ -73,9 +75,11 @@ function readOutcome(node: JsonNode | undefined, defaultVariant: string | null):
   const by = operands[0]?.kind === 'object' ? compactText(operands[0]) : null;
   const buckets = operands.slice(by === null ? 0 : 1).map((bucket) => JSON.parse(textOf(bucket)) as unknown);
   if (buckets.length < 2 || !buckets.every(isBucket)) return { json };
-  const total = buckets.reduce((sum, [, weight = 1]) => sum + weight, 0);
+  const weights = buckets.map(([, weight = 1]) => weight);
+  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  const isRounded = weights.some((weight) => (100 * weightsPerPercent * weight) % total !== 0);
   const shares = buckets.map(([variant, weight = 1]) => ({ variant, percent: formatPercent((100 * weight) / total) }));
-  return total === 0 ? { json } : { shares, by, stored: json };
+  return total === 0 ? { json } : { shares, by, stored: json, ...(isRounded && { weights }) };
 }
 
 function isBucket(value: unknown): value is [variant: string, weight?: number] {

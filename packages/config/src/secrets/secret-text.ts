@@ -1,7 +1,6 @@
-// Finds and replaces the secrets in the text of a document. All other text stays as it is, including long numbers.
-import { ConclaveError } from '@conclave/client';
 import { isEncrypted } from '@conclave/protocol';
-import { childrenOf, type JsonNode, type JsonObject, locateJson, pointer, textOf } from '../json-text.ts';
+import { withJson } from '../json-edit.ts';
+import { childrenOf, type JsonNode, locateJson, pointer, textOf } from '../json-text.ts';
 import { configLimits } from '../records.ts';
 import type { Decrypt } from './encryption.ts';
 
@@ -58,25 +57,7 @@ export function withString(text: string, path: string, value: string): string {
     .split('/')
     .slice(1)
     .map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'));
-  let node = locateJson(text);
-  for (const [index, name] of names.entries()) {
-    if (node.kind !== 'object')
-      throw new ConclaveError('INVALID_ARGUMENT', `cannot set ${path}, because ${name} would not be in an object`);
-    const child = childrenOf(node).get(name);
-    const nest = (inner: unknown, outer: string): unknown => ({ [outer]: inner });
-    if (child === undefined) return withMember(node, name, names.slice(index + 1).reduceRight(nest, value));
-    node = child;
-  }
-  return text.slice(0, node.start) + JSON.stringify(value) + text.slice(node.end);
-}
-
-/** Appends a member to an object, with the white space of the first one. Returns the text of the whole document. */
-function withMember({ members, source, start }: JsonObject, name: string, value: unknown): string {
-  const [first] = members;
-  const lead = first === undefined ? '' : `,${source.slice(start + 1, first.start)}`;
-  const colon = first === undefined ? ':' : source.slice(first.nameEnd, first.value.start);
-  const at = members.at(-1)?.value.end ?? start + 1;
-  return source.slice(0, at) + lead + JSON.stringify(name) + colon + JSON.stringify(value) + source.slice(at);
+  return withJson(text, names, JSON.stringify(value));
 }
 
 /** Drops the line end that `echo` or an editor adds to a password. A longer text, such as a PEM file, keeps its own. */

@@ -61,15 +61,17 @@ interface SessionLinkProps {
   readonly id: number;
   /** The principal to show if the session has ended, or the user may not inspect sessions. */
   readonly owner?: string | null;
+  /** The host, PID and program to show in the same cases. */
+  readonly process?: string | null;
 }
 
 /** A link to a session, showing its principal, labels and ID. */
-export function SessionLink({ id, owner = null }: SessionLinkProps): JSX.Element {
+export function SessionLink({ id, owner = null, process = null }: SessionLinkProps): JSX.Element {
   const session = loadSession(id);
   const link = may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
   return (
     <a class="session" {...link}>
-      <SessionClient owner={owner} {...session} />{' '}
+      <SessionClient owner={owner} metadata={process === null ? {} : { process }} {...session} />{' '}
       <span class="muted" title={aboutSessions}>
         {session?.isSession === false ? 'lease' : 'session'}&nbsp;{id}
         {session === null ? ', ended' : null}

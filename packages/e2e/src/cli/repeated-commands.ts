@@ -35,7 +35,7 @@ interface Step {
 const readOnly = [
   ['status', 'check', 'get', 'list', 'watch', 'completion', 'version', 'help', 'webhook test', 'data verify'],
   ['member', 'role', 'principal', 'token', 'issuer', 'audit', 'quota'].map((noun) => `${noun} list`),
-  ['locks', 'jobs', 'session', 'lease', 'snapshot'].flatMap((noun) => [`${noun} list`, `${noun} inspect`]),
+  ['locks', 'jobs', 'session', 'lease', 'snapshot', 'namespace'].flatMap((noun) => [`${noun} list`, `${noun} inspect`]),
   ['list', 'get', 'history', 'diff', 'status'].map((verb) => `config ${verb}`),
   ['cluster inspect', 'jobs check', 'upgrade status', 'auth whoami', 'auth status'],
 ].flat();
@@ -159,7 +159,9 @@ const config: readonly Step[] = [
   },
   { script: 'conclave config rollback limit --to $ID', before: async () => setId(writeTwice('limit')) },
   { script: 'conclave config edit limit --yes' },
-  { script: 'conclave config roles --role-prefix shop' },
+  { script: 'conclave namespace create shop/' },
+  { script: 'conclave config promote limit --source shop/', before: async () => client.put('shop/config/limit', '5') },
+  { script: 'conclave namespace delete shop/ --keep-keys', refusal: 1 },
   {
     script: `conclave config policy db --recipient ${await identityToRecipient(identity)}`,
     before: async () => client.put('config/db', '{}'),
@@ -180,13 +182,16 @@ const config: readonly Step[] = [
   { script: 'echo 7 > exported/documents/limit.json; conclave config apply exported' },
   {
     script: 'conclave config set limit 8',
-    before: async () => sh('conclave config policy limit --approval shop-reviewer'),
+    async before() {
+      await admin.setRole(client, 'reviewer', ['keys read,write *']);
+      await sh('conclave config policy limit --approval reviewer');
+    },
     refusal: 1,
   },
   {
     script: 'CONCLAVE_TOKEN=$REVIEWER conclave config approve limit --if-revision $ID',
     async before() {
-      env['REVIEWER'] = (await admin.createToken(client, 'ana', { roles: ['shop-reviewer'] })).token;
+      env['REVIEWER'] = (await admin.createToken(client, 'ana', { roles: ['reviewer'] })).token;
       env['ID'] = `${(await client.get('conclave/release/config/limit'))?.modRevision}`;
     },
     refusal: 1,

@@ -12,6 +12,7 @@ import { connect } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { once } from '@conclave/client/jobs';
 import { instance, updatePolicy } from '@conclave/config';
+import { createNamespace } from '@conclave/config/internal';
 import { conclave, conclaveScript, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { adminSocketPath } from '@conclave/server';
@@ -36,6 +37,8 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'login [ISSUER]': ['login githbu', /offers no sign-in/],
   'cluster set --extended-prefix': ['cluster set --extended-prefix confgi/', 'config/'],
 
+  'namespace inspect PREFIX': ['namespace inspect stagign/', 'staging/'],
+  'namespace delete PREFIX': ['namespace delete stagign/', 'staging/'],
   'role set NAME': ["role set reviewers 'cluster read'", 'reviewer'],
   'role set GRANT…': ["role set reader 'keys read confgi/'", 'config/'],
   'role delete NAME': ['role delete reveiwer', 'reviewer'],
@@ -84,6 +87,9 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'config rekey NAME': ['config rekey limtis --identity age.key', 'limits'],
   'config switch-off NAME': ['config switch-off limtis checkout', 'limits'],
   'config switch-off FLAG': ['config switch-off features chekcout', 'checkout'],
+  'config promote NAME': ['config promote limtis --source staging/', 'limits'],
+  'config promote --source': ['config promote features --source stagign/', 'staging/'],
+  'config promote --flag': ['config promote features --source staging/ --flag chekcout', 'checkout'],
   'config render NAME': ['config render limtis out --once', /not found/],
   'config policy --approval': [`${policy} --approval reveiwer`, 'reviewer'],
   'config policy --people': [`${policy} --approval reviewer --people gtihub`, 'github'],
@@ -115,7 +121,7 @@ const otherKinds = new Set(
 
 const exempt = [
   // These give something a name, or use one that need not exist yet.
-  /^(?:put|lock|elect|once|auth recover|config roles) |--(?:cluster|allow-host|instance|label)$/,
+  /^(?:put|lock|elect|once|auth recover|namespace create) |--(?:cluster|allow-host|instance|label)$/,
   // Only another party knows these. Its tests cover them.
   /^(?:issuer set --(?:issuer|audience|subject-claim|sign-in)|import-etcd .*|.* --sse-kms-key-id)$/,
   // The parser knows all values.
@@ -166,6 +172,8 @@ before(async () => {
     flags: { checkout: { state: 'ENABLED', variants: { a: 1 }, defaultVariant: 'a' } },
   });
   await updatePolicy(host, 'features', () => ({ schema: 'flagd' }), { initialText });
+  await createNamespace(host, 'staging/');
+  await host.put('staging/config/features', initialText);
   await application.lock('deploy', { ttlMs: 300_000 });
   await once(application, 'migrate', () => {});
   await admin.setAccessMode(host, 'enforce');

@@ -5,7 +5,7 @@ import { type Client, connect } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
-import { encryptSecret } from '@conclave/config/internal';
+import { createNamespace, encryptSecret } from '@conclave/config/internal';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { Credentials } from './frozen-release.ts';
@@ -26,6 +26,7 @@ export const lastingQueries: readonly string[] = [
   'token list',
   'issuer list',
   'quota list',
+  'namespace list',
   'config status limits',
 ];
 
@@ -33,6 +34,7 @@ export const lastingQueries: readonly string[] = [
 export const otherQueries: readonly string[] = [
   'audit list',
   'config history limits',
+  'config history banner --namespace logged/',
   'member list',
   'session list',
   'lease list',
@@ -109,7 +111,7 @@ export async function storeJobs(client: Client): Promise<void> {
   );
 }
 
-/** Stores keys, leases, sessions and locks under a prefix. The sessions stay open until the result is disposed. */
+/** Stores keys, leases, sessions and locks in a new namespace. The sessions stay open until the result is disposed. */
 export async function storeKeysAndLocks(member: LoneMember, token: string, prefix: string): Promise<AsyncDisposable> {
   await storeKeys(member, token, prefix);
   const [client, rival] = [await member.connect(token), await member.connect(token)];
@@ -145,10 +147,13 @@ export async function waitForNoSessions(member: LoneMember, token: string): Prom
 /** Closes its clients, because a default session would expire while a test reads the frozen data. */
 async function storeKeys(member: LoneMember, token: string, prefix: string): Promise<void> {
   await using client = await member.connect(token);
+  await createNamespace(client, prefix);
   await admin.setQuota(client, { prefix, keys: 100 });
+  await admin.setQuota(client, { prefix: `${prefix}key`, bytes: 1_000 });
   await admin.setRole(client, prefix.replace('/', ''), [`locks hold ${prefix}`]);
   const scoped = client.namespace(prefix);
   for (const value of ['first', 'second']) await scoped.put('key', value, { reason: 'because' });
+  for (const value of ['1', '2']) await scoped.put('config/banner', value);
   await scoped.put('deleted', '');
   await scoped.txn({ then: [{ delete: 'deleted' }, { put: 'größe', value: '☃' }] });
   await scoped.put('leased', '', { lease: await admin.grantLease(client, { ttlMs: 86_400_000 }) });

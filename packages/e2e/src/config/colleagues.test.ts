@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createToken } from '@conclave/client/admin';
 import { approveRelease, inspectConfig, type Policy, setConfigs, switchOffFlag, updatePolicy } from '@conclave/config';
-import { setNamespaceRoles } from '@conclave/config/internal';
+import { createNamespace } from '@conclave/config/internal';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -15,7 +15,7 @@ import { waitFor } from '@conclave/harness/processes/wait-for';
 const cwd = temporaryDirectory().path;
 const cluster = await SecureCluster.start();
 after(async () => cluster[Symbol.asyncDispose]());
-await setNamespaceRoles(cluster.admin, 'shop/');
+await createNamespace(cluster.admin, 'shop/');
 const tokenOf = async (name: string, role: string): Promise<string> =>
   (await createToken(cluster.admin, name, { roles: [role] })).token;
 const cy = (await cluster.connect(await tokenOf('cy', 'shop-editor'))).namespace('shop/');
@@ -54,6 +54,22 @@ test("applying an export leaves a colleague's proposal open", async () => {
   assert.equal((await inspectConfig(cy, 'waiting')).release?.state, 'proposed');
   assert.match(stdout, /^the release of waiting by cy stays open.*config rollback waiting --namespace shop\/$/m);
   assert.match(stdout, /no changes$/);
+});
+
+test("a revert fails until the release of anyone's earlier apply has ended", async () => {
+  await manage('reverted', '1');
+  await ann('export git');
+  const file = join(cwd, 'git/documents/reverted.json');
+  writeFileSync(file, '2');
+  await runConclave(['config', 'apply', 'git', '--namespace', 'shop/'], { cwd, env: cluster.environment });
+  writeFileSync(file, '1');
+  for (const flag of ['--dry-run', '--json'])
+    assert.match(
+      (await ann(`apply git ${flag}`, 1)).stderr,
+      /^reverted: .*config rollback reverted --namespace shop\/$/,
+    );
+  await ann('rollback reverted');
+  await ann('apply git');
 });
 
 test('an editor undoes the live value although a proposal waits or was rejected, and is told how', async () => {

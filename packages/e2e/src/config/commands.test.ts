@@ -14,6 +14,7 @@ import {
   updateConfig,
   updatePolicy,
 } from '@conclave/config';
+import { createNamespace } from '@conclave/config/internal';
 import { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -26,6 +27,7 @@ import { z } from 'zod';
 const cwd = temporaryDirectory().path;
 const cluster = await SecureCluster.start();
 after(async () => cluster[Symbol.asyncDispose]());
+await createNamespace(cluster.admin, 'shop/');
 const shop = cluster.admin.namespace('shop/');
 const environment = { ...cluster.environment, CONCLAVE_NAMESPACE: 'shop/', TMPDIR: cwd, VISUAL: undefined };
 const schema = { type: 'object', properties: { n: { type: 'number' } } };
@@ -198,7 +200,7 @@ test('a dry run needs only the grants to read the documents in the directory', a
     (prefix) => `keys read ${prefix}shop/config/planned`,
   );
   const { stdout } = await run('apply plan --dry-run', 0, await signIn('planner', ...grants));
-  assert.equal(stdout, 'propose planned\n  ~ /n  1 → 2\nwould change 1 document');
+  assert.equal(stdout, 'propose planned\n  ~ /n  1 → 2\nwould propose 1 document');
 });
 
 test('status escapes what instances report, and lists those that reject the stable value', async (context) => {

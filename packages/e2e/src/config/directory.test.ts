@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { perform } from '@conclave/client/internal';
 import { inspectConfig, instance, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
+import { createNamespace } from '@conclave/config/internal';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -31,6 +32,7 @@ async function run(line: string, code = 0, env: Record<string, string> = environ
 
 /** Applies the directory that has the name of its namespace. */
 async function apply(name: string, code = 0, flags = ''): Promise<CommandResult> {
+  await createNamespace(client, `${name}/`);
   return run(`apply ${name} --namespace ${name}/${flags}`, code);
 }
 
@@ -102,7 +104,7 @@ test('apply lists the problems of all files, and then writes nothing', async () 
     'policies/orphan.json': { rollout },
   });
   const before = await currentRevision();
-  const { stderr } = await apply('broken', 1);
+  const { stderr } = await run('apply broken --namespace broken/', 1);
   assert.match(
     stderr,
     /^syntax: .*syntax\.json is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*\norphan: /,
@@ -164,7 +166,7 @@ test('apply proposes once, follows its release on a second run, and respects ano
   values('1');
   await apply('team');
   values('2');
-  await apply('team');
+  assert.match((await apply('team')).stdout, /^proposed 2 documents$/m);
   assert.deepEqual((await inspectConfig(team, 'a')).release?.documents, ['team/config/a', 'team/config/b']);
   values('3');
   assert.match((await apply('team', 1)).stderr, /^a: another release is open/);
@@ -182,9 +184,9 @@ test('apply proposes once, follows its release on a second run, and respects ano
   writeFiles('team', { 'documents/a.json': '4' });
   await apply('team');
 
-  // Reverting one document leaves the release open.
+  // Reverting one document fails at once, although the other still follows the release.
   writeFiles('team', { 'documents/a.json': '1' });
-  assert.match((await apply('team')).stdout, /^the release of a by .* stays open/m);
+  assert.match((await apply('team', 1, ' --wait')).stderr, /^a: an earlier apply has proposed/);
   assert.equal((await inspectConfig(team, 'a')).release?.text, '4');
 });
 
@@ -202,14 +204,17 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   writeFiles('urgent', { 'documents/managed.json': '{"a":1,"b":1}' });
   const { stderr } = await apply('urgent', 1);
   assert.match(stderr, /^managed: it undoes .*\(forced: incident\).*\nplain: it undoes .*\(rollback: slow\)/);
-  assert.match((await apply('urgent', 0, ' --reapply --dry-run')).stdout, /would change 2 documents$/);
+  assert.match(
+    (await apply('urgent', 0, ' --reapply --dry-run')).stdout,
+    /would change 1 document and would propose 1 document$/,
+  );
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
   assert.match((await apply('urgent', 1)).stderr, /^managed: it undoes .*\(forced: incident\)/);
 });
 
 test('apply finds a forced change in the history of its policy, if that of the document has ended', async () => {
   writeFiles('brief', { 'documents/a.json': '1', 'policies/a.json': { rollout } });
-  // Without a slash, the documents of this namespace have no extended retention.
+  // This prefix is no namespace, so its documents have no extended retention.
   await run('apply brief --namespace brief:');
   await setConfigs(client.namespace('brief:'), [{ name: 'a', text: '0' }], { force: true, reason: 'incident' });
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });

@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
 import { listInstances } from '@conclave/config';
-import { setNamespaceRoles } from '@conclave/config/internal';
+import { createNamespace } from '@conclave/config/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { Child } from '@conclave/harness/processes/child';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
@@ -49,7 +49,7 @@ before(async () => {
   await once(site.listen(0, '127.0.0.1'), 'listening');
   origin = `http://127.0.0.1:${(site.address() as AddressInfo).port}`;
   cluster = await SecureCluster.start({ member: { allowOrigins: [origin] } });
-  await setNamespaceRoles(cluster.admin, namespace);
+  await createNamespace(cluster.admin, namespace);
   const enroll = async (role: string): Promise<typeof cluster.environment> => {
     const path = join(cluster.directory.path, `${role}.token`);
     writeFileSync(path, (await createToken(cluster.admin, role, { roles: [role] })).token, { mode: 0o600 });

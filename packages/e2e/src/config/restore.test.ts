@@ -3,6 +3,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';
+import { setQuota } from '@conclave/client/admin';
+import { listNamespaces } from '@conclave/client/internal';
 import {
   inspectRelease,
   instance,
@@ -11,6 +13,7 @@ import {
   setConfigs,
   updatePolicy,
 } from '@conclave/config';
+import { createNamespace } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -24,7 +27,7 @@ async function succeed(...args: readonly string[]): Promise<void> {
   assert.equal(code, 0, stderr);
 }
 
-test('a restore rolls back the release that was rolling, and keeps policies, instances and history', async () => {
+test('a restore ends a rolling release, and keeps policies, instances, namespaces and history', async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
   await using client = await cluster.connect();
   const rollout = { steps: ['100%'], bakeMs: 600_000, maxFailedPercent: 0 };
@@ -36,6 +39,8 @@ test('a restore rolls back the release that was rolling, and keeps policies, ins
       waitTimeoutMs,
       () => `the instance has ${String(config.value)}`,
     );
+  await createNamespace(client, 'shop/', { rolePrefix: 'store' });
+  await setQuota(client, { prefix: 'shop/', keys: 5 });
   const shop = client.namespace('shop/');
   for (const text of ['"good"', '"bad"']) await setConfigs(shop, [{ name: 'banner', text }], { reason: text });
   await setConfigs(client, [{ name: 'limits', text: '2' }]);
@@ -44,7 +49,7 @@ test('a restore rolls back the release that was rolling, and keeps policies, ins
   const [file, data] = [join(cluster.directory.path, 'backup'), cluster.directoryOf(1)];
   await succeed('snapshot', 'save', file, '--data', data);
   const { stdout } = await runConclave(['snapshot', 'inspect', file]);
-  assert.match(stdout, /^history +a restore keeps that of documents from revision 0,/m);
+  assert.match(stdout, /^history +a restore keeps that of documents and the audit trail,/m);
   const lost = await shop.put('config/banner', '"lost"');
   // Neither the controller nor the validator keeps a member from stopping.
   cluster.member(1).signal('SIGTERM');
@@ -64,6 +69,8 @@ test('a restore rolls back the release that was rolling, and keeps policies, ins
   await rollbackConfig(operator, 'limits');
   await shows(1);
 
+  const usage = { keys: 1, bytes: 'shop/config/banner"bad"'.length, maxKeys: 5, maxBytes: null, counting: false };
+  assert.deepEqual(await listNamespaces(operator), [{ prefix: 'shop/', rolePrefix: 'store', usage }]);
   const restored = operator.namespace('shop/');
   const reasons = (await listConfigHistory(restored, 'banner')).revisions.map(({ reason }) => reason);
   assert.deepEqual(reasons, ['"bad"', '"good"']);

@@ -1,9 +1,9 @@
-// `config roles` and `config policy --people`, with JWTs that the test signs itself.
+// `config policy --people`, with JWTs that the test signs itself.
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { after, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { createToken, listRoles, setIssuer } from '@conclave/client/admin';
+import { createToken, setIssuer, setRole } from '@conclave/client/admin';
 import { approveRelease, inspectConfig, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -11,6 +11,7 @@ import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 const cluster = await SecureCluster.start();
 after(async () => cluster[Symbol.asyncDispose]());
 const { admin } = cluster;
+await setRole(admin, 'reviewer', ['keys read *', 'keys write config/', 'keys write conclave/release/']);
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 
 async function config(line: string): ReturnType<typeof runConclave> {
@@ -34,20 +35,6 @@ async function approve(client: Client): Promise<unknown> {
   const { revisions } = await inspectConfig(client, 'limits');
   return approveRelease(client, 'limits', { ifRevision: revisions.release });
 }
-
-test('config roles can run twice, and never replaces the roles of another namespace', async () => {
-  for (const _ of [1, 2]) assert.match((await config('roles')).stdout, /^roles editor and reviewer set for config/);
-  const { stdout } = await config('roles --namespace a,b/ --json');
-  assert.deepEqual(JSON.parse(stdout), { app: 'a-b-app', editor: 'a-b-editor', reviewer: 'a-b-reviewer' });
-  const before = await listRoles(admin);
-  const { code, stderr } = await config('roles --namespace a/b/');
-  assert.deepEqual([code, await listRoles(admin)], [2, before]);
-  assert.match(stderr, /role a-b-\w+ exists with other grants: choose another role prefix/);
-  assert.match(
-    (await config('roles --namespace a/b/ --role-prefix ab')).stdout,
-    /^roles ab-app, ab-editor and ab-reviewer /,
-  );
-});
 
 test('a policy cannot have a setting that would have no effect, or too many authors', async () => {
   await admin.put('config/limits', '1');

@@ -273,7 +273,7 @@ test('the Jobs page names the missing grant of a namespace, instead of finding n
   await setRole(cluster.admin, 'shop-jobs', ['keys read shop/jobs/']);
   await using tab = await openTab((await createToken(cluster.admin, 'clerk', { roles: ['shop-jobs'] })).token);
   await visit(tab.page, 'jobs?show=once', 'import');
-  await visit(tab.page, 'jobs?show=once&namespace=bank/', 'keys read bank/jobs/');
+  await visit(tab.page, 'jobs?show=once&prefix=bank/', 'keys read bank/jobs/');
   assert.deepEqual(tab.problems, []);
 });
 
@@ -295,7 +295,7 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
   await updatePolicy(cluster.admin, 'absent', () => ({ schema: { type: 'number' } }));
   await using tab = await openTab(cluster.adminToken);
   const { page } = tab;
-  await visit(page, 'jobs?namespace=shpo/', 'No key starts with shpo/. Did you mean shop/?');
+  await visit(page, 'jobs?prefix=shpo/', 'No key starts with shpo/. Did you mean shop/?');
   await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
   await visit(
     page,

@@ -1,10 +1,10 @@
 // The life of a flag, on phones: staging, promotion, a proposal, a kill switch, an approval, a disaster and a rollback.
 import assert from 'node:assert/strict';
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { updatePolicy } from '@conclave/config';
-import { setNamespaceRoles } from '@conclave/config/internal';
+import { createNamespace } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
 import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -24,7 +24,7 @@ const users = Array.from({ length: 400 }, (_, i) => ({ targetingKey: `user-${i}`
 test('a flag is promoted, approved and rolled back after a restore, and a killed one stays off', options, async (t) => {
   await using team = await startTeam();
   const { cluster } = team;
-  await setNamespaceRoles(cluster.admin, 'staging/shop/');
+  await createNamespace(cluster.admin, 'staging/shop/');
   await updatePolicy(cluster.admin.namespace('staging/shop/'), 'flags', () => ({ schema: 'flagd' }), { initialText });
   await updatePolicy(team.owner, 'flags', () => ({ schema: 'flagd', approval: 'shop-reviewer' }), { initialText });
   await OpenFeature.setProviderAndWait(new ConclaveProvider(team.app, 'flags'));
@@ -123,10 +123,7 @@ async function promote(cluster: SecureCluster, token: string): Promise<void> {
   const path = (name: string): string => join(cluster.directory.path, name);
   writeFileSync(path('ann.token'), token, { mode: 0o600 });
   const env = { ...cluster.environment, CONCLAVE_TOKEN_FILE: path('ann.token') };
-  await succeed(['config', 'export', path('staging'), '--namespace', 'staging/shop/'], env);
-  await succeed(['config', 'export', path('prod'), '--namespace', 'shop/'], env);
-  copyFileSync(path('staging/documents/flags.json'), path('prod/documents/flags.json'));
-  const printed = await succeed(['config', 'apply', path('prod'), '--namespace', 'shop/'], env);
+  const printed = await succeed('config promote flags --source staging/shop/ --namespace shop/'.split(' '), env);
   assert.match(printed, /flag checkout created \(off for everyone\)/);
 }
 

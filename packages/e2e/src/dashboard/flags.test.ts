@@ -245,7 +245,10 @@ test('a policy can forbid the kill switch, and an open release is explained befo
   await checkAppearance(page, 'flags-open-release');
   await button('Rules: fast-search').click();
   await expectText(dialog(), 'A release by bo is open.');
-  assert.match(await dialog().innerText(), /^Rules of fast-search in shop\/config\/flags\s+A release by bo is open/);
+  assert.match(
+    await dialog().innerText(),
+    /^Rules of fast-search .*\s+In the namespace shop\/\s+A release by bo is open/,
+  );
   assert.equal(await button('Propose', dialog()).isDisabled(), true);
   await checkAppearance(page, 'flags-blocked');
   assert.deepEqual(team.problems.flat(), []);

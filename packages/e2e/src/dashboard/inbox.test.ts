@@ -1,7 +1,9 @@
 // The inbox and the navigation. The tests share one member and a tab for each person, and depend on running in order.
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
+import { setRole } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
 import { approveRelease, inspectRelease, instance, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { requires } from '@conclave/harness/processes/requires';
@@ -26,9 +28,11 @@ before(async () => {
   if (skip !== false) return;
   team = await startTeam();
   ({ app: shop, cluster } = team);
-  for (const name of ['limits', 'prices', 'taxes']) await manage(team.owner, name);
+  for (const name of ['limits', 'prices']) await manage(team.owner, name);
   alice = await team.join('alice', ['shop-editor'], '');
-  reviewer = await team.join('reviewer', ['shop-reviewer'], '');
+  const grants = ['', 'conclave/policy/', 'conclave/release/'].map((start) => `keys read,write ${start}config/logging`);
+  await setRole(cluster.admin, 'logging', grants);
+  reviewer = await team.join('reviewer', ['shop-reviewer', 'logging'], '');
 });
 
 after(async () => team?.[Symbol.asyncDispose]());
@@ -54,11 +58,9 @@ function navigationLink(page: Page, name: string): Locator {
 test('a proposal waits only for those who may approve all of it, and counts once', options, async () => {
   await expectText(reviewer.page, nothing);
   await checkAppearance(reviewer.page, 'inbox-empty');
-  await manage(cluster.admin, 'logging');
-  const across = ['shop/config/taxes', 'config/logging'];
-  const record = { state: 'proposed', documents: across, text: '2', author: 'root', reason: null };
-  const then = across.map((key) => ({ put: `conclave/release/${key}`, value: JSON.stringify(record) }));
-  await cluster.admin.txn({ then });
+  const partlyTheirs = ['logging', 'tracing'].map((name) => ({ name, text: '2' }));
+  for (const { name } of partlyTheirs) await manage(cluster.admin, name);
+  await setConfigs(cluster.admin, partlyTheirs);
   await manage(team.owner, 'banner');
   await setConfigs(reviewer.client, [{ name: 'banner', text: '2' }]);
   const changes = ['limits', 'prices'].map((name) => ({ name, text: '2' }));

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { setNamespaceRoles } from '@conclave/config/internal';
+import { createNamespace } from '@conclave/config/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
@@ -63,7 +63,7 @@ export async function startTeam(): Promise<Team> {
     return { token, client: (await cluster.connect(token)).namespace('shop/') };
   };
   try {
-    await setNamespaceRoles(cluster.admin, 'shop/');
+    await createNamespace(cluster.admin, 'shop/');
     return {
       cluster,
       owner: cluster.admin.namespace('shop/'),

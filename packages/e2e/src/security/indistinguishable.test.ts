@@ -27,6 +27,7 @@ async function startWorld(secret: { readonly name: string; readonly value: Uint8
   for (const put of [...secrets, ...padding.map((key) => write(key, { value: largest }))]) await admin.call(put);
   const prefixes = [{ prefix: bytes('quota/'), resource: 'bytes', limit: 0 }] as const;
   await admin.call({ type: 'quotaSet', prefixes, principals: [], cluster: [] });
+  await admin.call({ type: 'namespaceSet', prefix: bytes(`${secret.name}/`), rolePrefix: secret.name });
   const unchanged = { ageMs: null, revisions: null, bytes: null, extendedAgeMs: null, extendedChanges: null };
   await admin.call({ type: 'retentionSet', ...unchanged, extendedPrefixes: [bytes('mine/'), bytes(secret.name)] });
   const { client } = await cluster.user(grant('keys write'), grant('keys read', 'mine/'), grant('sessions revoke'));
@@ -58,6 +59,7 @@ const probes: Readonly<Record<string, ClientOperation>> = {
   'a lock': { type: 'lock', name: named('lock', 'a') },
   'an acquire': acquire('lock', 'a'),
   'the quotas': { type: 'quotas', principal: null },
+  'the namespaces': { type: 'namespaces' },
   'a put': write('drop/a'),
 };
 

@@ -190,6 +190,8 @@ const operations: Cases<ClientOperation> = {
   clusterLevel: [[adminOnly, () => ({ level: 1 })]],
   quotas: [[monitors, () => ({ principal: null })]],
   quotaSet: [[adminOnly, () => ({ prefixes: [], principals: [], cluster: [] })]],
+  namespaces: [[everyone, () => ({})]],
+  namespaceSet: [[adminOnly, () => ({ prefix: bytes('app/'), rolePrefix: null })]],
   rules: [[adminOnly, () => ({})]],
   rulesSet: [[adminOnly, () => ({ changes: [], ifIndex: null })]],
 };

@@ -75,7 +75,10 @@ export class IdentityProvider implements AsyncDisposable {
     await once(server.listen(0, '127.0.0.1').unref(), 'listening');
     const issuer = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const provider = new IdentityProvider(server, { issuer, ca: cluster.ca, redirectUris });
-    const setup = `conclave config roles
+    const setup = `for role in editor reviewer; do
+        conclave role set $role 'keys read,write config/' 'keys read,write conclave/release/config/' \\
+          'keys read conclave/policy/config/' 'keys read conclave/instances/config/'
+      done
       conclave issuer set acme --issuer ${provider.issuer} --keys-ca "$CONCLAVE_CA" --audience conclave \\
         --sign-in 'openid email groups offline_access' --subject-claim email \\
         --rule 'editor groups=developers' --rule 'reviewer groups=sre'`;

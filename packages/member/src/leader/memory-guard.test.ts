@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { encodeOperation, limits, type Operation, ProtocolError, unnumbered } from '@conclave/protocol';
+import { auditKey, encodeOperation, limits, type Operation, ProtocolError, unnumbered } from '@conclave/protocol';
 import { type ClusterSettings, startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { SecureMembers } from '../../testing/secure-members.ts';
@@ -285,7 +285,7 @@ test('upgrades that list held locks count as growth', async (context) => {
   await assert.rejects(greedy.call(upgrade, { session, sequence: 3 }), shareIsFull);
 });
 
-test('extended history gives way only if it is what fills the memory', async (context) => {
+test('extended history gives way only if its own owner fills the memory', async (context) => {
   const client = await setUpSecured(context);
   const churn = async (prefix: string): Promise<void> => {
     for (let index = 0; index < (2 * capacityBytes) / limits.maxKeyBytes; index++) {
@@ -296,8 +296,15 @@ test('extended history gives way only if it is what fills the memory', async (co
   const { revision } = (await client.call(put('config/app', 'old'))) as { readonly revision: number };
   await write(client, put('config/app', 'new'));
   const readOld = async () => client.call({ ...get('config/app'), revision } as Operation);
+  await write(client, { type: 'namespaceSet', prefix: bytes('shop/'), rolePrefix: 'shop' });
+  const countAuditRecords = async (): Promise<number> => {
+    const history = await client.call({ type: 'history', key: auditKey('settings'), before: null, limit: 0 });
+    return history.type === 'history' ? history.changes.length : 0;
+  };
   await churn('ordinary');
+  await churn('shop/config');
   await readOld();
+  assert.equal(await countAuditRecords(), 1);
   await churn('config/junk');
   await assert.rejects(readOld(), /COMPACTED/);
 });

@@ -21,7 +21,7 @@ const reserveShare = 0.1;
 const minReserveBytes = 131_072;
 /** The writes in flight may take this share of the free memory, and at least this share of the capacity. */
 const headroomShares = { ofFree: 1 / 4, min: 1 / 64 };
-/** Shorter history is compacted only if nothing else helps, because a compaction's audit record adds a revision. */
+/** Shorter history is compacted only if nothing else helps, because that frees little and can end watches. */
 const minHalvedRevisions = 100;
 
 /** The growing operations that add a record for their client instead of a key. */
@@ -97,16 +97,23 @@ export class MemoryGuard {
     const hasRejected = this.#hasRejected;
     this.#hasRejected = false;
     const freeBytes = this.#capacityBytes * historyShare - use.liveBytes - use.historyBytes;
-    const extended = memoryCounts.sweeper.extendedHistory;
-    // A lowered capacity means that something else fills the memory, so it must not cost anyone their rollbacks.
-    const extendedLimit = Math.min(...this.#configured.values()) * (historyShare - putShare);
-    if (freeBytes <= 0 && extended.bytes > extendedLimit)
-      return { type: 'compact', revision: extended.middle, keepExtended: false };
+    const trim = freeBytes <= 0 ? this.#planTrim() : null;
+    if (trim !== null) return trim;
     if (freeBytes <= 0 && revision - compacted > 1) return { type: 'compact', revision, keepExtended: true };
     if (use.historyBytes > freeBytes && revision - compacted >= minHalvedRevisions)
       return { type: 'compact', revision: Math.floor((compacted + revision) / 2), keepExtended: true };
     // Only a log entry evicts expired idempotency keys, and clients that are rejected add none.
     return isShort || hasRejected ? { type: 'retentionApply' } : null;
+  }
+
+  /** Halves the largest extended history if all together are too large. An owner within an equal share loses nothing. */
+  #planTrim(): Operation | null {
+    const histories = this.#context.machine.memoryCounts.sweeper.extendedHistories;
+    // A lowered capacity means that something else fills the memory, so it must not cost anyone their rollbacks.
+    const limitBytes = Math.min(...this.#configured.values()) * (historyShare - putShare);
+    if (histories.reduce((sum, { bytes }) => sum + bytes, 0) <= limitBytes) return null;
+    const { middle, owner } = histories.reduce((a, b) => (a.bytes >= b.bytes ? a : b));
+    return { type: 'historyTrim', owner, revision: middle };
   }
 
   #decide(use: MemoryUse, command: Command): string | null {

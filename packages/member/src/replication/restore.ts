@@ -132,8 +132,6 @@ export interface StateContents {
   readonly revision: number;
   /** The oldest revision that can be read. */
   readonly compacted: number;
-  /** The oldest revision at which documents can be read after a restore, or `null` if their history ends there. */
-  readonly documentsFrom: number | null;
   readonly incarnation: number;
   readonly level: number;
   readonly keys: number;
@@ -144,6 +142,6 @@ export interface StateContents {
 }
 
 export function contentsOf(machine: StateMachine): StateContents {
-  const { applied, compacted, counts, documentsFrom, incarnation, level, revision } = machine;
-  return { applied: applied.index, revision, compacted, documentsFrom, incarnation, level, ...counts };
+  const { applied, compacted, counts, incarnation, level, revision } = machine;
+  return { applied: applied.index, revision, compacted, incarnation, level, ...counts };
 }

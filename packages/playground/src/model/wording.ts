@@ -16,6 +16,7 @@ const operations: Partial<Record<Operation['type'], string>> = {
   memberSeed: 'list members',
   memberEnroll: 'enroll member',
   retentionApply: 'housekeeping',
+  historyTrim: 'housekeeping',
 };
 
 export function describeEntry({ data, kind }: Entry): string {

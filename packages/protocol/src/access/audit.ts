@@ -73,6 +73,10 @@ const describers: Describers = {
       ...cluster.map((change) => describeLimit('the cluster', change)),
     ],
   ],
+  namespaceSet: [
+    'settings',
+    ({ prefix, rolePrefix }) => [`${rolePrefix === null ? 'delete' : 'create'} namespace "${printable(prefix)}"`],
+  ],
   compact: ['settings', ({ revision }) => [`compact the history before revision ${revision}`]],
   lockRevoke: [
     'locks',

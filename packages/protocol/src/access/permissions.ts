@@ -1,4 +1,4 @@
-import { configKeys, isNamespace } from '../config-keys.ts';
+import { canBeNamespace, configKeys } from '../config-keys.ts';
 import { compareBytes, endOfPrefix, type KeyRange } from '../operations/keys.ts';
 import type { Grant, Permission, Role } from '../operations/rules.ts';
 
@@ -52,7 +52,7 @@ function withRecords(grant: Grant): Grant[] {
   const { permission, range } = grant;
   if (range === null || range.end === null) return [grant];
   const { end, key } = range;
-  if (compareBytes(end, endOfPrefix(key)) !== 0 || !isNamespace(String.fromCharCode(...key))) return [grant];
+  if (compareBytes(end, endOfPrefix(key)) !== 0 || !canBeNamespace(String.fromCharCode(...key))) return [grant];
   const records = (namespaceRecords[permission] ?? []).map((prefix) => {
     const start = Uint8Array.of(...Array.from(prefix, (letter) => letter.charCodeAt(0)), ...key);
     return { permission, range: { key: start, end: endOfPrefix(start) } };
@@ -119,18 +119,29 @@ export class Permissions {
     if (this.isAdmin) return true;
     const intervals = this.#intervals.get(permission);
     if (intervals === undefined) return false;
-    let low = 0;
-    let high = intervals.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (compareBytes(intervals[middle]!.key, key) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    if (low === 0) return false;
-    const interval = intervals[low - 1]!;
+    const interval = lastStarting(intervals, 'up to', key);
+    if (interval === null) return false;
     if (interval.end.length > 0 && compareBytes(key, interval.end) >= 0) return false;
     return end === null || reaches(interval, end);
   }
+
+  /** Returns whether the permission applies to anything from `key` up to the non-empty `end`. */
+  overlaps(permission: Permission, key: Uint8Array, end: Uint8Array): boolean {
+    const interval = lastStarting(this.intervals(permission), 'before', end);
+    return interval !== null && (interval.end.length === 0 || compareBytes(key, interval.end) < 0);
+  }
+}
+
+function lastStarting(intervals: readonly Interval[], where: 'before' | 'up to', key: Uint8Array): Interval | null {
+  let low = 0;
+  let high = intervals.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const order = compareBytes(intervals[middle]!.key, key);
+    if (order < 0 || (order === 0 && where === 'up to')) low = middle + 1;
+    else high = middle;
+  }
+  return low === 0 ? null : intervals[low - 1]!;
 }
 
 function reaches(interval: Interval, end: Uint8Array): boolean {

@@ -87,6 +87,9 @@ const operations: Table<ClientOperation> = {
   rulesSet: admin,
   quotas: clusterRead,
   quotaSet: admin,
+  // The member leaves out what the sender may not see.
+  namespaces: nothing,
+  namespaceSet: admin,
 };
 
 const messages: Table<ClientMessage> = {
@@ -197,7 +200,7 @@ function controlLease(sender: Requester, lease: LeaseId): Grant | null {
 
 type LockAction = 'read' | 'hold' | 'revoke';
 
-const lockPermissions: Readonly<Record<LockKind, Readonly<Record<LockAction, Permission>>>> = {
+export const lockPermissions: Readonly<Record<LockKind, Readonly<Record<LockAction, Permission>>>> = {
   lock: { read: 'locks read', hold: 'locks hold', revoke: 'locks revoke' },
   semaphore: { read: 'semaphores read', hold: 'semaphores hold', revoke: 'semaphores revoke' },
   election: { read: 'elections read', hold: 'elections hold', revoke: 'elections revoke' },

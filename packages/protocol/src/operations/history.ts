@@ -20,15 +20,18 @@ export const Retention = struct({
   /** Number of revisions to retain. */
   revisions: count,
   /**
-   * Total size of old versions. Each counts as its key and value plus 1 KiB. Extended history has a separate allowance
-   * of the same size.
+   * Total size of old versions. Each counts as its key and value plus 1 KiB. Each owner of extended history has a
+   * separate allowance of the same size.
    */
   bytes: integer(0),
-  /** Key prefixes with extended retention. It applies to reads, but not to watches. */
+  /**
+   * Key prefixes with extended retention, besides documents and audit records. They share one owner. Extended retention
+   * applies to reads, but not to watches.
+   */
   extendedPrefixes: prefixes,
-  /** Age limit for keys under `extendedPrefixes`. */
+  /** Age limit of extended history. */
   extendedAgeMs: retentionMs,
-  /** Number of changes to retain for all keys under `extendedPrefixes` together. */
+  /** Number of changes to retain for each owner of extended history. */
   extendedChanges: count,
 });
 
@@ -92,7 +95,7 @@ export const KeyChange = struct({
 export interface HistoryResult extends Infer<typeof HistoryResult> {}
 export const HistoryResult = variant('history', 40, {
   revision: Revision,
-  /** For a key, it lists only the extended prefixes that cover the key. */
+  /** For a key, `extendedPrefixes` has only the prefix that extends its history, even a built-in one. */
   retention: Retention,
   /** The oldest readable revision of the key, or of all keys if none was given. 0 if nothing is compacted. */
   oldest: Revision,

@@ -48,6 +48,13 @@ export const LockDelayEnd = variant('lockDelayEnd', 50, { session: LeaseId, sequ
 export interface RetentionApply extends Infer<typeof RetentionApply> {}
 export const RetentionApply = variant('retentionApply', 58, {});
 
+/** Internal. Frees memory by compacting the extended history of one owner before `revision`. */
+export interface HistoryTrim extends Infer<typeof HistoryTrim> {}
+export const HistoryTrim = variant('historyTrim', 59, {
+  owner: bytes(0, limits.maxNamespaceBytes),
+  revision: integer(1),
+});
+
 export interface SeedMember extends Infer<typeof SeedMember> {}
 export const SeedMember = struct({
   member: memberId,

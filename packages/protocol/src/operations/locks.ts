@@ -1,4 +1,5 @@
 // Locks, elections and semaphores. A granted request is called a hold.
+
 import {
   author,
   count,
@@ -13,9 +14,10 @@ import {
 } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, refine, struct, union, variant, variantBy } from '../schema/composites.ts';
-import { boolean, bytes, choice, integer } from '../schema/primitives.ts';
+import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { invalidField, SchemaViolation } from '../schema/violation.ts';
+import { maxProcessCharacters } from '../session-metadata.ts';
 
 const nameBytes = bytes(1, limits.maxLockNameBytes);
 const permits = integer(1, limits.maxPermits);
@@ -204,6 +206,7 @@ export const ProclaimResult = variant('proclaim', 10, {
 
 // Queries
 
+const process = nullable(string(4 * maxProcessCharacters));
 const claimMode = choice({ exclusive: 0, shared: 1, permits: 2 });
 
 export interface LockWaiter extends Infer<typeof LockWaiter> {}
@@ -218,6 +221,11 @@ export const LockWaiter = struct({
   priority,
   /** The principal that owns the session, or `null` if it has none. */
   owner: author,
+  /**
+   * The session's labels `host`, `pid` and `program`. `null` if it has none, or if it is another principal's and the
+   * sender may neither revoke the lock nor read sessions.
+   */
+  process,
 });
 
 export interface LockHolder extends Infer<typeof LockHolder> {}
@@ -234,6 +242,8 @@ export const LockHolder = struct({
   delayMs: nullable(delayMs),
   /** The principal that owns the session. `null` if it has none, or during a lock delay. */
   owner: author,
+  /** As in `LockWaiter`, and `null` during a lock delay. */
+  process,
 });
 
 /** Why a hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */

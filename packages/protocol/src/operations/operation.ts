@@ -9,6 +9,7 @@ import * as internal from './internal.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
+import * as namespaces from './namespaces.ts';
 import * as quotas from './quotas.ts';
 import { RulesSet } from './rule-changes.ts';
 import * as rules from './rules.ts';
@@ -42,6 +43,7 @@ const adminMutations = [
   cluster.ClusterLevel,
   RulesSet,
   quotas.QuotaSet,
+  namespaces.NamespaceSet,
 ];
 
 /** Tags 32 to 47. */
@@ -57,6 +59,7 @@ const queries = [
   cluster.MemberList,
   rules.RulesQuery,
   quotas.QuotasQuery,
+  namespaces.NamespaceList,
 ];
 
 /** Tags 48 to 63. Only members may propose these. */
@@ -67,6 +70,7 @@ const internalMutations = [
   internal.LeaseCheckpoint,
   internal.LockDelayEnd,
   internal.RetentionApply,
+  internal.HistoryTrim,
   internal.MemberSeed,
   internal.MemberEnroll,
   internal.MemberRepair,
@@ -109,6 +113,8 @@ const results = [
   rules.RulesResult,
   quotas.QuotaSetResult,
   quotas.QuotasResult,
+  namespaces.NamespaceSetResult,
+  namespaces.NamespaceListResult,
 ];
 
 /** A mutation that a client may send. */

@@ -83,7 +83,7 @@ export const ClusterQuotaValue = struct({ resource: ClusterResource, limit: amou
 /** `prefixes` and `principals` are sorted by name. */
 export interface QuotasResult extends Infer<typeof QuotasResult> {}
 export const QuotasResult = variant('quotas', 42, {
-  prefixes: list<PrefixUsage>(PrefixUsage, 2 * limits.maxPrefixQuotas),
+  prefixes: list<PrefixUsage>(PrefixUsage, 2 * (limits.maxPrefixQuotas + limits.maxNamespaces)),
   principals: list<PrincipalUsage>(PrincipalUsage, 4 * (limits.maxPrincipalQuotas + limits.reservedRules + 1)),
   cluster: list<ClusterQuotaValue>(ClusterQuotaValue, limits.maxQuotaChanges),
 });

@@ -162,6 +162,8 @@ export interface ConfigSettings {
   readonly isEnforced: boolean;
   /** Whether the documents hold feature flags, which editors switch off. */
   readonly hasFlags: boolean;
+  /** Whether the cluster also has two namespaces, one of which churns. */
+  readonly hasNeighbors: boolean;
   /** Mean duration of a validation. A slow one lets other writes outdate its verdict. */
   readonly meanValidationMs: number;
   /** Fraction of validations that hit the time limit, so that two attempts of one write can get different verdicts. */

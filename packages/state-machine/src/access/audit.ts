@@ -12,7 +12,7 @@ import {
 import type { ApplyContext } from '../apply-context.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { evaluateCompares } from '../keys/operations.ts';
-import { retainAuditRecords } from '../keys/retention.ts';
+import { activateRetention } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
 import type { State } from '../state.ts';
 
@@ -26,6 +26,8 @@ export function auditedAction(state: State, context: ApplyContext, operation: Op
   const { emergency, principal, review } = context;
   const { type } = operation;
   if (type === 'put') return null;
+  // The leader compacts when memory is short. Any writer could cause that often enough to push out older records.
+  if (type === 'compact' && operation.keepExtended && principal === null) return null;
   if (type === 'leaseRevoke' || type === 'sessionClose') {
     const lease = state.leases.get(type === 'leaseRevoke' ? operation.lease : operation.session);
     if (lease?.owner === principal) return null;
@@ -60,7 +62,7 @@ export function recordAction(state: State, context: ApplyContext, action: Audite
   context.action = { ...action, principal, reason, wallTimeMs };
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));
   const record: AuditRecord = { ...context.action, details };
-  retainAuditRecords(state);
+  activateRetention(state);
   const key = auditKey(action.subject);
   writeKey(state, context, key, state.keys.get(key), toAsciiJson(record), 0, false);
 }

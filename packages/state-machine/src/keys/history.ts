@@ -1,4 +1,5 @@
 // Reads past changes: by revision for watches, and by key for the `history` query.
+
 import {
   type HistoryQuery,
   type HistoryResult,
@@ -13,13 +14,14 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { overheadBytes } from '../bounds.ts';
-import { allUserKeys, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
+import { allUserKeys, fromLatin1, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
 import { eventBytes, keyEvent, wholeRevisionBytes } from './events.ts';
+import { findExtendedPrefix } from './extended-prefixes.ts';
 import { checkReadable } from './range.ts';
-import { describeRetention, matchPrefix, oldestReadable } from './retention.ts';
+import { describeRetention, oldestReadable } from './retention.ts';
 
 /** Versions that one step reads, possibly from disk. */
 const versionsPerStep = 16;
@@ -165,8 +167,8 @@ export function* queryHistoryInSteps(state: State, { before, key, limit }: Histo
 function retentionFor(state: State, key: Uint8Array | null): Retention {
   const retention = describeRetention(state);
   if (key === null) return retention;
-  const covers = (prefix: Uint8Array): boolean => matchPrefix(toLatin1(prefix), toLatin1(key)) !== null;
-  return { ...retention, extendedPrefixes: retention.extendedPrefixes.filter(covers) };
+  const prefix = findExtendedPrefix(state.retention.prefixes, toLatin1(key));
+  return { ...retention, extendedPrefixes: prefix === null ? [] : [fromLatin1(prefix.text)] };
 }
 
 /** Yields, newest first, the changes since `oldest` and the value that was current at `oldest`. */

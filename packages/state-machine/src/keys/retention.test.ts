@@ -9,6 +9,7 @@ import {
   compact,
   everything,
   lock,
+  namespace,
   one,
   put,
   range,
@@ -112,7 +113,7 @@ test('nothing is compacted before the first retention command, and the defaults 
   assert.equal(member.machine.compacted, 0);
   const { retention } = historyOf(member, null);
   const { extendedPrefixes, ...numbers } = retention;
-  assert.deepEqual(extendedPrefixes.map(text), ['conclave/policy/', 'conclave/release/', 'config/']);
+  assert.deepEqual(extendedPrefixes.map(text), []);
   assert.deepEqual(numbers, {
     ageMs: 86_400_000,
     revisions: 500_000,
@@ -184,10 +185,11 @@ test('a compaction with keepExtended spares extended history, even before the fi
   assert.deepEqual(readOld(), ['COMPACTED', 'COMPACTED']);
 });
 
-test('documents keep their history in every namespace, unlike their instances and the runs of jobs', () => {
+test('only the documents of the root and of namespaces keep their history', () => {
   const member = new MachineMember();
-  const documents = ['shop/config/a', 'prod/shop/config/a', 'myconfig/config/a'];
-  const others = ['shop/a', 'myconfig/a', 'conclave/instances/shop/config/a@live/1', 'shop/jobs/runs/config/1'];
+  for (const prefix of ['shop/', 'prod/shop/']) member.do(namespace(prefix));
+  const documents = ['config/a', 'shop/config/a', 'prod/shop/config/a'];
+  const others = ['shop/a', 'nodes/config/x', 'shop/cache/config/a', 'conclave/instances/shop/config/a@live/1'];
   for (const value of ['old', 'new']) member.do(txn([...documents, ...others].map((key) => put(key, value))));
   member.do(compact(3, true));
   member.checkpoint();
@@ -198,6 +200,25 @@ test('documents keep their history in every namespace, unlike their instances an
     member.machine.query(range(between(from, to), { revision: 2 })).type;
   assert.deepEqual([listAt('shop/config/', 'shop/config0'), listAt('shop/config/', 'shop0')], ['range', 'error']);
 });
+
+const ownedKeys = ['config/a', 'shop/config/a', 'bank/config/a', 'rates/a'];
+for (const churned of [...ownedKeys, 'shop/cache/config/a']) {
+  test(`churn of ${churned} shortens no other history, and not the audit trail`, () => {
+    const member = new MachineMember();
+    for (const prefix of ['shop/', 'bank/']) member.do(namespace(prefix));
+    member.do(rules({ revisions: 4, extendedChanges: 16, bytes: 32_000, extendedPrefixes: [bytes('rates/')] }));
+    for (const name of ['a', 'b'])
+      member.do({ type: 'rulesSet', ifIndex: null, changes: [{ type: 'roleSet', role: { name, grants: [] } }] });
+    const { revision } = member.do(txn(ownedKeys.map((key) => put(key, 'old'))));
+    member.do(txn(ownedKeys.map((key) => put(key, 'new'))));
+    for (let n = 0; n < 64; n++) for (const operation of [put(churned, `${n}`), apply]) member.do(operation);
+    member.checkpoint();
+    while (!member.machine.sweep(100).done);
+    for (const key of ownedKeys)
+      assert.equal(readAt(member, key, revision), key === churned ? 'COMPACTED' : 'old', key);
+    assert.equal(historyOf(member, '\u0000arules').changes.length, 2);
+  });
+}
 
 test('an old range of extended-retention keys is complete when only lock grants are left uncompacted', () => {
   const member = new MachineMember();
@@ -232,11 +253,15 @@ test('manual compaction sweeps an extended-retention key that was written at the
   assert.equal(member.store.versionCount, before);
 });
 
-const keys = ['a', 'b', 'l/a', 'l/b', 'm/a'];
+const keys = ['a', 'b', 'l/a', 'l/config/a', 'm/a', 'm/config/a', 'config/a'];
 const step = fc.oneof(
   { weight: 8, arbitrary: fc.record({ do: fc.constant('put' as const), key: fc.constantFrom(...keys) }) },
   { weight: 3, arbitrary: fc.record({ do: fc.constant('remove' as const), key: fc.constantFrom(...keys) }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('l/', 'm/', 'l/ m/', 'none') }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('l/', 'm/', 'l/ m/', 'l/config/a', 'm/ m/a', 'none') }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({ do: fc.constantFrom('create', 'delete', 'trim'), prefix: fc.constantFrom('l/', 'm/') }),
+  },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('compact' as const), keepExtended: fc.boolean() }) },
   { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('checkpoint', 'sweep', 'restart') }) },
 );
@@ -258,8 +283,11 @@ test('historical reads are correct on members that sweep and restart at differen
         if (what.do === 'put') run(put(what.key, `${i}`));
         else if (what.do === 'remove') run(remove(one(what.key)));
         else if (what.do === 'compact') run(compact(Math.max(1, idle.machine.revision - 3), what.keepExtended));
+        else if (what.do === 'create') run(namespace(what.prefix));
+        else if (what.do === 'delete') run(namespace(what.prefix, null));
+        else if (what.do === 'trim') run({ type: 'historyTrim', owner: bytes(what.prefix), revision: i + 1 });
         else if (what.do === 'checkpoint') busy.checkpoint();
-        else if (what.do === 'sweep') busy.machine.sweep(4);
+        else if (what.do === 'sweep') busy.machine.sweep(i % 2 === 0 ? 4 : 100);
         else if (what.do === 'restart') {
           const from = busy.restart();
           for (const operation of log.slice(from)) busy.do(operation);

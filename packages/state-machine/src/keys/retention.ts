@@ -1,9 +1,8 @@
 // Automatic compaction. A log entry applies the rules using only replicated state, so all members compact the same
-// history and a new leader continues where the old one stopped. Keys under configured prefixes have extended retention,
-// with separate limits.
+// history and a new leader continues where the old one stopped. Some prefixes have extended retention, and each
+// of their owners has its own budget.
 
 import {
-  configKeys,
   initialRevision,
   type Retention,
   type RetentionApplyResult,
@@ -16,16 +15,26 @@ import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.
 import type { Counters } from '../counters.ts';
 import { latin1, list, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { partitionPoint } from '../mvcc/binary-search.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
+import {
+  type ExtendedPrefixes,
+  findExtendedPrefix,
+  floorOfSpan,
+  floorsOfOwners,
+  raiseFloors,
+  reassignPrefixes,
+} from './extended-prefixes.ts';
 
-/** A key prefix with extended retention. */
-export interface ExtendedPrefix {
-  /** The prefix as a Latin-1 string. */
-  readonly text: string;
-  /** The compacted revision when the prefix was added. Earlier versions may already have been swept. */
-  readonly from: Revision;
+/** The extended history that one owner has used. */
+interface Budget {
+  readonly owner: string;
+  samples: readonly RevisionSample[];
+  /** Running totals. */
+  changes: number;
+  bytes: number;
 }
 
 /** The revisions that a restore has skipped. The old cluster may have used them for writes that the backup lacks. */
@@ -56,15 +65,12 @@ export class RetentionRecord implements StoredRecord {
   bytes = 1_073_741_824;
   extendedAgeMs: number = 90 * dayMs;
   extendedChanges = 50_000;
-  prefixes: readonly ExtendedPrefix[] = [];
+  /** The prefixes that an operator has added, sorted. */
+  configured: readonly string[] = [];
+  prefixes: ExtendedPrefixes = [];
   samples: readonly RevisionSample[] = [];
-  extendedSamples: readonly RevisionSample[] = [];
-  /** Number of changes to extended-retention keys since activation. */
-  counted = 0;
-  /** The part of `Counters.historyBytes` that belongs to extended-retention keys. */
-  countedBytes = 0;
-  /** The compacted revision for extended-retention keys. */
-  extendedFrom: Revision = 0;
+  /** One for each owner of `prefixes`, sorted by owner. */
+  budgets: readonly Budget[] = [];
   /** At most one for each incarnation. */
   gaps: readonly Gap[] = [];
 }
@@ -74,6 +80,7 @@ interface RetentionState {
   readonly retention: RetentionRecord;
   readonly counters: Counters;
   readonly keys: VersionStore;
+  readonly prefixQuotas: { readonly namespaces: readonly { readonly prefix: string }[] };
   readonly tracker: ChangeTracker;
 }
 
@@ -88,34 +95,14 @@ export const retentionTable: Table<RetentionState> = defineTable({
     bytes: uint,
     extendedAgeMs: uint,
     extendedChanges: uint,
-    prefixes: list(struct({ text: latin1, from: uint })),
+    configured: list(latin1),
+    prefixes: list(struct({ text: latin1, owner: latin1, from: uint })),
     samples: sampleList,
-    extendedSamples: sampleList,
-    counted: uint,
-    countedBytes: uint,
-    extendedFrom: uint,
+    budgets: list(struct({ owner: latin1, samples: sampleList, changes: uint, bytes: uint })),
     gaps: list(struct({ after: uint, before: uint })),
   }),
   load: ({ retention }, row) => Object.assign(retention, row, { isActive: true }),
 });
-
-/** By default, the documents of `client.config`, their policies and their releases have extended retention. */
-const defaultExtendedPrefixes = [configKeys.policy, configKeys.release, configKeys.document];
-
-const auditPrefix = '\u0000a';
-const namespacedDocument = `/${configKeys.document}`;
-const jobRuns = 'jobs/runs/';
-
-/**
- * Gives audit records extended retention from now on, whatever prefixes are configured. Otherwise ordinary writes would
- * push them out of the history within minutes.
- */
-export function retainAuditRecords(state: RetentionState): void {
-  const { counters, retention } = state;
-  if (retention.prefixes.some(({ text }) => text === auditPrefix)) return;
-  activateRetention(state);
-  retention.prefixes = [{ text: auditPrefix, from: counters.compacted }, ...retention.prefixes];
-}
 
 /** Counts a new version toward the retention limits. `replaced` is the put that it turns into history, if any. */
 export function countChange(
@@ -130,9 +117,12 @@ export function countChange(
     bytes = (keys.isPut(version) ? 1 : 2) * (versionOverheadBytes + key.length) + keys.valueBytes(replaced);
     counters.historyBytes = wrap(counters.historyBytes + bytes);
   }
-  if (!hasExtendedRetention(retention, key)) return;
-  retention.counted += 1;
-  retention.countedBytes = wrap(retention.countedBytes + bytes);
+  const prefix = findExtendedPrefix(retention.prefixes, key);
+  if (prefix === null) return;
+  const { budgets } = retention;
+  const budget = budgets[partitionPoint(0, budgets.length, (index) => budgets[index]!.owner < prefix.owner)]!;
+  budget.changes += 1;
+  budget.bytes = wrap(budget.bytes + bytes);
   tracker.markDirty(retention);
 }
 
@@ -141,11 +131,8 @@ function wrap(byteTotal: number): number {
 }
 
 export function describeRetention({ retention }: RetentionState): Retention {
-  const { ageMs, bytes, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
-  const prefixTexts = retention.isActive
-    ? prefixes.map(({ text }) => text).filter((text) => text !== auditPrefix)
-    : defaultExtendedPrefixes;
-  return { ageMs, revisions, bytes, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
+  const { ageMs, bytes, configured, extendedAgeMs, extendedChanges, revisions } = retention;
+  return { ageMs, revisions, bytes, extendedPrefixes: configured.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
 export function retentionSet(state: RetentionState, operation: RetentionSet): RetentionSetResult {
@@ -158,8 +145,8 @@ export function retentionSet(state: RetentionState, operation: RetentionSet): Re
   retention.extendedAgeMs = operation.extendedAgeMs ?? retention.extendedAgeMs;
   retention.extendedChanges = operation.extendedChanges ?? retention.extendedChanges;
   if (operation.extendedPrefixes !== null) {
-    const kept = retention.prefixes.map(({ text }) => text).filter((text) => text === auditPrefix);
-    setPrefixes(state, new Set([...kept, ...operation.extendedPrefixes.map(toLatin1)]));
+    retention.configured = [...new Set(operation.extendedPrefixes.map(toLatin1))].toSorted();
+    assignHistory(state);
   }
   return { type: 'retentionSet', changed: JSON.stringify(describeRetention(state)) !== before };
 }
@@ -167,86 +154,74 @@ export function retentionSet(state: RetentionState, operation: RetentionSet): Re
 export function retentionApply(state: RetentionState): RetentionApplyResult {
   activateRetention(state);
   const { counters, retention } = state;
-  const { all, extended } = planRetention(state, counters.clusterTimeMs);
-  if (all !== null) {
-    retention.samples = all.samples;
-    counters.compacted = all.floor;
+  const ordinary = planOrdinary(state, counters.clusterTimeMs);
+  if (ordinary !== null) {
+    retention.samples = ordinary.samples;
+    counters.compacted = ordinary.floor;
   }
-  if (extended !== null) {
-    retention.extendedSamples = extended.samples;
-    retention.extendedFrom = extended.floor;
-  }
+  const extended = planExtended(state, counters.clusterTimeMs);
+  for (const budget of retention.budgets) budget.samples = extended.get(budget.owner)?.samples ?? budget.samples;
+  compactExtended(state, (owner) => extended.get(owner)?.floor ?? 0);
   return { type: 'retentionApply', oldest: counters.compacted };
 }
 
 /** Returns whether `retentionApply` would change anything at this cluster time. */
 export function isRetentionDue(state: RetentionState, clusterTimeMs: number): boolean {
-  const { all, extended } = planRetention(state, Math.max(clusterTimeMs, state.counters.clusterTimeMs));
-  return all !== null || extended !== null;
+  const atMs = Math.max(clusterTimeMs, state.counters.clusterTimeMs);
+  return planOrdinary(state, atMs) !== null || planExtended(state, atMs).size > 0;
 }
 
-function planRetention(
-  { counters: { compacted, historyBytes, revision }, retention }: RetentionState,
-  atMs: number,
-): Record<'all' | 'extended', WindowProgress | null> {
-  const { ageMs, bytes, extendedAgeMs, extendedChanges, extendedFrom, extendedSamples, samples, revisions } = retention;
+function planOrdinary({ counters, retention }: RetentionState, atMs: number): WindowProgress | null {
+  const { compacted, historyBytes, revision } = counters;
+  const { ageMs, bytes, revisions, samples } = retention;
   const now: RevisionSample = { atMs, revision, changes: revision, bytes: historyBytes };
-  const extendedNow: RevisionSample = { atMs, revision, changes: retention.counted, bytes: retention.countedBytes };
-  const extendedWindow = { ageMs: extendedAgeMs, changes: extendedChanges, bytes };
   // The revision limit needs no samples, because the floor follows by subtraction.
   const exceedsLimit = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / samplesPerWindow);
   const floor = exceedsLimit ? revision - revisions : compacted;
-  const progress = advanceWindow(samples, now, { ageMs, changes: 0, bytes }, floor);
-  return {
-    all: progress ?? (exceedsLimit ? { samples, floor } : null),
-    extended: advanceWindow(extendedSamples, extendedNow, extendedWindow, extendedFrom),
-  };
+  return advanceWindow(samples, now, { ageMs, changes: 0, bytes }, floor) ?? (exceedsLimit ? { samples, floor } : null);
 }
 
-export function activateRetention({ counters, tracker, retention }: RetentionState): void {
+/** Returns the progress of each owner that makes any. */
+function planExtended({ counters, retention }: RetentionState, atMs: number): ReadonlyMap<string, WindowProgress> {
+  const window = { ageMs: retention.extendedAgeMs, changes: retention.extendedChanges, bytes: retention.bytes };
+  const floors = floorsOfOwners(retention.prefixes);
+  const plans = new Map<string, WindowProgress>();
+  for (const { bytes, changes, owner, samples } of retention.budgets) {
+    const now: RevisionSample = { atMs, revision: counters.revision, changes, bytes };
+    const progress = advanceWindow(samples, now, window, floors.get(owner)!);
+    if (progress !== null) plans.set(owner, progress);
+  }
+  return plans;
+}
+
+/** Compacts each owner's extended history before `floorOf(owner)`. Returns whether that changed anything. */
+export function compactExtended({ retention, tracker }: RetentionState, floorOf: (owner: string) => Revision): boolean {
+  const prefixes = raiseFloors(retention.prefixes, floorOf);
+  if (prefixes === retention.prefixes) return false;
+  retention.prefixes = prefixes;
   tracker.markDirty(retention);
-  if (retention.isActive) return;
+  return true;
+}
+
+export function activateRetention(state: RetentionState): void {
+  if (state.retention.isActive) state.tracker.markDirty(state.retention);
+  else assignHistory(state);
+}
+
+/** Updates the extended prefixes and their budgets after the namespaces or the configured prefixes have changed. */
+export function assignHistory({ counters, prefixQuotas, retention, tracker }: RetentionState): void {
+  const namespaces = prefixQuotas.namespaces.map(({ prefix }) => prefix);
+  retention.prefixes = reassignPrefixes(retention.prefixes, namespaces, retention.configured, counters.compacted);
+  const existing = new Map(retention.budgets.map((budget) => [budget.owner, budget]));
+  const owners = [...floorsOfOwners(retention.prefixes).keys()].toSorted();
+  retention.budgets = owners.map((owner) => existing.get(owner) ?? { owner, samples: [], changes: 0, bytes: 0 });
   retention.isActive = true;
-  retention.extendedFrom = counters.compacted;
-  retention.prefixes = defaultExtendedPrefixes.map((text) => ({ text, from: counters.compacted }));
-}
-
-function setPrefixes({ counters, retention }: RetentionState, names: ReadonlySet<string>): void {
-  const existing = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
-  retention.prefixes = [...names].toSorted().map((text) => existing.get(text) ?? { text, from: counters.compacted });
-}
-
-export function hasExtendedRetention({ prefixes }: Pick<RetentionRecord, 'prefixes'>, key: string): boolean {
-  return prefixes.some(({ text }) => matchPrefix(text, key) !== null);
-}
-
-/**
- * Returns the start of `key` that gives it the extended retention of `prefix`, or `null`. `config/` applies after any
- * slash too. Instances and the runs of jobs can have it in their keys, and would push documents out of the history.
- */
-export function matchPrefix(prefix: string, key: string): string | null {
-  if (key.startsWith(prefix)) return prefix;
-  const offset = prefix === configKeys.document ? key.indexOf(namespacedDocument) : -1;
-  if (offset === -1) return null;
-  const start = key.slice(0, offset + namespacedDocument.length);
-  return start.startsWith(configKeys.instances) || start.includes(jobRuns) ? null : start;
+  tracker.markDirty(retention);
 }
 
 /** Returns the oldest revision at which all keys in the span can be read. */
-export function oldestReadable({ counters: { compacted }, retention }: RetentionState, { high, low }: Span): Revision {
-  let oldest = compacted;
-  for (const { from, text } of retention.prefixes) {
-    const start = matchPrefix(text, low);
-    if (start !== null && high <= prefixEnd(start)) oldest = Math.min(oldest, Math.max(from, retention.extendedFrom));
-  }
-  return oldest;
-}
-
-/** Returns the oldest revision at which documents can be read, or `null` if they have no extended retention. */
-export function documentsFrom(state: RetentionState): Revision | null {
-  const { document } = configKeys;
-  if (state.retention.isActive && !hasExtendedRetention(state.retention, document)) return null;
-  return oldestReadable(state, { low: document, high: prefixEnd(document) });
+export function oldestReadable({ counters, retention }: RetentionState, span: Span): Revision {
+  return floorOfSpan(retention.prefixes, span, counters.compacted);
 }
 
 /**
@@ -256,7 +231,7 @@ export function documentsFrom(state: RetentionState): Revision | null {
 export function retainAcrossRestore(state: RetentionState, backupRevision: Revision): void {
   activateRetention(state);
   const { counters, retention } = state;
-  const earlier = retention.gaps.filter(({ before }) => before > retention.extendedFrom);
+  const earlier = retention.gaps.filter(({ before }) => retention.prefixes.some(({ from }) => before > from));
   retention.gaps = [...earlier, { after: backupRevision, before: counters.revision }];
   retention.samples = [];
   counters.compacted = counters.revision;

@@ -1,11 +1,12 @@
 import type { Revision } from '@conclave/protocol';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { itemBytes } from '../item-bytes.ts';
 import { slotsPerBlock } from '../mvcc/block-format.ts';
 import type { BlockStore } from '../mvcc/block-store.ts';
 import { RevisionTimeline } from '../mvcc/timeline.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
-import { type ExtendedPrefix, hasExtendedRetention, type RetentionRecord } from './retention.ts';
+import { type ExtendedPrefixes, findExtendedPrefix, floorsOfOwners } from './extended-prefixes.ts';
 
 export interface Sweep {
   /** Work added to the next checkpoint, in versions. A rewritten block counts as a full block of versions. */
@@ -14,8 +15,9 @@ export interface Sweep {
   readonly done: boolean;
 }
 
-/** The history that only its extended retention keeps. */
+/** The history of one owner that only its extended retention keeps. */
 export interface ExtendedHistory {
+  readonly owner: Uint8Array;
   /** An estimate of its memory. */
   readonly bytes: number;
   /** Compacting at this revision removes the older half of its changes. */
@@ -25,9 +27,13 @@ export interface ExtendedHistory {
 /** The history that clients can still read. Floors only rise, so sweeping to an outdated horizon is safe. */
 interface Horizon {
   readonly floor: Revision;
-  /** The floor for keys under `prefixes`. At most `floor`. */
-  readonly extendedFloor: Revision;
-  readonly prefixes: readonly ExtendedPrefix[];
+  readonly prefixes: ExtendedPrefixes;
+}
+
+/** One owner's versions that have left the store's timeline. */
+interface Deferred {
+  readonly versions: RevisionTimeline;
+  bytes: number;
 }
 
 /**
@@ -37,28 +43,28 @@ interface Horizon {
 export class Sweeper {
   readonly #keys: VersionStore;
   readonly #blocks: BlockStore;
-  /** Versions of extended-retention keys that have left the store's timeline. */
-  readonly #extended: RevisionTimeline;
-  #extendedBytes = 0;
+  /** By owner. */
+  #deferred = new Map<string, Deferred>();
   /** The horizon of the current or last pass. */
-  #horizon: Horizon = { floor: 0, extendedFloor: 0, prefixes: [] };
+  #horizon: Horizon = { floor: 0, prefixes: [] };
   #pass: Iterator<number, void> | null = null;
 
   constructor(keys: VersionStore, blocks: BlockStore) {
     this.#keys = keys;
     this.#blocks = blocks;
-    this.#extended = new RevisionTimeline((version) => keys.revision(version));
   }
 
-  get extendedHistory(): ExtendedHistory {
-    const { end, start } = this.#extended;
-    const middle = start === end ? 0 : this.#keys.revision(this.#extended.at(Math.floor((start + end) / 2))) + 1;
-    return { bytes: this.#extendedBytes, middle: Math.min(middle, this.#horizon.floor) };
+  get extendedHistories(): ExtendedHistory[] {
+    return [...this.#deferred].map(([owner, { bytes, versions }]) => {
+      const { end, start } = versions;
+      const middle = start === end ? 0 : this.#keys.revision(versions.at(Math.floor((start + end) / 2))) + 1;
+      return { owner: fromLatin1(owner), bytes, middle };
+    });
   }
 
   /** Continues sweeping until about `maxVersions` have been visited or removed. */
-  sweep(floor: Revision, { extendedFrom, prefixes }: RetentionRecord, maxVersions: number): Sweep {
-    const horizon = { floor, extendedFloor: Math.min(floor, extendedFrom), prefixes };
+  sweep(floor: Revision, prefixes: ExtendedPrefixes, maxVersions: number): Sweep {
+    const horizon = { floor, prefixes };
     let removed = 0;
     for (let visited = 0; visited < maxVersions && removed < maxVersions; visited++) {
       if (this.#pass === null && isSameHorizon(horizon, this.#horizon)) return { removed, done: true };
@@ -72,41 +78,59 @@ export class Sweeper {
 
   /** Yields the number of removed versions after each step. Each key's versions are removed oldest first. */
   *#sweepTo(horizon: Horizon): Generator<number, void> {
-    const { extendedFloor, floor, prefixes } = horizon;
+    const { floor, prefixes } = horizon;
     const { timeline } = this.#keys;
-    const extended = this.#extended;
-    const hasNewPrefixes = prefixes !== this.#horizon.prefixes;
+    const hasNewOwners = !hasSameOwners(prefixes, this.#horizon.prefixes);
     this.#horizon = horizon;
-    // A key may have lost its extended retention, so each deferred version goes through the queue once.
-    const recheckEnd = hasNewPrefixes ? extended.end : extended.start;
-    while (extended.start < recheckEnd) yield this.#expireOrDefer(this.#takeDeferred());
+    if (hasNewOwners) yield* this.#reassign();
 
     const compactedEnd = timeline.find(floor);
     while (timeline.start < compactedEnd) yield this.#expireOrDefer(timeline.shift());
 
-    const expiredEnd = extended.find(extendedFloor);
-    while (extended.start < expiredEnd) yield this.#expire(this.#takeDeferred());
-
     // Versions exactly at a floor stay in their queue, but the versions before them can no longer be read.
-    for (const version of extended.versionsOf(extendedFloor)) yield this.#removePrevious(version);
+    const floors = floorsOfOwners(prefixes);
+    for (const [owner, deferred] of this.#deferred) {
+      const { versions } = deferred;
+      const expiredEnd = versions.find(floors.get(owner)!);
+      while (versions.start < expiredEnd) yield this.#expire(this.#take(deferred));
+      for (const version of versions.versionsOf(floors.get(owner)!)) yield this.#removePrevious(version);
+    }
     for (const version of timeline.versionsOf(floor)) {
-      const keepsHistory = extendedFloor < floor && this.#isExtended(version);
-      yield keepsHistory ? 0 : this.#removePrevious(version);
+      const owner = this.#ownerOf(version);
+      yield owner !== null && floors.get(owner)! < floor ? 0 : this.#removePrevious(version);
     }
 
     for (const _ of this.#blocks.rewriteSparseBlocks()) yield slotsPerBlock;
   }
 
+  /** Passes each deferred version to its new owner, if any. Merging the old queues keeps the new ones in order. */
+  *#reassign(): Generator<number, void> {
+    const queues = [...this.#deferred.values()].map(({ versions }) => versions).filter(({ end, start }) => start < end);
+    this.#deferred = new Map();
+    const firstRevision = (queue: RevisionTimeline): Revision => this.#keys.revision(queue.at(queue.start));
+    while (queues.length > 0) {
+      const oldest = queues.reduce((a, b) => (firstRevision(a) <= firstRevision(b) ? a : b));
+      yield this.#expireOrDefer(oldest.shift());
+      if (oldest.start === oldest.end) queues.splice(queues.indexOf(oldest), 1);
+    }
+  }
+
   #expireOrDefer(version: Version): number {
-    if (!this.#isExtended(version)) return this.#expire(version);
-    this.#extended.push(version);
-    this.#extendedBytes += this.#bytesFreedBy(version);
+    const owner = this.#ownerOf(version);
+    if (owner === null) return this.#expire(version);
+    let deferred = this.#deferred.get(owner);
+    if (deferred === undefined) {
+      deferred = { versions: new RevisionTimeline((item) => this.#keys.revision(item)), bytes: 0 };
+      this.#deferred.set(owner, deferred);
+    }
+    deferred.versions.push(version);
+    deferred.bytes += this.#bytesFreedBy(version);
     return 0;
   }
 
-  #takeDeferred(): Version {
-    const version = this.#extended.shift();
-    this.#extendedBytes -= this.#bytesFreedBy(version);
+  #take(deferred: Deferred): Version {
+    const version = deferred.versions.shift();
+    deferred.bytes -= this.#bytesFreedBy(version);
     return version;
   }
 
@@ -132,11 +156,15 @@ export class Sweeper {
     return 1;
   }
 
-  #isExtended(version: Version): boolean {
-    return hasExtendedRetention(this.#horizon, this.#keys.key(version));
+  #ownerOf(version: Version): string | null {
+    return findExtendedPrefix(this.#horizon.prefixes, this.#keys.key(version))?.owner ?? null;
   }
 }
 
 function isSameHorizon(a: Horizon, b: Horizon): boolean {
-  return a.floor === b.floor && a.extendedFloor === b.extendedFloor && a.prefixes === b.prefixes;
+  return a.floor === b.floor && a.prefixes === b.prefixes;
+}
+
+function hasSameOwners(a: ExtendedPrefixes, b: ExtendedPrefixes): boolean {
+  return a.length === b.length && a.every(({ owner, text }, i) => b[i]!.text === text && b[i]!.owner === owner);
 }

@@ -98,9 +98,11 @@ export class WritePlan {
     if (this.#writes === null) return;
     let overdrafts = 0;
     if (isEmergencyWrite(emergency, operation)) {
-      // Any writer can use up the first overdraft, and any editor of releases the second.
+      // Any writer can use up the first overdraft, and any editor of releases the second. The controller's third goes
+      // to proposals that claim to be rollbacks. No proposal can reach the fourth.
       const putsRecord = this.#writes.some(({ key, keys }) => keys >= 0 && isRecord(key));
-      overdrafts = isHostAdmin(principal) ? 3 : putsRecord ? 2 : 1;
+      if (isHostAdmin(principal) && emergency !== 'kill-switch') overdrafts = 3;
+      else overdrafts = isUndoOrKillSwitch(this.#writes) ? 4 : putsRecord ? 2 : 1;
     }
     this.#state.prefixQuotas.check(this.#writes, overdrafts);
   }
@@ -170,4 +172,11 @@ export function checkLeaseCapacity(lease: Lease, addedChanges: number, addedEven
 
 function isRecord(key: string): boolean {
   return key.startsWith(configKeys.release) || key.startsWith(configKeys.policy);
+}
+
+/** Both put each document together with its release, which the review refuses for a proposal. */
+function isUndoOrKillSwitch(writes: readonly KeyGrowth[]): boolean {
+  const puts = new Set(writes.filter(({ keys }) => keys >= 0).map(({ key }) => key));
+  const documents = [...puts].filter((key) => !key.startsWith(configKeys.release));
+  return documents.length > 0 && documents.every((key) => puts.has(configKeys.release + key));
 }

@@ -1,4 +1,5 @@
 import {
+  decodeMetadata,
   electionKey,
   type Fence,
   type Flow,
@@ -7,6 +8,8 @@ import {
   type LockClaim,
   type LockKind,
   type LockName,
+  maxProcessCharacters,
+  processName,
 } from '@conclave/protocol';
 import { electionWeight, lockWeight, maxElectionValueBytes, overheadBytes } from '../bounds.ts';
 import type { StoredRecord } from '../checkpoint/table.ts';
@@ -128,6 +131,14 @@ export interface Requester {
   readonly flow: Flow;
   readonly owner: string | null;
   readonly session: SessionLocks & { readonly metadata: string };
+}
+
+/** Returns the name of the process that a session says it belongs to, or `null`. */
+export function processOf({ session }: Requester): string | null {
+  const name = processName(decodeMetadata(fromLatin1(session.metadata)));
+  return name === null || name.length <= maxProcessCharacters
+    ? name
+    : Array.from(name).slice(0, maxProcessCharacters).join('');
 }
 
 /** The waiting and granted lock requests of one session. */

@@ -18,7 +18,7 @@ import {
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import { byGrantOrder, inGrantOrder, kindPrefixes, type Lock, type LockRequest, lockKey } from './lock.ts';
+import { byGrantOrder, inGrantOrder, kindPrefixes, type Lock, type LockRequest, lockKey, processOf } from './lock.ts';
 
 export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
   const key = lockKey(name);
@@ -115,7 +115,8 @@ function describeClaim(
   { claims, owner, sequence, session, sinceWallMs }: LockRequest,
 ): Omit<LockWaiter, 'priority'> {
   const { count, mode } = claims.find((claim) => claim.lock === lock)!;
-  return { session: owner, sequence, mode, count, sinceWallMs, owner: session?.owner ?? null };
+  const process = session === null ? null : processOf(session);
+  return { session: owner, sequence, mode, count, sinceWallMs, owner: session?.owner ?? null, process };
 }
 
 function describeHolder(lock: Lock, request: LockRequest): LockHolder {

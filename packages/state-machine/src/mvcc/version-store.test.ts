@@ -259,7 +259,7 @@ test('keys that come and go reuse their rows', () => {
   for (let i = 0; i < 2_000; i++) {
     append(`key/${i}`, 'put');
     const deletion = append(`key/${i}`, 'delete');
-    sweeper.sweep(keys.revision(deletion), retention, 100);
+    sweeper.sweep(keys.revision(deletion), retention.prefixes, 100);
     assert.ok(deletion <= 3 && keys.size === 1, `row ${deletion}, ${keys.size} keys`);
   }
 });

@@ -48,7 +48,7 @@ function validate({ prefixQuotas, principalQuotas, rules }: State, context: Appl
   const prefixes = operation.prefixes.filter(({ limit }) => limit !== null).map(({ prefix }) => prefix);
   const reserved = prefixes.find(isReservedKey);
   if (reserved !== undefined) throw invalid(`a prefix must not begin with 0x00, got "${printable(reserved)}"`);
-  const { size } = new Set([...prefixQuotas.prefixes, ...prefixes.map(toLatin1)]);
+  const size = new Set([...prefixQuotas.prefixes, ...prefixes.map(toLatin1)]).size - prefixQuotas.namespaces.length;
   if (size > limits.maxPrefixQuotas) throw limitExceeded(`${size} prefixes would have quotas`, limits.maxPrefixQuotas);
 
   const principals = operation.principals.filter(({ limit }) => limit !== null).map(({ principal }) => principal);

@@ -1,9 +1,10 @@
-// Quotas on key prefixes. Counting a million existing keys at once would stall the log, so a new quota counts
-// them over several entries. Its cursor is replicated, so all members reject the same writes in the meantime.
+// Quotas on key prefixes. A namespace is such a record too, even without limits. Counting a million existing keys at
+// once would stall the log, so a new quota counts them over several entries. Its cursor is replicated, so all members
+// reject the same writes in the meantime.
 
 import {
+  canBeNamespace,
   configKeys,
-  isNamespace,
   type PrefixLimit,
   type PrefixResource,
   type PrefixUsage,
@@ -13,7 +14,7 @@ import {
 import { emergencyOverdraft } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
+import { latin1, list, nullable, struct, text, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
@@ -51,12 +52,18 @@ class PrefixQuota {
   baseline: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
   /** Where counting continues, or `null` once all keys are counted. */
   cursor: string | null;
+  /** The start of the names of a namespace's roles, or `null` if the prefix is no namespace. */
+  rolePrefix: string | null = null;
 
   constructor(prefix: string) {
     this.prefix = prefix;
-    const prefixes = isNamespace(prefix) ? [prefix, configKeys.instances + prefix].toSorted() : [prefix];
+    const prefixes = canBeNamespace(prefix) ? [prefix, configKeys.instances + prefix].toSorted() : [prefix];
     this.spans = prefixes.map((low) => (low === '' ? allUserKeys : { low, high: prefixEnd(low) }));
     this.cursor = this.spans[0]!.low;
+  }
+
+  get hasLimits(): boolean {
+    return this.limits.keys !== null || this.limits.bytes !== null;
   }
 
   covers(key: string): boolean {
@@ -75,6 +82,8 @@ class PrefixQuota {
   }
 }
 
+type Namespace = PrefixQuota & { readonly rolePrefix: string };
+
 /** The limits and usage of all prefixes. They are one record, stored on first use. */
 export class PrefixQuotas implements StoredRecord {
   readonly table = 'prefixQuotas';
@@ -82,6 +91,8 @@ export class PrefixQuotas implements StoredRecord {
   readonly #store: VersionStore;
   readonly #tracker: ChangeTracker;
   #quotas: readonly PrefixQuota[] = [];
+  /** The quotas that have a cursor. */
+  #uncounted: readonly PrefixQuota[] = [];
   /** The quotas that cover the keys from each bound of a span up to the next. One delete can have 200,000 keys. */
   readonly #byBound: SortedMap<string, readonly PrefixQuota[]> = sortedMap();
 
@@ -97,6 +108,7 @@ export class PrefixQuotas implements StoredRecord {
 
   set quotas(quotas: readonly PrefixQuota[]) {
     this.#quotas = quotas;
+    this.#uncounted = quotas.filter(({ cursor }) => cursor !== null);
     this.#byBound.clear();
     for (const bound of quotas.flatMap(({ spans }) => spans.flatMap(({ high, low }) => [low, high]))) {
       const covering = quotas.filter((quota) => quota.covers(bound));
@@ -113,11 +125,32 @@ export class PrefixQuotas implements StoredRecord {
   }
 
   get isCounting(): boolean {
-    return this.quotas.some(({ cursor }) => cursor !== null);
+    return this.#uncounted.length > 0;
   }
 
   get prefixes(): string[] {
     return this.quotas.map(({ prefix }) => prefix);
+  }
+
+  get namespaces(): readonly Namespace[] {
+    return this.quotas.filter((quota): quota is Namespace => quota.rolePrefix !== null);
+  }
+
+  /** Makes the prefix a namespace. It keeps any limits that it has. */
+  addNamespace(prefix: string, rolePrefix: string): void {
+    const quota = this.quotas.find((other) => other.prefix === prefix) ?? new PrefixQuota(prefix);
+    quota.rolePrefix = rolePrefix;
+    this.#replace([...new Set([...this.quotas, quota])]);
+  }
+
+  /** Removes a namespace together with its limits. */
+  removeNamespace(prefix: string): void {
+    this.#replace(this.quotas.filter((quota) => quota.prefix !== prefix));
+  }
+
+  #replace(quotas: readonly PrefixQuota[]): void {
+    this.quotas = quotas.toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1));
+    this.#tracker.markDirty(this);
   }
 
   /** Returns whether a limit changed. A prefix that still has a limit afterward does not need to be recounted. */
@@ -132,9 +165,7 @@ export class PrefixQuotas implements StoredRecord {
       quota.baseline[resource] = quota.used[resource];
       quota.limits[resource] = limit;
     }
-    const kept = [...quotas.values()].filter(({ limits }) => limits.keys !== null || limits.bytes !== null);
-    this.quotas = kept.toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1));
-    if (changed) this.#tracker.markDirty(this);
+    if (changed) this.#replace([...quotas.values()].filter((quota) => quota.hasLimits || quota.rolePrefix !== null));
     return changed;
   }
 
@@ -142,7 +173,7 @@ export class PrefixQuotas implements StoredRecord {
   count(maxKeys: number): void {
     const store = this.#store;
     let left = maxKeys;
-    for (const quota of this.quotas) {
+    for (const quota of this.#uncounted) {
       if (quota.cursor === null || left === 0) continue;
       const { cursor } = quota;
       const visit = (version: Version): boolean => {
@@ -161,6 +192,7 @@ export class PrefixQuotas implements StoredRecord {
       quota.baseline = { ...quota.used };
       this.#tracker.markDirty(this);
     }
+    this.#uncounted = this.#uncounted.filter(({ cursor }) => cursor !== null);
   }
 
   /**
@@ -193,7 +225,8 @@ export class PrefixQuotas implements StoredRecord {
   }
 
   describe(): PrefixUsage[] {
-    return this.quotas.flatMap(({ cursor, limits, prefix, used }) =>
+    const limited = this.quotas.filter(({ hasLimits }) => hasLimits);
+    return limited.flatMap(({ cursor, limits, prefix, used }) =>
       resources.map((resource) => ({
         prefix: fromLatin1(prefix),
         resource,
@@ -219,6 +252,7 @@ const quotaFields = struct({
   used: struct({ keys: uint, bytes: uint }),
   baseline: struct({ keys: uint, bytes: uint }),
   limits: struct({ keys: nullable(uint), bytes: nullable(uint) }),
+  rolePrefix: nullable(text),
 });
 
 export const prefixQuotasTable: Table<{ readonly prefixQuotas: PrefixQuotas }> = defineTable({

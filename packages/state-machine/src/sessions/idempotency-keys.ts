@@ -86,6 +86,7 @@ const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']
   'retentionSet',
   'rulesSet',
   'quotaSet',
+  'namespaceSet',
 ]);
 
 /** The idempotency records, with their expiry order and per-client quotas. */

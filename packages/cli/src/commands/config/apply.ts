@@ -1,17 +1,25 @@
 import { unwrap } from '@conclave/client/internal';
-import { type DocumentChange, inspectRelease, type ReleaseStatus, setConfigs } from '@conclave/config';
-import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
+import { type DocumentChange, inspectRelease, type ReleaseStatus } from '@conclave/config';
+import { applyConfigs, isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
 import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
 import { exitCode, NegativeResult } from '../../exit.ts';
-import { formatCount, printJson, printLine } from '../../output.ts';
+import { formatCount, printError, printJson, printLine } from '../../output.ts';
 import { jsonDifference, printChanges, printDifferences } from './differences.ts';
 import { type Folder, fileOf } from './directory.ts';
-import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocuments } from './document.ts';
+import {
+  type DocumentFlags,
+  documentFlags,
+  formatCommand,
+  mayRead,
+  warnOfShortHistory,
+  withDocuments,
+} from './document.ts';
 import { documentsPrefix } from './listing.ts';
 import type { Action, Change, Plan } from './plan.ts';
 import { followRelease, jsonRelease, printNextSteps, printRelease } from './release-status.ts';
+import { reapply } from './values.ts';
 
 const headings: Readonly<Record<Exclude<Action, 'keep'>, string>> = {
   create: 'create',
@@ -27,8 +35,8 @@ export const apply: Command = command({
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
     'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
     'values. It deletes nothing, and is safe to run again after an interruption.',
-    'It never ends an open release: use `config rollback` for that. It refuses a file that would undo a rollback, a',
-    'forced change or a kill switch.',
+    'It refuses a file that would undo a rollback, a forced change or a kill switch. It never ends an open release,',
+    'but exits with 1 if an earlier `apply` has proposed a value that the file no longer has, as after a revert.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
   arguments: ['DIR'],
@@ -38,7 +46,7 @@ export const apply: Command = command({
       ...toggle('wait for the end of the releases, and exit with 1 if one is rolled back'),
       conflicts: ['dryRun'],
     },
-    reapply: toggle('apply values even if that undoes a rollback, a forced change or a kill switch'),
+    reapply,
     reason,
     ...documentFlags,
   },
@@ -46,15 +54,25 @@ export const apply: Command = command({
     const { makePlan } = await import('./plan.ts');
     return withDocuments(flags, async (connection) => {
       const { changes, names } = await makePlan(connection, directory, flags.reapply);
+      if (changes[0] !== undefined) await warnOfShortHistory(flags, connection, changes[0].name);
       const missing = await findMissing(flags, connection, directory, names);
       if (!flags.json) printPlan(flags, changes, missing);
       const proposals = flags.dryRun ? [] : await carryOut(connection, changes);
-      const count = changes.filter(({ value }) => value?.action !== 'follow' && value?.action !== 'keep').length;
-      const summary = `${flags.dryRun ? 'would change' : 'changed'} ${formatCount(count, 'document')}`;
-      if (!flags.json) printLine(count === 0 ? 'no changes' : summary);
-      const releases = await showReleases(flags, connection, proposals);
+      if (!flags.json) printLine(summarize(changes, flags.dryRun));
+      const reverted = changes.filter(({ stored, value }) => value?.action === 'keep' && stored.release?.applied);
+      for (const { name } of reverted) {
+        const problem = 'an earlier apply has proposed a value that the file does not have, and that release goes on';
+        printError(`${name}: ${problem}. To stop it: ${formatCommand(flags, 'rollback', name)}`);
+      }
+      // Waiting would delay the failure until the reverted value is live.
+      const releases = await showReleases(
+        { ...flags, wait: flags.wait && reverted.length === 0 },
+        connection,
+        proposals,
+      );
       if (flags.json) printJson({ changes: changes.map(jsonChange), missing, releases: releases.map(jsonRelease) });
-      return releases.some(({ release }) => release.state === 'rolled-back') ? exitCode.negative : exitCode.ok;
+      const hasFailed = reverted.length > 0 || releases.some(({ release }) => release.state === 'rolled-back');
+      return hasFailed ? exitCode.negative : exitCode.ok;
     });
   },
 });
@@ -80,7 +98,7 @@ async function carryOut({ client, write }: WriteConnection, changes: readonly Ch
     if (!(await unwrap(client).root.txn(request, write)).ok) throw outdated(name);
   }
   if (last.length === 0) return proposals;
-  const result = await setConfigs(client, last, write);
+  const result = await applyConfigs(client, last, write);
   if (!result.ok) throw outdated('a document');
   return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
 }
@@ -142,6 +160,17 @@ function printPlan(flags: DocumentFlags, changes: readonly Change[], missing: re
     }
   }
   for (const path of missing) printLine(`only in the cluster, where it stays: ${path}`);
+}
+
+function summarize(changes: readonly Change[], isDryRun: boolean): string {
+  const actions = changes
+    .map(({ value }) => value?.action)
+    .filter((action) => action !== 'follow' && action !== 'keep');
+  const proposed = actions.filter((action) => action === 'propose').length;
+  const phrases = Object.entries({ change: actions.length - proposed, propose: proposed })
+    .filter(([, count]) => count > 0)
+    .map(([verb, count]) => `${isDryRun ? `would ${verb}` : `${verb}d`} ${formatCount(count, 'document')}`);
+  return phrases.join(' and ') || 'no changes';
 }
 
 function jsonChange({ name, policy, value }: Change): object {

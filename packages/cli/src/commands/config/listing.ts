@@ -9,34 +9,52 @@ import type { Connection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
 import { formatCount, report, warnOnce } from '../../output.ts';
+import { listScopes, type Scope, tabulate } from '../../scopes.ts';
 import { checkNamespace } from '../../unknown-names.ts';
 import { checkNames, type Folder, fileOf, namesIn } from './directory.ts';
 import { documentFlags, mayRead, withDocuments } from './document.ts';
 
 export const list: Command = command({
   summary: 'List the documents with the settings of their policies and the states of their releases.',
-  json: '{documents:[{name,revision,policy,release}]}, where policy has the names of the settings',
+  details: ['Without --namespace, it covers the root and every namespace that you may see.'],
+  json: '{documents:[{namespace,name,revision,policy,release}]}, where policy has the names of the settings',
   flags: documentFlags,
   async run(flags) {
-    const prefix = documentsPrefix(flags);
-    const records = [policyKey(prefix), releaseKey(prefix)];
-    const [stored, policies, releases] = await withDocuments(flags, async (connection) => {
+    const documents = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
-      const selectors = records.map((record) => ({ prefix: record }));
-      const isAllowed = await mayRead(connection, selectors);
-      if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
-      return readByName(connection, prefix, ...(isAllowed ? records : []));
+      const lists: Listed[][] = [];
+      for (const scope of await listScopes(flags, connection, 'keys read', [configKeys.document]))
+        lists.push(await listDocuments(scope));
+      return lists.flat();
     });
-    const documents = [...new Set([...stored.keys(), ...(policies?.keys() ?? [])])].toSorted().map((name) => ({
-      name,
-      revision: stored.get(name)?.modRevision ?? null,
-      policy: Object.keys(policies?.get(name)?.json() ?? {}),
-      release: (releases?.get(name)?.json() as Release | undefined)?.state ?? null,
-    }));
-    const rows = documents.map((row) => [row.name, row.revision, row.policy.join() || null, row.release]);
-    report(flags, { documents }, [['NAME', 'REVISION', 'POLICY', 'RELEASE'], ...rows]);
+    const toRow = ({ name, policy, release, revision }: Listed) => [name, revision, policy.join() || null, release];
+    report(flags, { documents }, tabulate(flags, documents, toRow, ['NAME', 'REVISION', 'POLICY', 'RELEASE']));
   },
 });
+
+interface Listed {
+  readonly namespace: string;
+  readonly name: string;
+  readonly revision: number | null;
+  readonly policy: readonly string[];
+  readonly release: Release['state'] | null;
+}
+
+async function listDocuments(scope: Scope): Promise<Listed[]> {
+  const prefix = documentsPrefix(scope);
+  const records = [policyKey(prefix), releaseKey(prefix)];
+  const selectors = records.map((record) => ({ prefix: record }));
+  const isAllowed = await mayRead(scope, selectors);
+  if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
+  const [stored, policies, releases] = await readByName(scope, prefix, ...(isAllowed ? records : []));
+  return [...new Set([...stored.keys(), ...(policies?.keys() ?? [])])].toSorted().map((name) => ({
+    namespace: scope.namespace,
+    name,
+    revision: stored.get(name)?.modRevision ?? null,
+    policy: Object.keys(policies?.get(name)?.json() ?? {}),
+    release: (releases?.get(name)?.json() as Release | undefined)?.state ?? null,
+  }));
+}
 
 export const exportDocuments: Command = command({
   summary: 'Write all documents and policies of the namespace to a directory.',

@@ -15,7 +15,7 @@ export const rollback: Command = command({
     'If that is a release, this withdraws or undoes it, at once and in all of its documents. Otherwise it acts like',
     '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a',
     'forced change. A flag stays off after its kill switch, even with --to.',
-    'If --to has the value before the release that is live, that release is undone at once, and an open one ends.',
+    '--to ends an open release. If it has the value before the release that is live, that one is undone at once.',
   ],
   json: [
     '{name,revision,changed,proposed,documents,restored,keptOff,ended,previous}',

@@ -8,10 +8,21 @@ import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
 import { formatError, jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
 import { printChanges } from './differences.ts';
-import { type DocumentFlags, documentFlags, formatCommand, notFound, parseJson, withDocument } from './document.ts';
+import {
+  type DocumentFlags,
+  documentFlags,
+  formatCommand,
+  notFound,
+  parseJson,
+  withCurrentDocument,
+  withDocument,
+} from './document.ts';
 import { printNextSteps } from './release-status.ts';
 
 export const force: Flag<boolean> = toggle('skip approval and rollout, and roll back any open release');
+export const reapply: Flag<boolean> = toggle(
+  'apply values even if that undoes a rollback, a forced change or a kill switch',
+);
 
 export const get: Command = command({
   summary: 'Print the document.',
@@ -19,7 +30,9 @@ export const get: Command = command({
   arguments: ['NAME'],
   flags: documentFlags,
   async run(flags, name) {
-    const entry = await withDocument(flags, name, async ({ call, client }) => client.get(documentKey(name), call));
+    const entry = await withCurrentDocument(flags, name, async ({ call, client }) =>
+      client.get(documentKey(name), call),
+    );
     if (entry === null) throw notFound(flags, name);
     const { modRevision: revision, value, version } = entry;
     if (flags.json) printJson({ name, revision, version, ...jsonValue(value) });

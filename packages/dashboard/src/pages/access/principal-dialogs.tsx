@@ -11,11 +11,11 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
 import { user } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
+import { ChangeDialog, TargetDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow } from '../../cluster/polling.ts';
 import { Field, Segments, TextField } from '../../design/controls.tsx';
-import { Dialog, SecretDialog } from '../../design/dialog.tsx';
+import { SecretDialog } from '../../design/dialog.tsx';
 import { Callout } from '../../design/feedback.tsx';
 
 export type Token = AccessRules['tokens'][number];
@@ -44,6 +44,7 @@ export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialo
   if (action === 'Edit roles') {
     return (
       <ChangeDialog
+        target={null}
         title={`Edit the roles of ${name}`}
         action="Save"
         onClose={onClose}
@@ -56,6 +57,7 @@ export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialo
   const [perform, consequence] = confirmations[action];
   return (
     <ChangeDialog
+      target={null}
       title={`${action} ${name}?`}
       action={action}
       danger={action !== 'Unblock'}
@@ -71,6 +73,7 @@ export function RevokeToken({ onClose, token }: { readonly token: Token; readonl
   const { id, principal } = token;
   return (
     <ChangeDialog
+      target={null}
       title={`Revoke token ${id} of ${principal}?`}
       action="Revoke"
       danger
@@ -109,7 +112,8 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
     refreshNow();
   };
   return (
-    <Dialog
+    <TargetDialog
+      target={null}
       title="New token"
       action="Create token"
       disabled={existing === undefined && roles.length === 0}
@@ -136,7 +140,7 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
         <Segments label="Expires after" options={lifetimes} value={hours} onChange={setHours} />
       </Field>
       <TextField label="Note" hint="Optional. Where the token is used." value={note} onInput={setNote} />
-    </Dialog>
+    </TargetDialog>
   );
 }
 

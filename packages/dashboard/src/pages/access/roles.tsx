@@ -65,6 +65,7 @@ function RoleRow({ role, rules }: { readonly role: Role; readonly rules: AccessR
       {action === 'edit' ? <RoleEditor existing={role} rules={rules} onClose={close} /> : null}
       {action === 'delete' ? (
         <ChangeDialog
+          target={null}
           title={`Delete role ${name}?`}
           action="Delete"
           danger
@@ -99,6 +100,7 @@ function RoleEditor({ existing, onClose, rules }: RoleEditorProps): JSX.Element 
   };
   return (
     <ChangeDialog
+      target={null}
       title={existing === null ? 'New role' : `Edit role ${name}`}
       action="Save"
       onClose={onClose}

@@ -1,11 +1,12 @@
 import { type AddedMember, addMember, promoteMember, removeMember, transferLeadership } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { TargetDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow } from '../../cluster/polling.ts';
 import type { MemberStatus } from '../../cluster/status.ts';
 import { Field, ReasonField, Segments, TextField, toReasonOption } from '../../design/controls.tsx';
-import { Dialog, SecretDialog } from '../../design/dialog.tsx';
+import { SecretDialog } from '../../design/dialog.tsx';
 import { notify } from '../../design/feedback.tsx';
 
 export type MemberAction = 'lead' | 'promote' | 'remove';
@@ -27,9 +28,15 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
       refreshNow();
     };
     return (
-      <Dialog title={`Make ${name} the leader?`} action="Transfer leadership" onClose={onClose} onSubmit={transfer}>
+      <TargetDialog
+        target={null}
+        title={`Make ${name} the leader?`}
+        action="Transfer leadership"
+        onClose={onClose}
+        onSubmit={transfer}
+      >
         <p>Writes are queued briefly during the transfer.</p>
-      </Dialog>
+      </TargetDialog>
     );
   }
   const setRole = async (): Promise<void> => {
@@ -39,14 +46,21 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
   };
   if (action === 'promote') {
     return (
-      <Dialog title={`Promote ${name} to voter?`} action="Promote" onClose={onClose} onSubmit={setRole}>
+      <TargetDialog
+        target={null}
+        title={`Promote ${name} to voter?`}
+        action="Promote"
+        onClose={onClose}
+        onSubmit={setRole}
+      >
         <p>It becomes a voter once it has caught up. Adding a voter can increase the quorum size.</p>
         <ReasonField value={reason} onInput={setReason} />
-      </Dialog>
+      </TargetDialog>
     );
   }
   return (
-    <Dialog
+    <TargetDialog
+      target={null}
       title={`Permanently remove ${name}?`}
       action="Remove member"
       danger
@@ -57,7 +71,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
       <p>This cannot be undone. To replace this member, first add the new one and wait until it is a voter.</p>
       <ReasonField value={reason} onInput={setReason} />
       <TextField label={`Type ${name} to confirm`} value={typed} onInput={setTyped} />
-    </Dialog>
+    </TargetDialog>
   );
 }
 
@@ -76,7 +90,14 @@ export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.El
     refreshNow();
   };
   return (
-    <Dialog title="Add a member" action="Create join token" onClose={onClose} onDone={() => {}} onSubmit={add}>
+    <TargetDialog
+      target={null}
+      title="Add a member"
+      action="Create join token"
+      onClose={onClose}
+      onDone={() => {}}
+      onSubmit={add}
+    >
       <p>Enter the addresses of the new member. The next step shows the command that starts it.</p>
       <TextField
         label="Client URL"
@@ -95,7 +116,7 @@ export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.El
           onChange={setRole}
         />
       </Field>
-    </Dialog>
+    </TargetDialog>
   );
 }
 

@@ -7,7 +7,7 @@ import { SearchBox } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
-import { hrefTo, route } from '../../router.ts';
+import { chosenNamespace, hrefTo, route } from '../../router.ts';
 import { documentAt } from './document.ts';
 import { DocumentDetail } from './document-detail.tsx';
 import { documentLister, type LatestChange } from './listing.ts';
@@ -54,7 +54,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
           ))}
         </ul>
       ) : isDone ? (
-        <NoneFound title="No documents found" seesAll={may.value.readPrefix('')}>
+        <NoneFound title="No documents found" seesAll={may.value.readPrefix(chosenNamespace.value)}>
           Create one with “New document” or <code>conclave config set</code>.
         </NoneFound>
       ) : (

@@ -1,5 +1,5 @@
-import type { Policy, Release } from '@conclave/config';
-import { describeApprover, isOpen } from '@conclave/config/internal';
+import type { Policy } from '@conclave/config';
+import { describeApprover, isOpen, type ReleaseRecord } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
@@ -19,6 +19,7 @@ import { RejectingInstances } from './instances.tsx';
 import { PolicyNames } from './policy-names.tsx';
 import { LatestRelease } from './release.tsx';
 import { SecretFields } from './secret-fields.tsx';
+import { ShortHistory } from './short-history.tsx';
 
 const sections = { value: 'Value', release: 'Release', policy: 'Policy', history: 'History' } as const;
 
@@ -29,7 +30,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
   const [value, policyRecord, releaseRecord] = [useEntry(key), useEntry(document.policy), useEntry(document.release)];
   const entry = value?.entry ?? null;
   const policy = (policyRecord?.entry?.json() as Policy | undefined) ?? null;
-  const release = (releaseRecord?.entry?.json() ?? null) as Release | null;
+  const release = (releaseRecord?.entry?.json() ?? null) as ReleaseRecord | null;
   const isReleased = release?.state === 'completed' && releaseRecord?.entry?.modRevision === entry?.modRevision;
   const { show = '' } = route.value.query;
   const section = Object.hasOwn(sections, show) ? (show as Section) : 'value';
@@ -96,6 +97,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           <PolicyNames document={document} policy={policy} isVerbose={section === 'policy'} />
         ) : null}
         {may.value.readPrefix(document.instances) ? <RejectingInstances document={document} /> : null}
+        {section === 'value' || section === 'history' ? <ShortHistory document={document} /> : null}
         {content()}
       </div>
     </section>

@@ -4,8 +4,10 @@ import type { Release } from '@conclave/config';
 import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
+import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
-import { findNamespaces } from '../keys/queries.ts';
+import { findPlainPrefixes } from '../keys/queries.ts';
 import { type Document, documentAt } from './document.ts';
 
 /** The latest change to a document or its release. */
@@ -23,7 +25,7 @@ export function documentLister(): (signal: AbortSignal) => AsyncGenerator<Latest
   let folders: readonly string[] | undefined;
   let known = new Map<string, LatestChange>();
   return async function* listDocuments(signal) {
-    folders ??= await findNamespaces(configKeys.document, signal);
+    folders ??= await findPlainPrefixes(configKeys.document, signal);
     const revisions = await listRevisions(folders, signal);
     const newest = [...revisions].toSorted(([, a], [, b]) => b - a);
     const previous = known;
@@ -52,12 +54,15 @@ async function listRevisions(folders: readonly string[], signal: AbortSignal): P
   };
   const listRecords = async (prefix: string): Promise<Map<string, number>> =>
     new Map(
-      (await list(prefix)).map((entry) => [formatKey(entry.keyBytes.subarray(prefix.length)), entry.modRevision]),
+      (await list(prefix + chosenNamespace.peek())).map((entry) => [
+        formatKey(entry.keyBytes.subarray(prefix.length)),
+        entry.modRevision,
+      ]),
     );
   const [policies, releases] = await Promise.all([listRecords(configKeys.policy), listRecords(configKeys.release)]);
   const managed = [...policies.keys()].flatMap((key) => documentAt(key)?.namespace ?? []);
-  const namespaces = [...new Set(['', ...folders, ...managed])];
-  const documents = await Promise.all(namespaces.map(async (namespace) => list(namespace + configKeys.document)));
+  const prefixes = coveredPrefixes([...folders, ...managed]);
+  const documents = await Promise.all(prefixes.map(async (prefix) => list(prefix + configKeys.document)));
   return new Map(
     documents.flat().map(({ keyBytes, modRevision }) => {
       const key = formatKey(keyBytes);

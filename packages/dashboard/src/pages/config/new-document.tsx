@@ -2,10 +2,11 @@ import { configKeys } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
+import { TargetDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { TextField } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
 import { Icon } from '../../design/icon.tsx';
+import { coveredPart } from '../../namespaces/coverage.ts';
 import { navigate } from '../../router.ts';
 import { drafts, startDraft } from '../keys/drafts.ts';
 import { formatKey } from '../keys/key-name.ts';
@@ -14,10 +15,10 @@ import { documentAt } from './document.ts';
 
 const encoder = new TextEncoder();
 
-/** Offers to create a document if the user may do so in any namespace. */
+/** Offers to create a document if the user may do so in any namespace that the page covers. */
 export function NewDocument(): JSX.Element | null {
   const [isOpen, setOpen] = useState(false);
-  const [namespace] = may.value.documentNamespaces;
+  const [namespace] = may.value.documentNamespaces.flatMap((prefix) => coveredPart(prefix) ?? []);
   if (namespace === undefined) return null;
   return (
     <>
@@ -47,7 +48,8 @@ function NameDialog({ onClose, suggested }: { readonly suggested: string; readon
     navigate('config', { key });
   };
   return (
-    <Dialog
+    <TargetDialog
+      target={name.trim() === '' ? `${text}NAME` : text}
       title="New document"
       action="Continue"
       disabled={name.trim() === ''}
@@ -72,6 +74,6 @@ function NameDialog({ onClose, suggested }: { readonly suggested: string; readon
       <p class="muted">
         The document will be stored at <code>{text}</code>
       </p>
-    </Dialog>
+    </TargetDialog>
   );
 }

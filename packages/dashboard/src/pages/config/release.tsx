@@ -139,7 +139,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   const { documents, policy, release, revision } = status;
   const principal = user.value?.principal;
   const isApprover = user.value !== null && whyNotApprover(policy, release, user.value) === null;
-  const canUndo = entry?.modRevision === revision && release.emergency === undefined;
+  const canUndo = entry?.modRevision === revision && release.emergency !== 'kill-switch';
   const canRollBack = release.state === 'rolling' || (release.state === 'completed' && canUndo);
   const candidate = documents.find((item) => item.key === key)?.candidate;
   // Starting from the candidate would silently undo a later change to the document.
@@ -197,6 +197,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
       ) : null}
       {approving === null ? null : (
         <ChangeDialog
+          target={key}
           title="Approve this release?"
           action="Approve"
           onClose={() => setApproving(null)}
@@ -209,6 +210,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
       )}
       {rejecting === null ? null : (
         <ChangeDialog
+          target={key}
           title={`${rejectLabel(rejecting.release)} this proposal?`}
           action={rejectLabel(rejecting.release)}
           danger
@@ -223,6 +225,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
       )}
       {undoing === null ? null : (
         <ChangeDialog
+          target={key}
           title="Roll back this release?"
           action="Roll back"
           danger

@@ -12,8 +12,8 @@ import {
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
+import { TargetDialog } from '../../change-dialog.tsx';
 import { Field, ReasonField, toReasonOption } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
 import { Callout } from '../../design/feedback.tsx';
 import { useSaving } from '../keys/saving.tsx';
 import type { Document } from './document.ts';
@@ -81,7 +81,8 @@ function SetSecretDialog(
     await save(entry, new TextEncoder().encode(text), toReasonOption(reason));
   };
   return (
-    <Dialog
+    <TargetDialog
+      target={document.key}
       title={`Set ${nameOf(path)}`}
       action={action}
       disabled={secret === '' || !isSecureContext}
@@ -110,6 +111,6 @@ function SetSecretDialog(
       </Field>
       {notice}
       <ReasonField value={reason} onInput={setReason} />
-    </Dialog>
+    </TargetDialog>
   );
 }

@@ -10,7 +10,8 @@ import { Callout, Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
-import { hrefTo, navigate, route } from '../../router.ts';
+import { coveredPart } from '../../namespaces/coverage.ts';
+import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
 
@@ -19,7 +20,8 @@ const maxLagRevisions = 10_000;
 const maxShown = 300;
 
 export function EventsPage(): JSX.Element {
-  const { prefix = '' } = route.value.query;
+  const { prefix: requested = '' } = route.value.query;
+  const prefix = coveredPart(requested) ?? chosenNamespace.value;
   const [searchText, setSearchText] = useState('');
   const [generation, setGeneration] = useState(0);
   const [paused, setPaused] = useState<Feed | null>(null);
@@ -58,7 +60,7 @@ export function EventsPage(): JSX.Element {
             class="input mono grow"
             placeholder="Key prefix"
             aria-label="Key prefix"
-            key={prefix}
+            key={requested}
             defaultValue={prefix}
             onChange={({ currentTarget }) => navigate('events', { prefix: currentTarget.value })}
           />

@@ -1,9 +1,10 @@
 import type { Entry, WriteOptions } from '@conclave/client';
-import { type Policy, type Release, switchOffFlag } from '@conclave/config';
+import { type Policy, switchOffFlag } from '@conclave/config';
 import {
   type Flag,
   isOpen,
   locateJson,
+  type ReleaseRecord,
   readFlag,
   switchFlag,
   textOf,
@@ -36,7 +37,11 @@ export interface FlagDocument {
   readonly document: Document;
   readonly entry: Entry;
   readonly policy: Policy;
-  readonly release: Release | null;
+  readonly release: ReleaseRecord | null;
+}
+
+export function mayUseKillSwitch({ document, policy }: FlagDocument): boolean {
+  return whyNoKillSwitch(document.key, policy) === null && may.value.writeKey(document.release);
 }
 
 interface DialogProps extends FlagDocument {
@@ -54,8 +59,7 @@ export function FlagDialog({ opened, ...props }: DialogProps & { readonly opened
   // Only switching off, which is urgent and keeps the rules, goes ahead if the flag has changed.
   const isCurrent = live !== undefined && (dialog === 'off' || textOf(live.node) === json);
   const flag = isCurrent ? live : readFlag(name, locateJson(json));
-  if (dialog === 'off' && whyNoKillSwitch(document.key, policy) === null && may.value.writeKey(document.release))
-    return <KillSwitchDialog {...props} flag={flag} />;
+  if (dialog === 'off' && mayUseKillSwitch(props)) return <KillSwitchDialog {...props} flag={flag} />;
   if (dialog === 'rules') return <RulesDialog {...props} flag={flag} isCurrent={isCurrent} />;
   const action = dialog === 'retire' ? 'Retire' : `Switch ${dialog}`;
   const change = (): string =>
@@ -99,6 +103,7 @@ function KillSwitchDialog({ document, flag, onClose, release }: DialogProps & { 
   };
   return (
     <ChangeDialog
+      target={document.key}
       title={`Switch off ${flag.name} in ${document.key}?`}
       action="Switch off"
       danger
@@ -110,7 +115,7 @@ function KillSwitchDialog({ document, flag, onClose, release }: DialogProps & { 
       <Callout tone="plain">
         <p>Every application gets this at once, without approval or steps.</p>
         {isOpen(release) ? (
-          <p>The release by {release?.author ?? 'someone'} stays open, and will not switch this flag on again.</p>
+          <p>The release by {release?.author ?? 'someone'} stays open, unless it cannot keep this flag off.</p>
         ) : null}
       </Callout>
     </ChangeDialog>

@@ -1,4 +1,12 @@
-import { type Flag, hasRules, type Outcome, type Rule } from '@conclave/config/internal';
+import {
+  type Flag,
+  hasRules,
+  isUnambiguous,
+  type Outcome,
+  type Rule,
+  reveal,
+  writeCondition,
+} from '@conclave/config/internal';
 import type { JSX } from 'preact';
 
 const maxValueLength = 60;
@@ -50,11 +58,11 @@ export function FlagSummary({ flag }: { readonly flag: Flag }): JSX.Element {
 
 function describeCondition(condition: Rule['conditions'][number], index: number): JSX.Element {
   const and = index === 0 ? '' : ' and ';
-  if ('json' in condition)
+  if ('json' in condition || !isUnambiguous(condition))
     return (
       <span>
         {and}
-        <code>{shorten(condition.json)}</code>
+        <code>{shorten(reveal('json' in condition ? condition.json : writeCondition(condition)))}</code>
       </span>
     );
   return (

@@ -1,4 +1,4 @@
-import { type Flag, readFlags, textOf } from '@conclave/config/internal';
+import { type Flag, findPendingChanges, isOpen, readFlags, textOf } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { useEdit } from '../../auth/kept-edits.ts';
@@ -6,16 +6,19 @@ import { may } from '../../auth/user.ts';
 import { RowAction, SearchBox } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
-import { FlagDialog, type FlagDocument, type Opened } from './flag-dialogs.tsx';
+import { hrefTo } from '../../router.ts';
+import { FlagDialog, type FlagDocument, mayUseKillSwitch, type Opened } from './flag-dialogs.tsx';
 import { FlagSummary, Variant } from './flag-summary.tsx';
 import { evaluate, type TestUser, TestUserFields, useEngine } from './test-user.tsx';
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export function FlagTable(props: FlagDocument): JSX.Element {
-  const { document, entry } = props;
+  const { document, entry, release } = props;
   const text = useMemo(() => decoder.decode(entry.value), [entry]);
   const flags = useMemo(() => readFlags(text), [text]);
+  const candidate = isOpen(release) ? release?.text : undefined;
+  const pending = useMemo(() => findPendingChanges(text, candidate ?? text), [text, candidate]);
   const [searchText, setSearchText] = useState('');
   const [opened, setOpened] = useEdit<Opened | null>(`flag dialog ${document.key}`, null);
   const open = (dialog: Exclude<Opened['dialog'], 'create'>, { name, node }: Flag): void =>
@@ -23,6 +26,8 @@ export function FlagTable(props: FlagDocument): JSX.Element {
   const [user, setUser] = useState<TestUser | null>(null);
   const { engine, error } = useEngine(user === null ? null : text.replace(/^\ufeff/, ''));
   const mayWrite = may.value.writeKey(document.key);
+  const mayKeepOff = ({ name, state }: Flag): boolean =>
+    state !== 'on' && pending.get(name)?.canBeOn === true && mayWrite && mayUseKillSwitch(props);
   const shown = flags.filter((flag) =>
     `${flag.name} ${flag.description ?? ''}`.toLowerCase().includes(searchText.toLowerCase()),
   );
@@ -66,6 +71,16 @@ export function FlagTable(props: FlagDocument): JSX.Element {
               </h3>
               {flag.description && <p class="muted">{flag.description}</p>}
               <FlagSummary flag={flag} />
+              {pending.has(flag.name) && (
+                <div class="toolbar">
+                  <a class="badge warn" href={hrefTo('config', { key: document.key, show: 'release' })}>
+                    Pending change
+                  </a>
+                  {mayKeepOff(flag) && (
+                    <RowAction text="Keep off" subject={flag.name} onClick={() => open('off', flag)} />
+                  )}
+                </div>
+              )}
               {user && engine && (
                 <p class="test-result">
                   This user gets <Variant flag={flag} variant={evaluate(engine, flag, user)} />

@@ -6,7 +6,7 @@ import { Callout, Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Ago } from '../../design/time.tsx';
-import { hrefTo } from '../../router.ts';
+import { chosenNamespace, hrefTo } from '../../router.ts';
 import { assessCluster } from '../cluster/health.ts';
 import { dismiss, inbox } from './inbox.ts';
 import type { Item } from './scan.ts';
@@ -31,7 +31,7 @@ export function InboxPage(): JSX.Element {
       {error !== null || items.some(({ section }) => section !== 'open') ? null : (
         <section class="panel">
           {isLoaded ? (
-            <NoneFound title="Nothing is waiting for you">
+            <NoneFound title={`Nothing is waiting for you${chosenNamespace.value && ` in ${chosenNamespace.value}`}`}>
               Releases that you can approve appear here, and so do releases and jobs that have failed.
             </NoneFound>
           ) : (

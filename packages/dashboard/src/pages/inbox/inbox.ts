@@ -2,7 +2,8 @@ import type { AccessInfo } from '@conclave/client/admin';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../../auth/user.ts';
 import { isOutdated, skipWhileRunning, tick } from '../../cluster/polling.ts';
-import { route } from '../../router.ts';
+import { namespaces } from '../../namespaces/coverage.ts';
+import { chosenNamespace, route } from '../../router.ts';
 import { jobScanner } from './jobs.ts';
 import { releaseScanner } from './releases.ts';
 import type { Findings, Item, Scanner } from './scan.ts';
@@ -27,10 +28,11 @@ function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => 
   let dueMs = 0;
   route.subscribe(() => (dueMs = 0));
   effect(() => {
-    void access.value;
+    void [access.value, chosenNamespace.value];
     const identity = user.peek();
     [result.value, dueMs] = [loading, 0];
-    if (identity === null) return undefined;
+    // A scan without the namespaces could report that nothing is waiting.
+    if (identity === null || namespaces.value === null) return undefined;
     const abort = new AbortController();
     const scan = createScanner(identity, abort.signal);
     let startedMs = 0;

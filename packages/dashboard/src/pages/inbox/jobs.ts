@@ -3,10 +3,11 @@ import { listLocks } from '@conclave/client/admin';
 import { assessJob, type JobRecord, readJobRecord } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
-import { hrefTo } from '../../router.ts';
+import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { chosenNamespace, hrefTo } from '../../router.ts';
 import { type JobId, parseJobKey } from '../jobs/job.ts';
 import { fetchInstances } from '../jobs/queries.ts';
-import { findNamespaces } from '../keys/queries.ts';
+import { findPlainPrefixes } from '../keys/queries.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
 const maxJobsPerKind = 1_000;
@@ -24,19 +25,19 @@ interface Stored {
 
 /** Finds the jobs whose latest run has failed, and the scheduled jobs that no instance runs. */
 export function jobScanner(signal: AbortSignal): Scanner {
-  // A namespace stays when its last instance stops, because that is when its jobs need attention.
-  const namespaces = new Set(may.peek().jobNamespaces);
+  // A prefix stays when its last instance stops, because that is when its jobs need attention.
+  const seen = new Set(may.peek().jobNamespaces);
   let searchDueMs = 0;
   const readJobs = cachedReader(async (key) => readJob(key, signal));
   return async () => {
-    if (namespaces.size > 0 && performance.now() >= searchDueMs) {
-      for (const found of await searchNamespaces(signal))
-        if (may.peek().readPrefix(`${found}jobs/`)) namespaces.add(found);
+    if (seen.size > 0 && performance.now() >= searchDueMs) {
+      for (const found of await searchPrefixes(signal)) seen.add(found);
       searchDueMs = performance.now() + searchIntervalMs;
     }
+    const prefixes = coveredPrefixes(seen).filter((prefix) => may.peek().readPrefix(`${prefix}jobs/`));
     const lists = await readEach(['cron', 'once'] as const, async (kind) => {
       const { keys, more } = await listNewest(
-        [...namespaces].map((namespace) => `${namespace}jobs/${kind}/`),
+        prefixes.map((prefix) => `${prefix}jobs/${kind}/`),
         signal,
       );
       return { keys: keys.slice(0, maxJobsPerKind), more: more || keys.length > maxJobsPerKind };
@@ -47,12 +48,12 @@ export function jobScanner(signal: AbortSignal): Scanner {
   };
 }
 
-/** Only the locks of its live instances reveal a nested namespace. */
-async function searchNamespaces(signal: AbortSignal): Promise<string[]> {
-  const found = await findNamespaces('jobs/', signal);
+/** Only the locks of its live instances reveal a nested prefix that is no namespace. */
+async function searchPrefixes(signal: AbortSignal): Promise<string[]> {
+  const found = await findPlainPrefixes('jobs/', signal);
   if (!may.peek().listedLockKinds.includes('lock')) return found;
   let count = 0;
-  for await (const { name } of listLocks(client, { signal })) {
+  for await (const { name } of listLocks(client, { prefix: chosenNamespace.peek(), signal })) {
     found.push(parseJobKey(name)?.namespace ?? '');
     if (++count === maxLocks) break;
   }
@@ -76,7 +77,7 @@ async function readJob({ key, modRevision: revision }: KeyEntry, signal: AbortSi
 
 async function toItem({ id, job, revision }: Stored, signal: AbortSignal): Promise<Item | null> {
   const { kind, name, namespace } = id;
-  const href = hrefTo('jobs', { show: kind, namespace, job: name });
+  const href = hrefTo('jobs', { show: kind, prefix: namespace, job: name });
   const common = { section: 'jobs', revision, title: namespace + name, href } as const;
   if (job === null)
     return {

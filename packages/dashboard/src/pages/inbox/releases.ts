@@ -5,7 +5,7 @@ import type { Policy, Release } from '@conclave/config';
 import { configKeys, endingOf, isOpen, type ReleaseRecord, whyNotApprover } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { author, client } from '../../cluster/connection.ts';
-import { hrefTo } from '../../router.ts';
+import { chosenNamespace, hrefTo } from '../../router.ts';
 import { type Document, documentAt } from '../config/document.ts';
 import { badgeOf } from '../config/state-badge.tsx';
 import { summarize } from '../keys/changed-fields.ts';
@@ -27,7 +27,7 @@ export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
   const findUnfinished = cachedReader(keepIfNewer);
   const readItems = cachedReader(async (record) => readItem(record, user, signal));
   return async () => {
-    const { keys, more } = await listNewest([configKeys.release], signal);
+    const { keys, more } = await listNewest([configKeys.release + chosenNamespace.peek()], signal);
     const unfinished = await findUnfinished(keys.filter(({ keyBytes }) => mayRelease(documentOf(keyBytes))));
     const found = await readItems(unfinished.slice(0, maxRecords));
     const current = await readEach(found, async (each) => {

@@ -1,6 +1,8 @@
 // Every open tab scans for the inbox, whichever page it shows. So a scan lists keys without their values, and reads
 // only those that have changed since the previous one.
+
 import type { KeyEntry } from '@conclave/client';
+import { limits } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 
@@ -26,7 +28,8 @@ export interface Findings {
 export type Scanner = () => Promise<Findings>;
 
 const maxListedKeys = 10_000;
-const maxRanges = 100;
+/** Leaves room for the root and for prefixes that are no namespace. */
+const maxRanges = limits.maxNamespaces + 100;
 const maxParallelReads = 20;
 /** A failure that will not repeat leaves the inbox after a week. */
 const maxAgeMs = 7 * 86_400_000;

@@ -19,7 +19,7 @@ const maxResultLength = 500;
 /** Shows a job's schedule, instances and runs. */
 export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
   const { error, value: job } = useJob(id, maxRuns);
-  const back = hrefTo('jobs', { show: id.kind, namespace: id.namespace });
+  const back = hrefTo('jobs', { show: id.kind, prefix: id.namespace });
   return (
     <section class="panel" aria-labelledby="job">
       <header>

@@ -8,19 +8,20 @@ import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { hrefTo, navigate, route } from '../../router.ts';
+import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type JobId, type JobKind, jobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
 import { useJob, useJobIds, useJobNamespaces } from './queries.ts';
 
 export function JobsPage(): JSX.Element {
-  const { job = null, namespace = '', show } = route.value.query;
+  const { job = null, prefix = chosenNamespace.value, show } = route.value.query;
   const kind = show === 'once' ? 'once' : 'cron';
-  const { error, found: namespaces, isDone } = useJobNamespaces(namespace);
-  const selected: JobId | null = job === null ? null : { namespace, kind, name: job };
+  const { error, found: namespaces, isDone } = useJobNamespaces(prefix);
+  const selected: JobId | null = job === null ? null : { namespace: prefix, kind, name: job };
   // Without any namespace that the user may read, an empty list would claim that there are no jobs.
-  const isAllowed = namespaces.includes(namespace) || (namespace === '' && (namespaces.length > 0 || !isDone));
+  const isAllowed =
+    may.value.readPrefix(`${prefix}jobs/`) || (prefix === chosenNamespace.value && (namespaces.length > 0 || !isDone));
   return (
     <>
       <div class="page-head">
@@ -29,19 +30,19 @@ export function JobsPage(): JSX.Element {
           label="Kind of job"
           options={{ cron: 'Scheduled', once: 'One-time' }}
           value={kind}
-          onChange={(next) => navigate('jobs', { show: next, namespace })}
+          onChange={(next) => navigate('jobs', { show: next, prefix })}
         />
         <input
-          class="input side namespace"
-          placeholder="Add namespace"
-          aria-label="Add namespace"
+          class="input side job-prefix"
+          placeholder="Add prefix"
+          aria-label="Add prefix"
           onChange={({ currentTarget }) =>
-            navigate('jobs', { show: kind, namespace: withSeparator(currentTarget.value) })
+            navigate('jobs', { show: kind, namespace: null, prefix: withSeparator(currentTarget.value) })
           }
         />
       </div>
       <Failure error={error} />
-      <UnknownPrefix prefix={namespace} />
+      {prefix === chosenNamespace.value ? null : <UnknownPrefix prefix={prefix} />}
       {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
           <JobList
@@ -54,14 +55,14 @@ export function JobsPage(): JSX.Element {
           {selected === null ? null : <JobDetail key={jobKey(selected)} id={selected} />}
         </div>
       ) : (
-        <NoPermission needs={`keys read ${namespace}jobs/`} />
+        <NoPermission needs={`keys read ${prefix}jobs/`} />
       )}
     </>
   );
 }
 
-function withSeparator(namespace: string): string {
-  return namespace.trim().replace(/[\p{L}\p{N}]$/u, '$&/');
+function withSeparator(prefix: string): string {
+  return prefix.trim().replace(/[\p{L}\p{N}]$/u, '$&/');
 }
 
 interface JobColumn extends Column {
@@ -133,10 +134,10 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
   const empty = (
     <NoneFound
       title={kind === 'cron' ? 'No scheduled jobs found' : 'No one-time jobs found'}
-      seesAll={may.value.readPrefix('')}
+      seesAll={may.value.readPrefix(chosenNamespace.value)}
     >
       A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>. If
-      it is in a nested namespace and no instance is running, add the namespace above.
+      its prefix is no namespace and no instance is running, add the prefix above.
     </NoneFound>
   );
   return (
@@ -165,7 +166,7 @@ interface JobRowProps {
 
 function JobRow({ columns, id, index, isSelected }: JobRowProps): JSX.Element {
   const { error, value: job = null } = useJob(id, recentRuns);
-  const query = { show: id.kind, namespace: id.namespace, job: id.name };
+  const query = { show: id.kind, prefix: id.namespace, job: id.name };
   return (
     <tr aria-rowindex={index + 2} class={isSelected ? 'selected' : ''} onClick={() => navigate('jobs', query)}>
       <td class="mono">

@@ -4,7 +4,8 @@ import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
 import { type QueryResult, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
-import { findNamespaces } from '../keys/queries.ts';
+import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { findPlainPrefixes } from '../keys/queries.ts';
 import { useLocksWhere } from '../locks/queries.ts';
 import { type JobId, type JobKind, jobKey, parseJobKey } from './job.ts';
 
@@ -28,12 +29,12 @@ export function useJobIds(namespaces: readonly string[], kind: JobKind): LivePag
 }
 
 /**
- * Finds the namespaces with jobs that the user may read, in addition to `requested`. Top-level folders, grants and the
- * locks of live instances reveal them without a scan of all keys.
+ * Returns the covered prefixes whose jobs the user may read. Besides the namespaces and `requested`, it has those that
+ * top-level folders, grants and the locks of live instances reveal.
  */
 export function useJobNamespaces(requested: string): Omit<Scan<string>, 'scanned'> {
   async function* listStored(signal: AbortSignal): AsyncGenerator<string, void, void> {
-    yield* await findNamespaces('jobs/', signal);
+    yield* await findPlainPrefixes('jobs/', signal);
   }
   const stored = useScan('namespaces', listStored, () => true);
   const locks = useLocksWhere('jobs', ({ name }) => parseJobKey(name) !== null);
@@ -41,7 +42,7 @@ export function useJobNamespaces(requested: string): Omit<Scan<string>, 'scanned
   // A namespace stays in the list when its last instance stops, because that is when its jobs need attention.
   const seen = useRef(new Set(may.value.jobNamespaces)).current;
   for (const namespace of [requested, ...stored.found, ...active]) seen.add(namespace);
-  const found = [...seen].filter((namespace) => may.value.readPrefix(`${namespace}jobs/`)).toSorted();
+  const found = coveredPrefixes(seen).filter((namespace) => may.value.readPrefix(`${namespace}jobs/`));
   return { found, isDone: stored.isDone && locks.isDone, error: stored.error ?? locks.error };
 }
 

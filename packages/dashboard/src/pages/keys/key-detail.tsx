@@ -136,7 +136,7 @@ function DeleteKey({ entry, name, onClose }: DeleteKeyProps): JSX.Element {
     notify(`Deleted ${name}.`);
   };
   return (
-    <ChangeDialog title={`Delete ${name}?`} action="Delete" danger onClose={onClose} change={remove}>
+    <ChangeDialog target={name} title={`Delete ${name}?`} action="Delete" danger onClose={onClose} change={remove}>
       <p>You can restore the key from its history until that is compacted.</p>
     </ChangeDialog>
   );

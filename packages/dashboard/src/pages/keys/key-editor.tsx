@@ -7,6 +7,7 @@ import { Field, ReasonField, Segments, toReasonOption } from '../../design/contr
 import { Callout, Failure } from '../../design/feedback.tsx';
 import { formatError } from '../../design/format.ts';
 import { useSubmit } from '../../design/use-submit.ts';
+import { TargetNamespace } from '../../namespaces/target-namespace.tsx';
 import { Diff } from './diff.tsx';
 import { type Draft, drafts, setDraft } from './drafts.ts';
 import { type Editable, type Notation, toBytes, toEditableAs } from './editable.ts';
@@ -109,6 +110,7 @@ function DraftForm({
           </button>
         </Callout>
       ) : null}
+      <TargetNamespace target={name} />
       {notice}
       <ReasonField value={reason} onInput={(next) => update({ reason: next })} />
       <div class="toolbar">

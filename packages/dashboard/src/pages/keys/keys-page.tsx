@@ -2,14 +2,15 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { MissingGrant, NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
+import { TargetDialog } from '../../change-dialog.tsx';
 import { useQuery } from '../../cluster/polling.ts';
 import { SearchBox, TextField } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
-import { hrefTo, navigate, route } from '../../router.ts';
+import { coveredPart, isCovered } from '../../namespaces/coverage.ts';
+import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
 import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
 import { formatKey, parseKey } from './key-name.ts';
@@ -19,7 +20,8 @@ import { UnknownPrefix } from './unknown-prefix.tsx';
 const rowHeight = 30;
 
 export function KeysPage(): JSX.Element {
-  const { key = null, prefix = '' } = route.value.query;
+  const { key = null, prefix: requested = '' } = route.value.query;
+  const prefix = coveredPart(requested) ?? chosenNamespace.value;
   const [isAdding, setAdding] = useState(false);
   return (
     <>
@@ -63,14 +65,21 @@ function NewKey({ onClose, prefix }: { readonly prefix: string; readonly onClose
     navigate('keys', { prefix, key: name });
   };
   return (
-    <Dialog title="New key" action="Continue" disabled={name === ''} onClose={onClose} onSubmit={open}>
+    <TargetDialog
+      target={name}
+      title="New key"
+      action="Continue"
+      disabled={name === ''}
+      onClose={onClose}
+      onSubmit={open}
+    >
       <TextField
         label="Key"
         hint="Use the config/ prefix for configuration documents."
         value={name}
         onInput={setName}
       />
-    </Dialog>
+    </TargetDialog>
   );
 }
 
@@ -157,12 +166,12 @@ function NoKeys({ isLoaded, isSearch, prefix }: NoKeysProps): JSX.Element {
 
 function Breadcrumbs({ prefix }: { readonly prefix: string }): JSX.Element {
   const steps = prefix.split(/(?<=\/)/).filter((step) => step !== '');
+  const folders = ['', ...steps.map((_, index) => steps.slice(0, index + 1).join(''))].filter(isCovered);
   return (
     <nav class="path mono" aria-label="Prefix">
-      <a href={hrefTo('keys')}>all</a>
-      {steps.map((step, index) => (
-        <a key={`${index} ${step}`} href={hrefTo('keys', { prefix: steps.slice(0, index + 1).join('') })}>
-          {step}
+      {folders.map((folder, index) => (
+        <a key={folder} href={hrefTo('keys', { prefix: folder || null })}>
+          {folder.slice(folders[index - 1]?.length) || 'all/'}
         </a>
       ))}
     </nav>

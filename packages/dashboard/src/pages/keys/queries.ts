@@ -5,6 +5,8 @@ import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
+import { isCovered, namespaces } from '../../namespaces/coverage.ts';
+import { chosenNamespace } from '../../router.ts';
 import { compareKeys, FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { formatKey, parseKey } from './key-name.ts';
 
@@ -81,22 +83,26 @@ export function readableKeys(prefix: string): ReadKeys {
   };
 }
 
-/** The number of top-level keys and folders that are tried as namespaces, and the page size for finding them. */
+/** The number of top-level keys and folders that are tried as prefixes, and the page size for finding them. */
 const maxTopLevelNames = 200;
 const topLevelPageSize = 50;
 /** A longer name is not tried, because it may leave no room for the rest of a key. */
-const maxNamespaceBytes = 1_024;
+const maxPrefixBytes = 1_024;
 
-/** Returns the namespaces with keys under `folder` that the top-level folders and the user's grants reveal. */
-export async function findNamespaces(folder: string, signal: AbortSignal): Promise<string[]> {
+/**
+ * Returns covered prefixes that have keys under `folder` but are no namespace, because an application can use any
+ * prefix without setup. It finds only those that the top-level folders and the user's grants reveal.
+ */
+export async function findPlainPrefixes(folder: string, signal: AbortSignal): Promise<string[]> {
   const top = new FolderListing(new Uint8Array(0), async (from) => readableKeys('')(from, topLevelPageSize));
-  await top.readTo(maxTopLevelNames);
+  if (chosenNamespace.peek() === '') await top.readTo(maxTopLevelNames);
   const granted = may.peek().readableRanges('');
   const starts = [...top.rows.map(({ start }) => start), ...granted.map(({ from }) => from)];
   const names = new Set(
-    starts.filter(({ length }) => length <= maxNamespaceBytes).map((start) => formatKey(start).split(folder)[0] ?? ''),
+    starts.filter(({ length }) => length <= maxPrefixBytes).map((start) => formatKey(start).split(folder)[0] ?? ''),
   );
-  const counted = [...names].map(async (name) => {
+  for (const namespace of namespaces.peek() ?? []) names.delete(namespace);
+  const counted = [...names].filter(isCovered).map(async (name) => {
     const { count } = await countKeys(name + folder, signal);
     return count > 0 ? [name] : [];
   });

@@ -96,7 +96,7 @@ async function write(
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
 }
 
-export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {
+export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change' | 'target'> {
   readonly name: string;
   readonly entry: Entry | null;
   readonly value: Uint8Array;
@@ -113,7 +113,13 @@ export function SaveDialog(props: SaveDialogProps): JSX.Element {
     return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
   };
   return (
-    <ChangeDialog {...dialog} action={action} disabled={isBlocked || dialog.disabled === true} change={change}>
+    <ChangeDialog
+      target={name}
+      {...dialog}
+      action={action}
+      disabled={isBlocked || dialog.disabled === true}
+      change={change}
+    >
       {warning}
       {children}
       {dialog.disabled === true ? null : <Diff before={entry?.value ?? null} after={value} />}

@@ -68,7 +68,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
         {holders.map((holder) => (
           <li key={`${holder.session} ${holder.sequence}`}>
             <div>
-              <SessionLink id={holder.session} owner={holder.owner} />
+              <SessionLink id={holder.session} owner={holder.owner} process={holder.process} />
               <p class="muted">
                 {holder.delayMs === null ? null : 'release delayed · '}
                 {formatMode(holder)}
@@ -90,7 +90,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
             <li key={`${waiter.session} ${waiter.sequence}`}>
               <span class="muted mono">{index + 1}</span>
               <div>
-                <SessionLink id={waiter.session} owner={waiter.owner} />
+                <SessionLink id={waiter.session} owner={waiter.owner} process={waiter.process} />
                 <p class="muted">
                   {formatMode(waiter)}
                   <Since timeMs={waiter.since.getTime()} />
@@ -144,6 +144,7 @@ function RevokeHold({ holder, kind, name, onClose }: RevokeHoldProps): JSX.Eleme
   };
   return (
     <ChangeDialog
+      target={name}
       title={`Revoke the hold of session ${session} on ${name}?`}
       action="Revoke hold"
       danger
@@ -152,7 +153,7 @@ function RevokeHold({ holder, kind, name, onClose }: RevokeHoldProps): JSX.Eleme
       change={revoke}
     >
       <p>
-        Held by <SessionLink id={session} owner={holder.owner} />
+        Held by <SessionLink id={session} owner={holder.owner} process={holder.process} />
       </p>
       <p>The holder is notified. The next grant waits for one TTL, so even a disconnected holder has time to stop.</p>
       <label class="check">

@@ -109,7 +109,11 @@ function LockTable({ isSelected, locks, onViewportChange }: LockTableProps): JSX
         <td class="muted wide-only">{kinds[kind]}</td>
         <td class="wide-only">
           {delayed ? <span class="badge warn">release delayed</span> : null}
-          {holder === null ? <span class="muted">none</span> : <SessionLink id={holder.session} owner={holder.owner} />}
+          {holder === null ? (
+            <span class="muted">none</span>
+          ) : (
+            <SessionLink id={holder.session} owner={holder.owner} process={holder.process} />
+          )}
           {holding > 1 ? <span class="muted"> and {formatCount(holding - 1)} more</span> : null}
         </td>
         <td class="widest-only">{holder === null ? '–' : <Since timeMs={holder.since.getTime()} />}</td>

@@ -5,19 +5,21 @@ import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type Scan, useQuery, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
+import { coveredPart } from '../../namespaces/coverage.ts';
 import { compareKeys } from '../keys/folder-listing.ts';
-import { formatKey } from '../keys/key-name.ts';
+import { formatKey, parseKey } from '../keys/key-name.ts';
 
 export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore' } as const;
 
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
 const kindOrder = ['election', 'semaphore', 'lock'] as const;
 
-/** Lists the locks that the user may list. Replaces `name` with the unambiguous form from `formatKey`. */
+/** Lists the covered locks that the user may list. Replaces `name` with the unambiguous form from `formatKey`. */
 async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
   for (const kind of kindOrder.slice(after === null ? 0 : kindOrder.indexOf(after.kind))) {
     const options = kind === after?.kind ? { kind, after: after.nameBytes } : { kind };
-    for (const prefix of may.peek().lockPrefixes(kind))
+    const granted = may.peek().lockPrefixes(kind).map(formatKey);
+    for (const prefix of granted.flatMap((each) => coveredPart(each) ?? []).map(parseKey))
       for await (const lock of listLocks(client, { ...options, prefix }))
         yield { ...lock, name: formatKey(lock.nameBytes) };
   }

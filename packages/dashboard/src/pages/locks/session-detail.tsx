@@ -132,6 +132,7 @@ function RevokeSession({ info, onClose }: { readonly info: LeaseInfo; readonly o
   };
   return (
     <ChangeDialog
+      target={null}
       title={`Revoke session ${id}?`}
       action="Revoke session"
       danger

@@ -9,7 +9,15 @@ function lock(
   queue: readonly number[],
   delayMs: number | null = null,
 ): LockInfo {
-  const request = { sequence: 1, owner: null, mode: 'exclusive', count: 1, priority: 0, since: new Date(0) } as const;
+  const request = {
+    sequence: 1,
+    owner: null,
+    process: null,
+    mode: 'exclusive',
+    count: 1,
+    priority: 0,
+    since: new Date(0),
+  } as const;
   return {
     kind: 'lock',
     name,

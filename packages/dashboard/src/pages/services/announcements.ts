@@ -1,6 +1,7 @@
 import { type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
+import { isCovered } from '../../namespaces/coverage.ts';
 import { formatKey } from '../keys/key-name.ts';
 import { decodeText } from '../keys/value.ts';
 
@@ -27,11 +28,12 @@ export async function* listAnnounced(): AsyncGenerator<Announced, void, void> {
   yield* await flush();
 }
 
-/** Returns `null` if the announcement has just ended. */
+/** Returns `null` if the announcement has just ended, or the page does not cover it. */
 async function describe(session: LeaseInfo): Promise<Announced | null> {
   const first = await listLeaseKeys(client, session.id).next();
   if (first.done === true) return null;
   const key = formatKey(first.value);
+  if (!isCovered(key)) return null;
   if (!may.peek().readKey(key)) return { key, preview: null, session };
   const entry = await client.get(first.value);
   if (entry === null) return null;

@@ -11,6 +11,7 @@ import {
 } from '@conclave/protocol';
 import type { Response, StateMachine } from '@conclave/state-machine';
 import type { MemberQuotas } from '../../access/member-quotas.ts';
+import { visiblePart } from '../../access/visibility.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
 import { copyViews } from '../../copy-views.ts';
@@ -78,7 +79,7 @@ export class ReadJob implements Job {
     const began = this.#began;
     const ageMs = began === null || this.#steps === null ? 0 : Math.ceil(clock.nowMs() - began.atMs);
     const stalenessMs = began === null ? null : Math.min(began.stalenessMs + ageMs, Number.MAX_SAFE_INTEGER);
-    this.request.completeWith(quotas.complete(response), stalenessMs);
+    this.request.completeWith(visiblePart(this.request.client.caller, quotas.complete(response)), stalenessMs);
     return false;
   }
 

@@ -14,6 +14,18 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'namespaces-share-history',
+    what: 'the documents of all namespaces have one budget of history',
+    seenIn: 'an earlier Conclave, in which any application could erase the history of every team',
+    edits: [
+      {
+        file: 'state-machine/src/keys/extended-prefixes.ts',
+        find: 'configKeys.document, namespace)',
+        replace: "configKeys.document, '')",
+      },
+    ],
+  },
+  {
     name: 'new-schema-skips-stored-value',
     what: 'a new schema is not checked against the value that the document already has',
     seenIn: 'review rule R1',

@@ -39,6 +39,8 @@ export class ConfigCounts implements ConfigObserver {
     cacheStarts: 0,
     applicationRestarts: 0,
     applicationPauses: 0,
+    /** Old values that a namespace still had when its churning neighbor had lost its own. */
+    historiesThatOutlivedChurn: 0,
   };
   readonly #history: ConfigHistory;
 

@@ -55,6 +55,7 @@ export function configSettingsFor(seed: number, members: number | null, faultPha
       applicationFaultEveryMs: random.pick([3_000, 10_000, Number.POSITIVE_INFINITY]),
       exitAfterChangeShare: random.pick([0, 0.2, 0.6]),
       hasFlags: random.chance(0.25),
+      hasNeighbors: random.chance(0.25),
     },
   };
 }

@@ -19,6 +19,7 @@ import { RequiredReleases } from './invariants/required-releases.ts';
 import { ReviewedWrites } from './invariants/reviewed-writes.ts';
 import { StableReaders } from './invariants/stable-readers.ts';
 import { ValidDocuments } from './invariants/valid-documents.ts';
+import { Neighbors } from './neighbors.ts';
 import type { ConfigObserver } from './observer.ts';
 import { People } from './people.ts';
 import { application, createPrincipals, editors } from './principals.ts';
@@ -42,6 +43,7 @@ export class ConfigSimulation {
   readonly #access = new AccessHistory({ exposure: 'open' });
   readonly #clients: ClientProcess[] = [];
   readonly #people: People;
+  readonly #neighbors: Neighbors | null = null;
   readonly #applications: readonly Application[];
   #areFaultsStopped = false;
 
@@ -77,6 +79,10 @@ export class ConfigSimulation {
       { length: instances + 1 },
       (_, i) => new Application(i, random.fork('application'), { ...shared, scheduler, counts, connect }),
     );
+    if (settings.hasNeighbors) {
+      this.#neighbors = new Neighbors(this.#connect('neighbors', root), counts);
+      world.observers.push(this.#neighbors);
+    }
     this.endingRollouts = new EndingRollouts(documents, history, this.#applications);
   }
 
@@ -99,6 +105,7 @@ export class ConfigSimulation {
   stopFaults(): void {
     this.#areFaultsStopped = true;
     this.#people.stop();
+    this.#neighbors?.stop();
     for (const item of this.#applications) item.stopFaults();
     for (const client of this.#clients) client.becomeReliable();
   }

@@ -1,0 +1,78 @@
+import { documentKey, unwrap } from '@conclave/client/internal';
+import { inspectConfig, type StoredDocument } from '@conclave/config';
+import { copyFlag, differences, secretsIn } from '@conclave/config/internal';
+import { type Connection, reason } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { parsed, required, text } from '../../command-line/flag.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { parseNamespace } from '../../namespace.ts';
+import { report } from '../../output.ts';
+import { checkPrefix } from '../../unknown-names.ts';
+import { documentFlags, notFound, parseJson, withDocument } from './document.ts';
+import { findReversal } from './reversals.ts';
+import { reapply, reportWrite, writeDocument } from './values.ts';
+
+export const promote: Command = command({
+  summary: 'Propose the value that the document, or one of its flags, has in another namespace.',
+  details: [
+    'It acts like `config set` with the stable value of the source, and copies no policy. It refuses secrets, and a',
+    'value that would undo a rollback, a forced change or a kill switch.',
+    'A flag brings the shared rules ($evaluators) that it uses. It is refused if they would change another flag.',
+  ],
+  json: '{revision,proposed}, where revision is null if nothing changed',
+  arguments: ['NAME'],
+  flags: {
+    source: required(parsed('PREFIX', 'namespace to copy from', parseNamespace)),
+    flag: text('FLAG', 'promote only this feature flag'),
+    reapply,
+    reason: { ...reason, defaultHelp: 'the source and its revision' },
+    ...documentFlags,
+  },
+  async run(flags, name) {
+    const { flag, source } = flags;
+    if (source === flags.namespace)
+      throw new UsageError(`--source and --namespace must differ, but both are ${source}`);
+    await withDocument(flags, name, async (connection) => {
+      const original = await readSource(connection, source, name);
+      const stored = await inspectConfig(connection.client, name, connection.call);
+      const value =
+        flag === undefined
+          ? original.text
+          : copyFlag(original.text, parseJson(stored.key, Buffer.from(stored.text ?? '{}')).text, flag);
+      if (differences(stored.text, value).length === 0)
+        return report(flags, { revision: null, proposed: false }, 'no changes');
+      checkSecrets(stored, value);
+      const reversal = flags.reapply
+        ? null
+        : await findReversal(connection, name, stored, new Map([[stored.key, value]]));
+      if (reversal !== null)
+        throw new NegativeResult(`${name} was not promoted: ${reversal}. If you mean that, pass --reapply`);
+      const write = { reason: `promoted from ${source} at revision ${original.revision}`, ...connection.write };
+      const change = { name, text: value, ifRevision: stored.revisions.text };
+      const written = await writeDocument({ force: false }, { ...connection, write }, change);
+      await reportWrite(flags, connection, name, written);
+    });
+  },
+});
+
+async function readSource(
+  { call, client }: Connection,
+  namespace: string,
+  name: string,
+): Promise<{ readonly text: string; readonly revision: number }> {
+  const { root } = unwrap(client);
+  const entry = await root.get(namespace + documentKey(name), call);
+  if (entry !== null) return { text: parseJson(entry.key, entry.value).text, revision: entry.modRevision };
+  await checkPrefix({ call, client: root }, namespace);
+  throw notFound({ namespace }, name);
+}
+
+/** Ciphertext is bound to its key, so a promotion must neither bring a secret nor replace one. */
+function checkSecrets(stored: StoredDocument, value: string): void {
+  const [before, after] = [secretsIn(stored.text ?? ''), secretsIn(value)];
+  const path = [...before.keys(), ...after.keys()].find((field) => before.get(field) !== after.get(field));
+  if (path === undefined) return;
+  throw new NegativeResult(
+    `${path || 'the document'} is a secret, which works only in its own namespace: use \`config edit\``,
+  );
+}

@@ -1,0 +1,142 @@
+import { deleteRole } from '@conclave/client/admin';
+import {
+  type AccessRules,
+  getAccessRules,
+  listNamespaces,
+  type NamespaceInfo,
+  setNamespace,
+  suggestName,
+} from '@conclave/client/internal';
+import { createNamespace, namespaceRoles } from '@conclave/config/internal';
+import { type Connection, clientFlags, reason, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { text, toggle } from '../command-line/flag.ts';
+import { NegativeResult, UsageError } from '../exit.ts';
+import { type Cell, formatCount, printLine, report } from '../output.ts';
+
+const maxNamedUsers = 10;
+const rolesJson = 'roles:{app,editor,reviewer,owner,oncall}';
+
+const create = command({
+  summary: 'Create a namespace and its five roles.',
+  details: [
+    'PREFIX ends with /, and may already have keys. Namespaces cannot nest. For shop/, the roles are shop-app,',
+    'shop-editor, shop-reviewer, shop-owner and shop-oncall. An existing role is never replaced.',
+  ],
+  json: `{prefix,${rolesJson},changed}`,
+  arguments: ['PREFIX'],
+  flags: {
+    rolePrefix: { ...text('NAME', 'start of the names of the roles'), defaultHelp: 'the words of PREFIX' },
+    reason,
+    ...clientFlags,
+  },
+  async run(flags, prefix) {
+    const { changed, roles } = await withClient(flags, async ({ client, write }) =>
+      createNamespace(client, prefix, { ...write, rolePrefix: flags.rolePrefix }),
+    );
+    const names = Object.values(roles).join(', ');
+    report(
+      flags,
+      { prefix, roles, changed },
+      `namespace ${prefix} ${changed ? 'created' : 'exists'}, with the roles ${names}`,
+    );
+    if (flags.json) return;
+    printLine(`to connect the application: conclave token create ${roles.app} --role ${roles.app} --out FILE`);
+    printLine(`to require approval: conclave config policy NAME --approval ${roles.reviewer} --namespace ${prefix}`);
+  },
+});
+
+const list = command({
+  summary: 'List the namespaces that you may see, with their keys and bytes.',
+  json: '{namespaces}, each as in `namespace inspect`',
+  flags: clientFlags,
+  async run(flags) {
+    const all = await withClient(flags, async ({ call, client }) => listNamespaces(client, call));
+    const rows = all.map((info) => [info.prefix, formatUsed(info, 'keys'), formatUsed(info, 'bytes')]);
+    report(flags, { namespaces: all.map(jsonNamespace) }, [['NAMESPACE', 'KEYS', 'BYTES'], ...rows]);
+  },
+});
+
+const inspect = command({
+  summary: 'Show the size, the quota and the roles of a namespace.',
+  json: [
+    `{prefix,${rolesJson},usage:{keys,bytes,maxKeys,maxBytes,counting}}`,
+    'usage is null unless you may read all its keys, or have `cluster read`.',
+  ].join('\n'),
+  arguments: ['PREFIX'],
+  flags: clientFlags,
+  async run(flags, prefix) {
+    const info = await withClient(flags, async (connection) => findNamespace(connection, prefix));
+    report(flags, jsonNamespace(info), [
+      ['namespace', prefix],
+      ['keys', formatUsed(info, 'keys')],
+      ['bytes', formatUsed(info, 'bytes')],
+      ['roles', Object.values(namespaceRoles(info.rolePrefix)).join(', ')],
+    ]);
+  },
+});
+
+const remove = command({
+  summary: 'Delete a namespace with its roles and its quota, but none of its keys.',
+  details: ['Its documents lose their long history. No principal or issuer may still have one of its roles.'],
+  json: '{prefix,deletedRoles,keptKeys}',
+  arguments: ['PREFIX'],
+  flags: { keepKeys: toggle('delete the namespace although it has keys, which stay'), reason, ...clientFlags },
+  async run(flags, prefix) {
+    await withClient(flags, async ({ call, client, write }) => {
+      const rules = await getAccessRules(client, call);
+      const names = Object.values(namespaceRoles((await findNamespace({ call, client }, prefix)).rolePrefix));
+      const { count } = await client.list({ prefix }, { ...call, keysOnly: true, limit: 1 });
+      const [keys, loss] = [formatCount(count, 'key'), 'its quota and the long history of its documents'];
+      if (count > 0 && !flags.keepKeys)
+        throw new UsageError(
+          `${prefix} has ${keys}: empty it, or pass --keep-keys. Deleting the namespace ends ${loss}`,
+        );
+      checkUnused(prefix, names, rules);
+      const deletedRoles = names.filter((name) => rules.roles.some((role) => role.name === name));
+      // The record goes last, so that a second run completes an interrupted one.
+      for (const name of deletedRoles) await deleteRole(client, name, write);
+      await setNamespace(client, prefix, null, write);
+      const line = `namespace ${prefix} deleted, with its roles, ${loss}${count > 0 ? `. Kept ${keys}` : ''}`;
+      report(flags, { prefix, deletedRoles, keptKeys: count }, line);
+    });
+  },
+});
+
+export const namespace: Command = {
+  summary: 'Give each application a prefix with its own roles and history.',
+  details: ['Only admins create and delete namespaces. See docs/guides/environments.md.'],
+  subcommands: { create, list, inspect, delete: remove },
+};
+
+async function findNamespace({ call, client }: Connection, prefix: string): Promise<NamespaceInfo> {
+  const all = await listNamespaces(client, call);
+  const found = all.find((info) => info.prefix === prefix);
+  if (found !== undefined) return found;
+  const known = all.map((info) => info.prefix);
+  throw new NegativeResult(`there is no namespace ${prefix} that you may see${suggestName(prefix, known)}`);
+}
+
+/** A role that outlived its namespace would cover any later one under the same prefix. */
+function checkUnused(prefix: string, names: readonly string[], { issuers, principals }: AccessRules): void {
+  const hasOne = ({ roles }: { readonly roles: readonly string[] }): boolean =>
+    roles.some((role) => names.includes(role));
+  const users = [
+    ...issuers.filter(({ rules }) => rules.some(hasOne)).map(({ name }) => `the issuer ${name}`),
+    ...principals.filter(hasOne).map(({ name }) => `the principal ${name}`),
+  ];
+  if (users.length === 0) return;
+  const named = users.slice(0, maxNamedUsers).join(', ');
+  const more = users.length > maxNamedUsers ? ` and ${users.length - maxNamedUsers} more` : '';
+  throw new UsageError(`the roles of ${prefix} are in use: first take them from ${named}${more}`);
+}
+
+function formatUsed({ usage }: NamespaceInfo, resource: 'keys' | 'bytes'): Cell {
+  if (usage === null) return null;
+  const limit = resource === 'keys' ? usage.maxKeys : usage.maxBytes;
+  return `${usage[resource]}${usage.counting ? ' so far' : ''}${limit === null ? '' : ` of ${limit}`}`;
+}
+
+function jsonNamespace({ prefix, rolePrefix, usage }: NamespaceInfo): object {
+  return { prefix, roles: namespaceRoles(rolePrefix), usage };
+}

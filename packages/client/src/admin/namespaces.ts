@@ -1,0 +1,41 @@
+// The records of namespaces. Every function ignores the client's own namespace.
+
+import type { NamespaceUsage } from '@conclave/protocol';
+import type { WriteOptions } from '../call.ts';
+import type { Client } from '../client.ts';
+import { getCore } from '../client-handle.ts';
+import type { ReadOptions } from '../keys/read.ts';
+import { toBytes, toText } from '../text.ts';
+import { perform } from './perform.ts';
+import { finishCounting } from './quotas.ts';
+
+export interface NamespaceInfo {
+  /** Ends with `/`. */
+  readonly prefix: string;
+  /** The start of the names of its roles, such as `prod-shop`. */
+  readonly rolePrefix: string;
+  /** `null` unless the client may read all its keys, or has `cluster read`. */
+  readonly usage: NamespaceUsage | null;
+}
+
+/** Returns the namespaces in which the client may read any key or lock, by prefix. */
+export async function listNamespaces(client: Client, options: ReadOptions = {}): Promise<NamespaceInfo[]> {
+  const { namespaces } = await perform(client, { type: 'namespaces' }, options);
+  return namespaces.map((namespace) => ({ ...namespace, prefix: toText(namespace.prefix) }));
+}
+
+/**
+ * Creates the record of a namespace, or deletes it if `rolePrefix` is `null`. Requires `admin`. Resolves once the
+ * existing keys are counted, with whether the record changed.
+ */
+export async function setNamespace(
+  client: Client,
+  prefix: string,
+  rolePrefix: string | null,
+  options: WriteOptions = {},
+): Promise<boolean> {
+  const operation = { type: 'namespaceSet', prefix: toBytes(prefix, 'namespace'), rolePrefix } as const;
+  const { changed, counting } = await perform(client, operation, options);
+  if (counting) await finishCounting(getCore(client), 'setNamespace', options);
+  return changed;
+}

@@ -1,0 +1,132 @@
+// Tries each role of a namespace against each action, in its own namespace and in a neighbor's.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Client, ConclaveError } from '@conclave/client';
+import { createToken, inspectLock, listMembers, listRoles, revokeLock, setRole } from '@conclave/client/admin';
+import { listNamespaces, setNamespace } from '@conclave/client/internal';
+import { inspectOnce, once } from '@conclave/client/jobs';
+import {
+  approveRelease,
+  deleteConfig,
+  inspectConfig,
+  listConfigHistory,
+  listInstances,
+  rollbackConfig,
+  setConfigs,
+  switchOffFlag,
+  updatePolicy,
+} from '@conclave/config';
+import { createNamespace } from '@conclave/config/internal';
+import { ConfigCluster } from '../testing/cluster.ts';
+import { manage } from '../testing/documents.ts';
+
+const everyone = ['app', 'editor', 'reviewer', 'owner', 'oncall'];
+const people = everyone.slice(1);
+const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
+const flags = JSON.stringify({ flags: { sale: flag } });
+
+interface Scene {
+  /** Both clients use the namespace under test. */
+  readonly user: Client;
+  readonly admin: Client;
+  readonly namespace: string;
+  /** A new managed document has this name, and nothing else does. */
+  readonly name: string;
+}
+
+/** An action is refused if it throws a refusal, or returns `null` or `false`. */
+type Row = readonly [action: string, allowed: readonly string[], run: (scene: Scene) => Promise<unknown>];
+
+async function propose(client: Client, name: string, force = false): Promise<number> {
+  await setConfigs(client, [{ name, text: `${flags}\n` }], { force });
+  return (await inspectConfig(client, name)).revisions.release;
+}
+
+async function readHolder({ admin, name, namespace, user }: Scene) {
+  await admin.lock(name);
+  return (await inspectLock(user, namespace + name)).holders[0] ?? null;
+}
+
+const rows: readonly Row[] = [
+  [
+    'list the namespace',
+    everyone,
+    async (s) => (await listNamespaces(s.user)).some(({ prefix }) => prefix === s.namespace),
+  ],
+  ['read a document', everyone, async (s) => inspectConfig(s.user, s.name)],
+  ['read its history', everyone, async (s) => listConfigHistory(s.user, s.name)],
+  ['see its instances', everyone, async (s) => listInstances(s.user, s.name)],
+  ['see a job', everyone, async (s) => once(s.admin, s.name, () => {}).then(async () => inspectOnce(s.user, s.name))],
+  ['see a lock', everyone, readHolder],
+  ['write a key', ['app'], async (s) => s.user.put(s.name, '1')],
+  ['hold a lock', ['app'], async (s) => s.user.lock(s.name)],
+  ['run a job', ['app'], async (s) => once(s.user, s.name, () => {})],
+  ['create a document', people, async (s) => propose(s.user, `${s.name}-new`)],
+  ['propose', people, async (s) => propose(s.user, s.name)],
+  ['roll back', people, async (s) => propose(s.admin, s.name).then(async () => rollbackConfig(s.user, s.name))],
+  ['switch off', people, async (s) => switchOffFlag(s.user, s.name, 'sale')],
+  [
+    'approve',
+    ['reviewer'],
+    async (s) => approveRelease(s.user, s.name, { ifRevision: await propose(s.admin, s.name) }),
+  ],
+  ['change a schema', ['owner'], async (s) => updatePolicy(s.user, s.name, () => ({ schema: true }))],
+  ['force a value', ['owner'], async (s) => propose(s.user, s.name, true)],
+  ['delete a managed document', ['owner'], async (s) => deleteConfig(s.user, s.name)],
+  ["see a holder's host", ['oncall'], async (s) => /web-1/.test((await readHolder(s))?.process ?? '')],
+  [
+    'revoke',
+    ['oncall'],
+    async (s) => revokeLock(s.user, s.namespace + s.name, { fence: (await s.admin.lock(s.name)).fence }),
+  ],
+  ['delete the namespace', [], async (s) => setNamespace(s.user, s.namespace, null)],
+];
+
+async function isAllowed(action: Promise<unknown>): Promise<boolean> {
+  try {
+    const result = await action;
+    return result !== null && result !== false;
+  } catch (error) {
+    if (ConclaveError.is(error, 'PERMISSION_DENIED') || ConclaveError.is(error, 'POLICY_VIOLATION')) return false;
+    throw error;
+  }
+}
+
+for (const job of everyone) {
+  test(`the role ${job} can do its job, and nothing in a neighbor's namespace`, async () => {
+    await using cluster = await ConfigCluster.start();
+    await cluster.secure();
+    const namespaces = ['shop/', 'shop2/'];
+    for (const namespace of namespaces) await createNamespace(cluster.admin, namespace);
+    const connect = async (principal: string, role: string): Promise<Client> => {
+      const { token } = await createToken(cluster.admin, principal, { roles: [role] });
+      return cluster.connect({ credentials: token, metadata: { host: 'web-1' }, onError: () => {} });
+    };
+    const [user, admin] = [await connect('ana', `shop-${job}`), await connect('bo', 'admin')];
+    const done: string[] = [];
+    for (const namespace of namespaces) {
+      for (const [i, [action, , run]] of rows.entries()) {
+        const scene = { user: user.namespace(namespace), admin: admin.namespace(namespace), namespace, name: `n${i}` };
+        await manage(scene.admin, scene.name, { schema: 'flagd', approval: 'shop-reviewer' }, flags);
+        if (await isAllowed(run(scene))) done.push(`${action} in ${namespace}`);
+      }
+    }
+    const expected = rows.filter(([, allowed]) => allowed.includes(job)).map(([action]) => `${action} in shop/`);
+    assert.deepEqual(done, expected);
+    assert.equal(await isAllowed(listMembers(user)), job === 'oncall', "see the cluster's health");
+  });
+}
+
+test('creating a namespace is repeatable, also if only its roles remain, but takes over no other role', async () => {
+  await using cluster = await ConfigCluster.start();
+  await cluster.secure();
+  const { admin } = cluster;
+  const create = async (): Promise<boolean> => (await createNamespace(admin, 'prod/shop/')).changed;
+  assert.deepEqual([await create(), await create()], [true, false]);
+  const roles = await listRoles(admin);
+  await setNamespace(admin, 'prod/shop/', null);
+  await assert.rejects(createNamespace(admin, 'prod-shop/'), /exists with other grants/);
+  assert.deepEqual([await create(), await listRoles(admin)], [true, roles]);
+  await setRole(admin, 'prod-shop-app', ['keys read prod/shop/']);
+  assert.equal(await create(), false);
+});

@@ -1,0 +1,42 @@
+// What a page covers: the chosen namespace, or else everything.
+import { listNamespaces } from '@conclave/client/internal';
+import { type ReadonlySignal, signal } from '@preact/signals';
+import { user } from '../auth/user.ts';
+import { client } from '../cluster/connection.ts';
+import { skipWhileRunning, tick } from '../cluster/polling.ts';
+import { chosenNamespace } from '../router.ts';
+import { startsWith } from './ownership.ts';
+
+const latest = signal<readonly string[] | null>(null);
+
+/** The namespaces that the user may see, in order. `null` before the first response. */
+export const namespaces: ReadonlySignal<readonly string[] | null> = latest;
+
+const refreshNamespaces = skipWhileRunning(async () => {
+  if (user.peek() === null || document.hidden) return;
+  try {
+    const next = (await listNamespaces(client, { consistency: 'local' })).map(({ prefix }) => prefix);
+    if (next.join() !== latest.peek()?.join()) latest.value = next;
+  } catch {
+    // Keep the last result. The outage banner reports a lost connection.
+  }
+});
+
+tick.subscribe(refreshNamespaces);
+user.subscribe(refreshNamespaces);
+
+/** Returns whether the page covers a key, a lock or a whole prefix. */
+export function isCovered(name: string): boolean {
+  return startsWith(name, chosenNamespace.peek());
+}
+
+/** Returns the part of a prefix that the page covers, or `null` if there is none. */
+export function coveredPart(prefix: string): string | null {
+  if (isCovered(prefix)) return prefix;
+  return startsWith(chosenNamespace.peek(), prefix) ? chosenNamespace.peek() : null;
+}
+
+/** Returns those that the page covers among the root, the namespaces and `others`, in order. */
+export function coveredPrefixes(others: Iterable<string>): string[] {
+  return [...new Set([chosenNamespace.peek(), ...(namespaces.value ?? []), ...others])].filter(isCovered).toSorted();
+}

@@ -1,0 +1,175 @@
+// Staging and production on one cluster. The tests share one member, and depend on running in order.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Client } from '@conclave/client';
+import { createToken } from '@conclave/client/admin';
+import { setNamespace } from '@conclave/client/internal';
+import { once } from '@conclave/client/jobs';
+import { approveRelease, inspectConfig, inspectRelease, setConfigs, updatePolicy } from '@conclave/config';
+import { createNamespace, readFlags } from '@conclave/config/internal';
+import { requires } from '@conclave/harness/processes/requires';
+import type { Locator, Page } from 'playwright-core';
+import { checkAppearance, expectText } from './harness.ts';
+import { button, confirm, startTeam, type Team } from './team.ts';
+
+const skip = requires('chromium');
+const options = { skip, timeout: 180_000 };
+/** No top-level folder or grant of the admin reveals these. */
+const [production, staging] = ['prod/pay/', 'staging/pay/'];
+
+let team: Team;
+let admin: Page;
+
+before(async () => {
+  if (skip !== false) return;
+  team = await startTeam();
+  const root = team.cluster.admin;
+  for (const namespace of [production, staging]) await createNamespace(root, namespace);
+  for (const client of [root, root.namespace(production), root.namespace(staging)]) {
+    await client.put('config/limits', '1');
+    await client.lock('checkout', { session: await client.session({ metadata: { host: 'web-7' } }) });
+    await client.announce('services/api/web-7', 'http://10.0.0.7');
+    await once(client, 'import', async () => Promise.reject(new Error('the bank timed out'))).catch(() => {});
+  }
+  await root.put('legacy/config/pool', '1');
+  admin = await team.openTab(team.cluster.adminToken, '');
+});
+
+after(async () => team?.[Symbol.asyncDispose]());
+
+function switcher(page: Page): Locator {
+  return page.getByRole('combobox', { name: 'Namespace' });
+}
+
+async function goTo(page: Page, name: string): Promise<void> {
+  await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name }).click();
+  await page.getByRole('heading', { level: 1, name }).waitFor();
+  if (name === 'Jobs') await button(page, 'One-time').click();
+}
+
+const rowByPage = {
+  Inbox: 'import',
+  Config: 'config/limits',
+  Events: 'config/limits',
+  Locks: 'checkout',
+  Jobs: 'import',
+  Services: 'services/api/',
+};
+
+test('lists cover the root and every namespace', options, async () => {
+  for (const [name, row] of Object.entries(rowByPage)) {
+    await goTo(admin, name);
+    for (const prefix of ['', production, staging]) await expectText(admin, new RegExp(`^${prefix}${row}$`));
+  }
+});
+
+test('a chosen namespace limits the lists, and outlasts navigation and a reload', options, async () => {
+  await switcher(admin).selectOption(staging);
+  await admin.reload();
+  const main = admin.getByRole('main');
+  for (const [name, row] of Object.entries(rowByPage)) {
+    await goTo(admin, name);
+    await expectText(main, staging + row);
+    assert.doesNotMatch(await main.innerText(), new RegExp(`prod/|legacy/|^${row}`, 'm'), name);
+  }
+  await goTo(admin, 'Keys');
+  await expectText(main, `keys under ${staging}`);
+  assert.equal(new URL(admin.url()).hash, '#/keys?namespace=staging%2Fpay%2F');
+  await checkAppearance(admin, 'namespaces-keys');
+  await admin.evaluate(`location.hash = '#/inbox?namespace=prod/pya/'`);
+  await expectText(main, 'no namespace named prod/pya/. Did you mean prod/pay/?');
+});
+
+test('a dialog names the namespace of its target, also if another is chosen', options, async () => {
+  const labelByKey = {
+    'prod/pay/config/limits': 'In the namespace prod/pay/',
+    'config/limits': 'In the root',
+    'legacy/config/pool': 'Under the prefix legacy/',
+  };
+  for (const [key, label] of Object.entries(labelByKey)) {
+    await admin.evaluate(`location.hash = '#/keys?namespace=${staging}&key=${key}'`);
+    await button(admin.getByRole('region', { name: key, exact: true }), 'Delete').click();
+    await expectText(admin.getByRole('dialog'), label);
+    await confirm(admin, 'Cancel');
+  }
+});
+
+test('a document under a plain prefix is listed, with a warning until that is a namespace', options, async () => {
+  await switcher(admin).selectOption('');
+  await goTo(admin, 'Config');
+  await admin.getByRole('link', { name: 'legacy/config/pool' }).click();
+  await expectText(admin, 'conclave namespace create legacy/');
+  await checkAppearance(admin, 'namespaces-short-history');
+  await createNamespace(team.cluster.admin, 'legacy/');
+  await admin.getByText('conclave namespace create').waitFor({ state: 'detached' });
+});
+
+function flagsText(defaultVariant: string): string {
+  const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant };
+  const wallet = { ...flag, metadata: { description: 'Pay with a stored balance' } };
+  return JSON.stringify({ flags: { wallet, refunds: flag, cards: { ...flag, defaultVariant: 'on' } } });
+}
+
+async function flagsThatAreOn(client: Client): Promise<string[]> {
+  const { text } = await inspectConfig(client, 'flags');
+  return readFlags(text ?? '{}').flatMap(({ name, state }) => (state === 'on' ? name : []));
+}
+
+test('on call sees health, jobs, hosts and history, and revokes, rolls back and switches off', options, async () => {
+  const owner = team.cluster.admin.namespace(production);
+  const approval = 'prod-pay-reviewer';
+  await updatePolicy(owner, 'flags', () => ({ schema: 'flagd', approval }), { initialText: flagsText('off') });
+  await setConfigs(owner, [{ name: 'flags', text: flagsText('on') }]);
+  const { page } = await team.join('olga', ['prod-pay-oncall'], `inbox?namespace=${production}`);
+  const confirmInProduction = async (action: string): Promise<void> => {
+    await expectText(page.getByRole('dialog'), `In the namespace ${production}`);
+    await page.getByLabel('Reason').fill('incident 12');
+    await confirm(page, action);
+  };
+  await page.getByRole('link', { name: 'prod/pay/import' }).click();
+  await expectText(page.getByRole('region', { name: 'import' }), 'the bank timed out');
+  assert.deepEqual(await switcher(page).getByRole('option').allTextContents(), ['All namespaces', production]);
+  await goTo(page, 'Cluster');
+  await expectText(page.locator('[data-member="1"]'), 'Leader');
+
+  await goTo(page, 'Locks');
+  await expectText(page.getByRole('table'), 'web-7');
+  await page.getByRole('link', { name: 'prod/pay/checkout' }).click();
+  await button(page, 'Revoke hold').click();
+  await expectText(page.getByRole('dialog'), 'web-7');
+  await checkAppearance(page, 'namespaces-revoke');
+  await confirmInProduction('Revoke hold');
+
+  await goTo(page, 'Config');
+  await page.getByRole('link', { name: 'config/flags' }).click();
+  await button(page, 'Value').click();
+  const flag = (name: string): Locator => page.getByRole('listitem', { name });
+  await expectText(flag('wallet'), 'Pay with a stored balance');
+  await expectText(flag('wallet'), 'Pending change');
+  assert.doesNotMatch(await flag('cards').innerText(), /Pending|Keep off/);
+  await checkAppearance(page, 'namespaces-pending');
+  await button(page, 'Keep off: wallet').click();
+  await confirmInProduction('Switch off');
+  await button(page, 'Keep off: wallet').waitFor({ state: 'detached' });
+
+  const { token } = await createToken(team.cluster.admin, 'bo', { roles: [approval] });
+  const reviewer = (await team.cluster.connect(token)).namespace(production);
+  await approveRelease(reviewer, 'flags', { ifRevision: (await inspectRelease(owner, 'flags'))?.revision ?? 0 });
+  await button(page, 'Release').click();
+  await expectText(page.getByRole('status'), 'Completed');
+  assert.deepEqual(await flagsThatAreOn(owner), ['refunds', 'cards']);
+  await button(page, 'Roll back').click();
+  await confirmInProduction('Roll back');
+  await button(page, 'Value').click();
+  await flag('cards').getByRole('switch').click();
+  await confirmInProduction('Switch off');
+  assert.deepEqual(await flagsThatAreOn(owner), []);
+  await button(page, 'History').click();
+  await button(page, /Kill switch incident 12 olga .*cards switched off/).waitFor();
+});
+
+test('a cluster without namespaces has no switcher', options, async () => {
+  for (const prefix of [production, staging, 'shop/', 'legacy/']) await setNamespace(team.cluster.admin, prefix, null);
+  await switcher(admin).waitFor({ state: 'detached' });
+  assert.deepEqual(team.problems.flat(), []);
+});

@@ -1,0 +1,54 @@
+// Namespaces: the key prefixes that admins have given to applications.
+
+import { count } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { boolean, bytes, integer, string } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+
+const prefix = bytes(1, limits.maxNamespaceBytes);
+const rolePrefix = string(limits.maxRolePrefixBytes);
+
+/** Creates or deletes the record of a namespace. It changes no key and no role. */
+export interface NamespaceSet extends Infer<typeof NamespaceSet> {}
+export const NamespaceSet = variant('namespaceSet', 23, {
+  /** Ends with `/`, and neither contains nor lies within another namespace. */
+  prefix,
+  /** The start of the names of its roles, or `null` to delete the namespace. */
+  rolePrefix: nullable(rolePrefix),
+});
+
+export interface NamespaceSetResult extends Infer<typeof NamespaceSetResult> {}
+export const NamespaceSetResult = variant('namespaceSet', 23, {
+  changed: boolean,
+  /** As in `quotaSet`, which continues the count. */
+  counting: boolean,
+});
+
+/** Lists the namespaces in which the sender may read any key or lock, by prefix. */
+export interface NamespaceList extends Infer<typeof NamespaceList> {}
+export const NamespaceList = variant('namespaces', 43, {});
+
+/** The size of a namespace, as its quota counts it. */
+export interface NamespaceUsage extends Infer<typeof NamespaceUsage> {}
+export const NamespaceUsage = struct({
+  keys: count,
+  bytes: integer(0),
+  maxKeys: nullable(integer(0)),
+  maxBytes: nullable(integer(0)),
+  /** Whether some existing keys have not been counted yet. */
+  counting: boolean,
+});
+
+export interface NamespaceDescription extends Infer<typeof NamespaceDescription> {}
+export const NamespaceDescription = struct({
+  prefix,
+  rolePrefix,
+  /** `null` unless the sender may read all its keys, or has `cluster read`. */
+  usage: nullable(NamespaceUsage),
+});
+
+export interface NamespaceListResult extends Infer<typeof NamespaceListResult> {}
+export const NamespaceListResult = variant('namespaces', 43, {
+  namespaces: list<NamespaceDescription>(NamespaceDescription, limits.maxNamespaces),
+});

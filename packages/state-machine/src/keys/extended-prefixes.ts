@@ -1,0 +1,93 @@
+// The key prefixes that have extended retention, and the owner whose budget pays for each. See
+// docs/decisions/config-history.md.
+
+import { auditKey, auditSubjects, configKeys, type Revision } from '@conclave/protocol';
+import { prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { partitionPoint } from '../mvcc/binary-search.ts';
+
+export interface ExtendedPrefix {
+  /** The prefix as a Latin-1 string. */
+  readonly text: string;
+  /** A namespace, the empty string for the root, a subject of the audit trail, or `sharedOwner`. */
+  readonly owner: string;
+  /** The compacted revision of its keys, unless that of all keys is lower. */
+  readonly from: Revision;
+}
+
+/** Sorted by text. A key belongs to the longest prefix that it starts with. */
+export type ExtendedPrefixes = readonly ExtendedPrefix[];
+
+/** Owns the prefixes that an operator has configured, and the records of documents outside any namespace. */
+const sharedOwner = 'shared';
+
+const recordPrefixes = [configKeys.policy, configKeys.release];
+
+export function findExtendedPrefix(prefixes: ExtendedPrefixes, key: string): ExtendedPrefix | null {
+  for (let start = key; start !== ''; ) {
+    const position = partitionPoint(0, prefixes.length, (index) => prefixes[index]!.text <= start);
+    if (position === 0) return null;
+    const before = prefixes[position - 1]!;
+    if (start.startsWith(before.text)) return before;
+    // Any prefix of the key is also one of its predecessor.
+    start = commonStart(start, before.text);
+  }
+  return null;
+}
+
+function commonStart(a: string, b: string): string {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return a.slice(0, length);
+}
+
+/** Returns the oldest revision at which all keys in the span can be read. */
+export function floorOfSpan(prefixes: ExtendedPrefixes, { high, low }: Span, compacted: Revision): Revision {
+  const overlapping = prefixes.filter(({ text }) => text < high && (text >= low || low.startsWith(text)));
+  const enclosing = overlapping.findLastIndex(({ text }) => low.startsWith(text) && high <= prefixEnd(text));
+  if (enclosing === -1) return compacted;
+  return Math.min(compacted, Math.max(...overlapping.slice(enclosing).map(({ from }) => from)));
+}
+
+/** Returns the revision before which each owner has no history left. */
+export function floorsOfOwners(prefixes: ExtendedPrefixes): ReadonlyMap<string, Revision> {
+  const floors = new Map<string, Revision>();
+  for (const { from, owner } of prefixes) floors.set(owner, Math.min(from, floors.get(owner) ?? from));
+  return floors;
+}
+
+/** Compacts each owner's history up to `floorOf(owner)`. Returns the same list if that changes nothing. */
+export function raiseFloors(prefixes: ExtendedPrefixes, floorOf: (owner: string) => Revision): ExtendedPrefixes {
+  if (prefixes.every(({ from, owner }) => from >= floorOf(owner))) return prefixes;
+  return prefixes.map((prefix) => ({ ...prefix, from: Math.max(prefix.from, floorOf(prefix.owner)) }));
+}
+
+/**
+ * Returns the list for new namespaces or configured prefixes. No key's floor falls, because some members may already
+ * have swept the versions below it.
+ */
+export function reassignPrefixes(
+  before: ExtendedPrefixes,
+  namespaces: readonly string[],
+  configured: readonly string[],
+  compacted: Revision,
+): ExtendedPrefixes {
+  const owners = assignOwners(namespaces, configured);
+  const after = [...owners.keys()].toSorted().map((text) => {
+    return { text, owner: owners.get(text)!, from: findExtendedPrefix(before, text)?.from ?? compacted };
+  });
+  for (const { from, text } of before) {
+    const heir: { from: Revision } | null = findExtendedPrefix(after, text);
+    if (heir !== null) heir.from = Math.max(heir.from, Math.min(from, compacted));
+  }
+  return after;
+}
+
+function assignOwners(namespaces: readonly string[], configured: readonly string[]): ReadonlyMap<string, string> {
+  const owners = new Map<string, string>(auditSubjects.map((subject) => [toLatin1(auditKey(subject)), subject]));
+  for (const namespace of ['', ...namespaces])
+    for (const record of ['', ...recordPrefixes]) owners.set(record + namespace + configKeys.document, namespace);
+  const owned = [...owners.keys()];
+  for (const text of [...recordPrefixes, ...configured])
+    if (!owned.some((prefix) => text.startsWith(prefix))) owners.set(text, sharedOwner);
+  return owners;
+}
