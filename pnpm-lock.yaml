@@ -252,9 +252,18 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:packages/client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:packages/config
+      '@conclave/openfeature':
+        specifier: workspace:*
+        version: link:packages/openfeature
       '@conclave/testing':
         specifier: workspace:*
         version: link:packages/testing
+      '@openfeature/server-sdk':
+        specifier: 'catalog:'
+        version: 1.23.0(@openfeature/core@1.12.0)
       '@redis/client':
         specifier: 'catalog:'
         version: 6.3.1(@opentelemetry/api@1.10.0)

@@ -402,3 +402,72 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, resource: keys }
             exp_annotations: { summary: A keys quota is rejecting requests, runbook: docs/operations/runbooks/quota.md }
+
+  - name: locks and jobs fire one alert per namespace, however many members report them
+    interval: 1m
+    input_series:
+      - { series: 'conclave_lock_wait_seconds_bucket{instance="a",namespace="shop/",le="1"}', values: '0+6x10 60x20' }
+      - { series: 'conclave_lock_wait_seconds_bucket{instance="b",namespace="shop/",le="1"}', values: '0+6x10 60x20' }
+      - { series: 'conclave_lock_wait_seconds_bucket{instance="a",namespace="shop/",le="2.5"}', values: '0+6x10 60x20' }
+      - { series: 'conclave_lock_wait_seconds_bucket{instance="b",namespace="shop/",le="2.5"}', values: '0+6x10 60x20' }
+      - { series: 'conclave_lock_wait_seconds_bucket{instance="a",namespace="shop/",le="+Inf"}', values: '0+6x31' }
+      - { series: 'conclave_lock_wait_seconds_bucket{instance="b",namespace="shop/",le="+Inf"}', values: '0+6x31' }
+      - { series: 'conclave_lock_timeouts_total{instance="a",namespace="shop/"}', values: '0x10 6+6x20' }
+      - { series: 'conclave_lock_timeouts_total{instance="b",namespace="shop/"}', values: '0x10 6+6x20' }
+      - { series: 'conclave_lock_losses_total{instance="a",namespace="shop/"}', values: '0x25 1x5' }
+      - { series: 'conclave_lock_losses_total{instance="b",namespace="shop/"}', values: '0x25 1x5' }
+      - { series: 'conclave_jobs_failed{instance="a",namespace="shop/"}', values: '0x10 1x20' }
+      - { series: 'conclave_jobs_failed{instance="b",namespace="shop/"}', values: '0x10 1x20' }
+      - { series: 'conclave_jobs_overdue{instance="a",namespace="shop/"}', values: '0x7 1x23' }
+      - { series: 'conclave_jobs_overdue{instance="b",namespace="shop/"}', values: '0x7 1x23' }
+      - { series: 'conclave_jobs_failed{instance="a",namespace="bank/"}', values: '0x30' }
+      - { series: 'conclave_jobs_unchecked{instance="a"}', values: '3x30' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: ConclaveLockWaitsLong, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveLockWaitsLong
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop/ }
+            exp_annotations:
+              summary: p99 wait for locks in shop/ is over a second
+              runbook: docs/operations/runbooks/slow-requests.md
+      - { eval_time: 10m, alertname: ConclaveLockTimeouts, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveLockTimeouts
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop/ }
+            exp_annotations:
+              summary: 6 lock timeouts per minute in shop/
+              runbook: docs/operations/runbooks/slow-requests.md
+      - { eval_time: 10m, alertname: ConclaveLocksLost, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveLocksLost
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop/ }
+            exp_annotations:
+              summary: A holder in shop/ has lost its lock
+              runbook: docs/operations/runbooks/slow-requests.md
+      - { eval_time: 10m, alertname: ConclaveJobFailed, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveJobFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop/ }
+            exp_annotations:
+              summary: A job in shop/ has failed
+              runbook: docs/operations/runbooks/jobs.md
+      - { eval_time: 10m, alertname: ConclaveJobOverdue, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveJobOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop/ }
+            exp_annotations:
+              summary: A job in shop/ is late, hangs or has no instance
+              runbook: docs/operations/runbooks/jobs.md
+      - { eval_time: 10m, alertname: ConclaveJobsUnchecked, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveJobsUnchecked
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Some jobs in the root are not monitored
+              runbook: docs/operations/runbooks/jobs.md

@@ -237,6 +237,56 @@ groups:
           summary: A {{ $labels.resource }} quota is rejecting requests
           runbook: docs/operations/runbooks/quota.md
 
+      # Every member reports the whole cluster's locks and jobs, so these rules take the maximum and never the sum.
+      - alert: ConclaveLockWaitsLong
+        expr: >-
+          max by (job, namespace)
+          (histogram_quantile(0.99, rate(conclave_lock_wait_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'p99 wait for locks in {{ or $labels.namespace "the root" }} is over a second'
+          runbook: docs/operations/runbooks/slow-requests.md
+
+      - alert: ConclaveLockTimeouts
+        expr: max by (job, namespace) (rate(conclave_lock_timeouts_total[5m])) * 60 > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value | humanize }} lock timeouts per minute in {{ or $labels.namespace "the root" }}'
+          runbook: docs/operations/runbooks/slow-requests.md
+
+      - alert: ConclaveLocksLost
+        expr: max by (job, namespace) (increase(conclave_lock_losses_total[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'A holder in {{ or $labels.namespace "the root" }} has lost its lock'
+          runbook: docs/operations/runbooks/slow-requests.md
+
+      - alert: ConclaveJobFailed
+        expr: max by (job, namespace) (conclave_jobs_failed) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A job in {{ or $labels.namespace "the root" }} has failed'
+          runbook: docs/operations/runbooks/jobs.md
+
+      - alert: ConclaveJobOverdue
+        expr: max by (job, namespace) (conclave_jobs_overdue) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A job in {{ or $labels.namespace "the root" }} is late, hangs or has no instance'
+          runbook: docs/operations/runbooks/jobs.md
+
+      - alert: ConclaveJobsUnchecked
+        expr: max by (job, namespace) (conclave_jobs_unchecked) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Some jobs in {{ or $labels.namespace "the root" }} are not monitored'
+          runbook: docs/operations/runbooks/jobs.md
+
       # From the textfile that `conclave snapshot schedule` writes.
       - alert: ConclaveBackupFailed
         expr: conclave_backup_failed == 1

@@ -44,6 +44,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<Comm
   'Monitor and maintain a cluster': {
     status: async () => (await import('./commands/status.ts')).status,
     check: async () => (await import('./commands/check.ts')).check,
+    timeline: async () => (await import('./commands/timeline.ts')).timeline,
     cluster: async () => (await import('./commands/cluster.ts')).cluster,
     leader: async () => (await import('./commands/leader.ts')).leader,
     upgrade: async () => (await import('./commands/upgrade.ts')).upgrade,

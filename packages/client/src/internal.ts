@@ -10,7 +10,12 @@ export {
   electionKey,
   findRepeatedField,
   foldSubject,
+  initialRevision,
+  isJobLock,
+  type LockFigures,
+  type LockSpan,
   limits,
+  lockStatsLimits,
   type MemberDetails,
   type MemberSample,
   type MemberStats,
@@ -20,11 +25,11 @@ export {
   type StatsUpdate,
   statsSpans,
   suggestName,
-  type TermCause,
-  type TermRecord,
   type Timings,
 } from '@conclave/protocol';
+export { type LostLock, listIncidents, listLostLocks } from './admin/incidents.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
+export { inspectLockActivity, type LockActivity, type TopLocks, topLocks } from './admin/lock-stats.ts';
 export { connectedMember } from './admin/members.ts';
 export { listNamespaces, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
 export { perform } from './admin/perform.ts';
@@ -78,9 +83,20 @@ export { sharedWeakMap } from './copies.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
 export { asConclaveError, ConclaveError, withUnknownOutcome } from './error.ts';
 export { describeSkipped } from './jobs/cron-state.ts';
-export { type JobName, type JobRecord, jobKey, readJobInstances, readJobRecord } from './jobs/job-record.ts';
+export {
+  type JobName,
+  type JobRecord,
+  jobKey,
+  parseJobRecord,
+  readJobInstances,
+  readJobRecord,
+} from './jobs/job-record.ts';
 export { assessJob, type Job, type JobStatus } from './jobs/job-status.ts';
+export { describeRerun, rerunJob } from './jobs/rerun.ts';
+export { rerunsPrefix } from './jobs/rerun-requests.ts';
+export { parseOutcome } from './jobs/run.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
+export { rangeOperation } from './keys/read.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { realEnvironment } from './real-environment.ts';

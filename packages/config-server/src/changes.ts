@@ -1,6 +1,6 @@
 // Turns the writes of a command into the state of each affected document before and after it.
 import type { Policy } from '@conclave/config';
-import { configKeys, policyKey, type ReleaseRecord, releaseKey } from '@conclave/config/internal';
+import { configKeys, policyKey, type ReleaseRecord, releaseKey, supersedes } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { type KeyValue, limits, type Put, printable } from '@conclave/protocol';
 import { parsePolicyLazily, parseRelease } from './record-shapes.ts';
@@ -24,6 +24,8 @@ export interface DocumentChanges {
   readonly document: Change<Uint8Array>;
   readonly policy: Change<Policy>;
   readonly release: Change<ReleaseRecord>;
+  /** The open release whose record a rollback overwrites. `release.before` then leaves it out. */
+  readonly superseded?: ReleaseRecord;
 }
 
 const recordPrefixes = [configKeys.policy, configKeys.release];
@@ -38,7 +40,7 @@ const maxDocumentKeyBytes = limits.maxKeyBytes - 256;
  * before anything about it can show in an error. Throws POLICY_VIOLATION for a malformed key or record.
  */
 export async function changesOf(
-  { inTurn, stored, writes, writtenValue }: ReviewRequest,
+  { inTurn, isEmergency, isKillSwitch, stored, writes, writtenValue }: ReviewRequest,
   authorize: (key: Uint8Array) => void,
 ): Promise<ReadonlyMap<string, DocumentChanges>> {
   const entries = new Map(stored.map((entry) => [textOf(entry.key), entry]));
@@ -67,10 +69,19 @@ export async function changesOf(
     policy: change(policyKey(key), (bytes) => parsePolicyLazily(key, bytes)),
     release: change(releaseKey(key), (bytes) => parseRelease(key, bytes)),
   });
+  const resolve = (changes: DocumentChanges): DocumentChanges =>
+    withLiveRelease(isEmergency && !isKillSwitch ? withoutSuperseded(changes) : changes, writtenValue);
   const documents = new Map<string, DocumentChanges>();
   // A small write can make the member parse megabytes of stored records.
-  for (const key of keys) documents.set(key, await inTurn(() => withLiveRelease(describe(key), writtenValue)));
+  for (const key of keys) documents.set(key, await inTurn(() => resolve(describe(key))));
   return documents;
+}
+
+/** Lets a rollback be reviewed as if the open release had already ended. */
+function withoutSuperseded(changes: DocumentChanges): DocumentChanges {
+  const { after, before, isWritten } = changes.release;
+  if (!isWritten || before === null || !supersedes(before, after)) return changes;
+  return { ...changes, superseded: before, release: { ...changes.release, before: null } };
 }
 
 /**
@@ -78,9 +89,10 @@ export async function changesOf(
  * puts that record back as `release.before`, so that all rules of an ordinary undo apply.
  */
 function withLiveRelease(changes: DocumentChanges, writtenValue: ReviewRequest['writtenValue']): DocumentChanges {
-  const { document, key, release } = changes;
+  const { document, key, release, superseded } = changes;
   if (!document.isWritten || !release.isWritten) return changes;
-  if (release.before?.state !== 'rolled-back' || release.after?.state !== 'rolled-back') return changes;
+  const hasEnded = superseded !== undefined || release.before?.state === 'rolled-back';
+  if (!hasEnded || release.after?.state !== 'rolled-back') return changes;
   const bytes = writtenValue(bytesOf(releaseKey(key)), document.revision);
   const live = bytes && parseRelease(key, bytes);
   // Comparing the texts here also keeps the review from holding more than the write has paid for.

@@ -250,6 +250,22 @@ test('a rollback to a revision without the flag keeps it off, and a second rollb
   await rollbackConfig(ann, 'flags', { to });
   await complete();
   const states = readFlags((await read()).text ?? '').map(({ name, state }) => `${name} ${state}`);
-  assert.deepEqual(states, ['new off', 'a off', 'b on']);
+  assert.deepEqual(states, ['a off', 'b on', 'new off']);
   await assert.rejects(rollbackConfig(ann, 'flags'), /already rolled back/);
+});
+
+test('after a kill switch, the rollback of another document of the release names the way out', async () => {
+  await using world = await start();
+  const { ann, approve, cluster, cy, read } = world;
+  const to = (await read()).revision;
+  await setConfigs(
+    ann,
+    ['other', 'flags'].map((name) => ({ name, text: flags('off', 'off') })),
+  );
+  await approve();
+  await cluster.ended(ann, 'flags');
+  await switchOffFlag(cy, 'flags', 'a');
+  await assert.rejects(rollbackConfig(cy, 'other'), /flags has had a kill switch since: restore an earlier revision/);
+  const result = await rollbackConfig(cy, 'other', { to });
+  assert.equal(result.ok && result.proposed, true);
 });

@@ -27,9 +27,9 @@ export function checkKillSwitch({ document, key, policy, release }: DocumentChan
   if (before === null || document.after === null || flag === undefined)
     throw refuse('must name a flag of an existing document');
   const switched = [{ flag, before, value: document.after }];
-  if (release.before !== null && isOpen(release.before))
+  if (release.before !== null && isOpen(release.after))
     switched.push({ flag, before: release.before.text, value: bytesOf(release.after.text) });
   if (switched.some((item) => item.before !== documentText(item.value))) return switched;
-  const unchanged = switched.map((item) => item.before);
+  const unchanged = isOpen(release.before) ? [before, release.after.text] : [before];
   return switched.map((item) => ({ ...item, unchanged }));
 }

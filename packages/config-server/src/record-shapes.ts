@@ -88,7 +88,7 @@ const releaseShape = z.strictObject({
   text: text(limits.maxValueBytes),
   author: principal.nullable(),
   authorSub: principal.optional(),
-  applied: z.literal(true).optional(),
+  applied: text(limits.maxKeyBytes).optional(),
   reason: reason.nullable(),
   emergency: z.enum(['rollback', 'kill-switch']).optional(),
   switchedOff: text(configLimits.maxFlagNameBytes).optional(),

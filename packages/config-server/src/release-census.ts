@@ -1,5 +1,5 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
-import { type Change, configKeys, readChanges, toRelease } from '@conclave/config/internal';
+import { type Change, configKeys, readChanges, supersededBy, toRelease } from '@conclave/config/internal';
 import type { Member, OpenRelease } from '@conclave/member';
 import { recordId } from './record-id.ts';
 
@@ -43,13 +43,16 @@ export class ReleaseCensus {
   async #read(key: string, changes: AsyncIterable<Change>, endings: Ended[]): Promise<OpenRelease | null> {
     let open = null as OpenRelease | null;
     let isLatest = true;
-    for await (const { entry, revision, time } of changes) {
-      const release = toRelease(entry);
-      const state = release?.documents[0] === key.slice(configKeys.release.length) ? release.state : null;
-      if (state !== 'proposed' && state !== 'rolling') isLatest = false;
-      else if (isLatest) open = { state: open?.state ?? state, sinceMs: time?.getTime() ?? open?.sinceMs ?? null };
-      if (!isLatest && revision <= this.#revision) break;
-      if (state === 'completed' || state === 'rolled-back') endings.push(state);
+    for await (const change of changes) {
+      const { entry, revision, time } = change;
+      const superseded = supersededBy(change);
+      for (const release of [toRelease(entry), ...(superseded === null ? [] : [superseded])]) {
+        const state = release?.documents[0] === key.slice(configKeys.release.length) ? release.state : null;
+        if (state !== 'proposed' && state !== 'rolling') isLatest = false;
+        else if (isLatest) open = { state: open?.state ?? state, sinceMs: time?.getTime() ?? open?.sinceMs ?? null };
+        if (!isLatest && revision <= this.#revision) return open;
+        if (state === 'completed' || state === 'rolled-back') endings.push(state);
+      }
     }
     return open;
   }

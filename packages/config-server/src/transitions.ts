@@ -24,6 +24,7 @@ export type Transition =
   | 'undo'
   | 'switch-off'
   | 'amend'
+  | 'stop'
   | 'discard';
 
 type Sender = ReviewRequest['sender'];
@@ -56,6 +57,7 @@ const changeable: Readonly<Record<Transition, readonly Field[]>> = {
   undo: ['state', 'outcome', 'text'],
   'switch-off': ['state', 'documents', 'text', 'author', 'reason', 'emergency', 'switchedOff'],
   amend: ['state', 'id', 'step', 'text', 'switchedOff'],
+  stop: ['state', 'outcome', 'switchedOff'],
   discard: ['documents', 'text'],
 };
 
@@ -68,20 +70,32 @@ export function checkTransition(
   const { key, policy, release } = changes;
   const { after, before } = release;
   if (!release.isWritten || after === null) return null;
-  const transition = isKillSwitch ? (isOpen(before) ? 'amend' : 'switch-off') : classify(key, before, after);
+  const transition = isKillSwitch ? classifyKillSwitch(before, after) : classify(key, before, after);
   const isNew = transition === 'propose' || transition === 'switch-off';
   const changed = firstDifference(isNew ? {} : (before ?? {}), after, changeable[transition]);
   if (changed !== undefined) throw refusal(key, `must not set ${changed} in this transition`, `/${changed}`);
+  const left = changes.superseded?.documents.find((other) => !isEnded(all.get(other)));
+  if (left !== undefined) throw refusal(key, `must end together with the release of ${left}`, '/documents');
   const siblings = siblingsOf(changes, after, all, transition);
   if (transition === 'propose') checkProposal(changes, after, siblings, sender);
   else if (transition === 'switch-off') checkSwitchOff(changes, after, sender);
-  else if (transition === 'amend') checkAmendment(changes, after, all);
+  else if (transition === 'amend') checkRestart(key, after);
   else if (transition === 'approve') checkApproval(key, after, policy.after, sender);
   else if (transition === 'advance' || transition === 'complete') checkAdvance(key, after, policy.before, sender);
   else if (after.outcome === undefined) throw refusal(key, 'needs an outcome to be rolled back', '/outcome');
+  if (transition === 'amend' || transition === 'stop') checkBystander(changes, after, all);
   if (transition === 'complete' || transition === 'undo') checkSwap(changes, transition);
   if ((transition === 'propose' || transition === 'amend') && key === after.documents[0]) checkSize(key, siblings);
   return transition;
+}
+
+function isEnded(changes: DocumentChanges | undefined): boolean {
+  return changes?.superseded !== undefined || changes?.release.after?.state === 'rolled-back';
+}
+
+function classifyKillSwitch(before: ReleaseRecord | null, after: ReleaseRecord): Transition {
+  if (!isOpen(before)) return 'switch-off';
+  return after.state === 'rolled-back' ? 'stop' : 'amend';
 }
 
 function classify(key: string, before: ReleaseRecord | null, after: ReleaseRecord): Transition {
@@ -119,7 +133,8 @@ function siblingsOf(
 ): DocumentChanges[] {
   if (!after.documents.includes(key) || new Set(after.documents).size < after.documents.length)
     throw refusal(key, 'must name each of its documents once', '/documents');
-  const compared = key === after.documents[0] ? after.documents : after.documents.slice(0, 1);
+  const keys = after.documents.filter((other) => transition !== 'withdraw' || all.get(other)?.superseded === undefined);
+  const compared = key === keys[0] ? keys : keys.slice(0, 1);
   return compared.map((other) => {
     const sibling = all.get(other);
     const isAlike =
@@ -174,18 +189,21 @@ function checkSwitchOff({ document, key }: DocumentChanges, after: ReleaseRecord
     throw refusal(key, 'must keep the value that the kill switch replaces', '/text');
 }
 
-/** A kill switch sends an open release back to its start. R8 checks the candidate of each document that it writes. */
-function checkAmendment(
+function checkRestart(key: string, after: ReleaseRecord): void {
+  if (after.state !== 'proposed' || after.id !== undefined || after.step !== undefined)
+    throw refusal(key, 'must start again after a kill switch', '/state');
+}
+
+/** R8 checks each document that a kill switch writes. This checks the other documents of the open release. */
+function checkBystander(
   { document, key, release }: DocumentChanges,
   after: ReleaseRecord,
   all: ReadonlyMap<string, DocumentChanges>,
 ): void {
-  if (after.state !== 'proposed' || after.id !== undefined || after.step !== undefined)
-    throw refusal(key, 'must start again after a kill switch', '/state');
   if (document.isWritten) return;
   const isBystander = after.documents.some((other) => all.get(other)?.document.isWritten === true);
   if (!isBystander || after.text !== release.before?.text || after.switchedOff !== undefined)
-    throw refusal(key, 'can be amended only together with the document whose flag is switched off', '/text');
+    throw refusal(key, 'can change only together with the document whose flag is switched off', '/text');
 }
 
 function checkApproval(key: string, after: ReleaseRecord, policy: Policy | null, sender: Sender): void {

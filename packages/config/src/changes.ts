@@ -1,9 +1,11 @@
 // Describes a change to a document for people. The dashboard, the command line and notifications all use these words.
+
 import { type Difference, differences } from './difference.ts';
 import { describeFlagChanges, type FlagChange } from './flags/flag-changes.ts';
+import { reveal } from './flags/words.ts';
 import { pointer } from './json-text.ts';
 
-/** Together, the two lists cover every difference. */
+/** Together, the two lists cover every difference. Names, paths and texts have escapes for invisible characters. */
 export interface Changes {
   readonly flags: readonly FlagChange[];
   /** The differences that no entry of `flags` describes. */
@@ -15,7 +17,19 @@ export function describeChanges(before: string | null, after: string | null): Ch
   const flags = describeFlagChanges(before, after);
   const all = differences(before, after, 'by-item');
   const described = new Set(flags.map(({ name }) => pointer('/flags', name)));
-  return { flags, others: all.filter(({ path }) => !described.has(path.split('/', 3).join('/'))) };
+  return {
+    flags: flags.map((flag) => ({ ...flag, name: reveal(flag.name), action: reveal(flag.action) })),
+    others: all.filter(({ path }) => !described.has(path.split('/', 3).join('/'))).map(revealDifference),
+  };
+}
+
+function revealDifference(difference: Difference): Difference {
+  return {
+    ...difference,
+    path: reveal(difference.path),
+    ...(difference.op !== 'add' && { previousText: reveal(difference.previousText) }),
+    ...(difference.op !== 'remove' && { valueText: reveal(difference.valueText) }),
+  };
 }
 
 const maxSummarized = 5;

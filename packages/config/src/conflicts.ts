@@ -1,5 +1,5 @@
 import { type CallOptions, type Client, ConclaveError } from '@conclave/client';
-import { toCallOptions, toDeadline, unwrap, withUnknownOutcome } from '@conclave/client/internal';
+import { toCallOptions, toDeadline, unwrap } from '@conclave/client/internal';
 
 const maxConflicts = 100;
 
@@ -11,6 +11,7 @@ export async function untilCommitted<Result, Options extends CallOptions>(
   client: Client,
   options: Options,
   attempt: (options: Options) => Promise<Result | null>,
+  advice = 'Try again',
 ): Promise<Result> {
   const { environment } = unwrap(client);
   const deadline = toDeadline(environment, options);
@@ -18,22 +19,7 @@ export async function untilCommitted<Result, Options extends CallOptions>(
     const result = await attempt({ ...options, ...toCallOptions(environment, deadline) });
     if (result !== null) return result;
   }
-  throw new ConclaveError('OVERLOADED', `gave up after ${maxConflicts} conflicts with other writers`, {
+  throw new ConclaveError('OVERLOADED', `gave up after ${maxConflicts} conflicts with other writers. ${advice}`, {
     details: { limit: maxConflicts },
-  });
-}
-
-/**
- * Like `untilCommitted`, for a change that may first have to end open releases. `attempt` adds the keys of their
- * documents to `ended`. After that, an error no longer says that nothing was applied.
- */
-export async function untilCommittedPastReleases<Result, Options extends CallOptions>(
-  client: Client,
-  options: Options,
-  attempt: (options: Options, ended: string[]) => Promise<Result | null>,
-): Promise<Result> {
-  const ended: string[] = [];
-  return untilCommitted(client, options, async (left) => attempt(left, ended)).catch((error: unknown) => {
-    throw ended.length > 0 ? withUnknownOutcome(error) : error;
   });
 }

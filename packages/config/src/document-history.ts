@@ -2,7 +2,8 @@
 import type { CallOptions, Client, Entry, Revision } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from '@conclave/client/history';
-import { isOpen, type Release, type ReleaseRecord, releaseKey } from './records.ts';
+import { isOpen, type Release, type ReleaseRecord, releaseKey, supersedes } from './records.ts';
+import { replacedBy } from './transition.ts';
 
 /** A release that was rolled back before it completed. Its origin, such as `author`, is that of its proposal. */
 export interface FailedRelease extends Omit<KeyRevision, 'entry'> {
@@ -18,7 +19,7 @@ export interface DocumentRevision extends KeyRevision {
 }
 
 export interface DocumentHistory extends Omit<KeyHistory, 'revisions'> {
-  /** Newest first. A forced change shares its revision with the release that it replaced. */
+  /** Newest first. An emergency write shares its revision with the release that it replaced. */
   readonly revisions: readonly (DocumentRevision | FailedRelease)[];
 }
 
@@ -48,9 +49,10 @@ export async function listDocumentHistory(
   if (!(await whoami(root, call)).allows('keys read', releaseKey(key))) return written;
   const failed: FailedRelease[] = [];
   const completed = new Map<Revision, Credits>();
-  for await (const { entry, previous, revision, time } of readChanges(root, releaseKey(key), options)) {
+  for await (const change of readChanges(root, releaseKey(key), options)) {
+    const { entry, previous, revision, time } = change;
     if (revision < (written.next ?? 0) || failed.length > limit) break;
-    const release = toRelease(entry);
+    const release = supersededBy(change) ?? toRelease(entry);
     if (release?.state === 'completed') completed.set(revision, creditsOf(release));
     if (release?.state !== 'rolled-back') continue;
     // Undoing a completed release writes the document, so its history already has that change.
@@ -92,4 +94,10 @@ export async function* readChanges(
 /** Parses a version of a release record, which members have reviewed. */
 export function toRelease(entry: Entry | null): ReleaseRecord | null {
   return entry === null ? null : (entry.json() as ReleaseRecord);
+}
+
+/** Returns the open release whose record a rollback has overwritten, as if its end had been stored. */
+export function supersededBy({ emergency, entry, previous }: Change): ReleaseRecord | null {
+  const before = emergency === null || emergency === 'kill-switch' ? null : toRelease(previous);
+  return before !== null && supersedes(before, toRelease(entry)) ? { ...before, ...replacedBy('rollback') } : null;
 }

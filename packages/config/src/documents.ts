@@ -1,4 +1,5 @@
 // Writing documents and their policies.
+
 import {
   type Client,
   ConclaveError,
@@ -39,7 +40,8 @@ import {
   requiresRelease,
 } from './records.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
-import { rolledBack, transition } from './transition.ts';
+import { supersede, untilSuperseded } from './supersede.ts';
+import { replacedBy, transition } from './transition.ts';
 
 /** A new value for one document. */
 export interface DocumentChange {
@@ -96,13 +98,14 @@ export async function setConfigs(
   return writeConfigs(client, changes, options, {});
 }
 
-/** Like `setConfigs`, but marks each release as `applied`. */
+/** Like `setConfigs`, but marks each release as `applied` from the directory with that name. */
 export async function applyConfigs(
   client: Client,
   changes: readonly DocumentChange[],
+  applied: string,
   options: WriteOptions,
 ): Promise<SetResult> {
-  return writeConfigs(client, changes, options, { applied: true });
+  return writeConfigs(client, changes, options, { applied });
 }
 
 async function writeConfigs(
@@ -175,6 +178,25 @@ export async function replaceDocument(
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : { ok: false };
 }
 
+/** Writes or proposes an older value of a managed document, in the place of any open release. */
+export async function restoreDocument(
+  client: Client,
+  change: Required<DocumentChange>,
+  options: WriteOptions,
+): Promise<SetResult & { readonly ended?: readonly string[] }> {
+  const { author, root } = unwrap(client);
+  const user = await whoami(root, pickCallOptions(options));
+  const proposer = { author: user.principal ?? author, reason: options.reason ?? null, emergency: 'rollback' } as const;
+  return untilSuperseded(client, options, async (attempt, ended) => {
+    const stored = await readStored(root, keyOf(client, change.name), pickCallOptions(attempt));
+    if (stored.revisions.text !== change.ifRevision) return { ok: false };
+    const { proposed, then } = planReleases([{ ...change, stored }], proposer, user);
+    const unchanged = [isAt(stored.key, change.ifRevision), ...recordsUnchanged(stored)];
+    const revision = await supersede(root, [stored], { if: unchanged, then }, attempt, ended);
+    return revision === null ? null : { ok: true, revision, proposed, ended };
+  });
+}
+
 function planReleases(
   planned: readonly Planned[],
   proposer: Pick<ReleaseRecord, 'author' | 'reason' | 'applied' | 'emergency'>,
@@ -204,7 +226,7 @@ async function planForced(root: Client, planned: readonly Planned[], options: Wr
     open.map(async ({ stored }) => readReleased(root, stored, pickCallOptions(options))),
   );
   const distinct = new Map(affected.flat().map((stored) => [stored.key, stored]));
-  const rollback = transition([...distinct.values()], rolledBack('replaced by a forced change'));
+  const rollback = transition([...distinct.values()], replacedBy('forced change'));
   const writes = planned.flatMap(({ stored: { key, policy }, text }) => [
     { put: key, value: text },
     ...(requiresRelease(policy) ? [{ put: policyKey(key), value: JSON.stringify(policy) }] : []),

@@ -26,4 +26,7 @@ export { type ReleasedDocument, undoRelease } from './releases.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
+export type { TimelineEntry } from './timeline/entry.ts';
+export { describeIncident } from './timeline/incidents.ts';
+export { readTimeline } from './timeline.ts';
 export { endingOf, type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

@@ -10,11 +10,11 @@ import {
   writeRules,
 } from '@conclave/client/internal';
 import { limits, utf8Length } from '@conclave/protocol';
-import { untilCommittedPastReleases } from './conflicts.ts';
 import { flagsOf, losesFalse, withFlagOff } from './flags/flags.ts';
 import { completionBytes, configLimits, isOpen, type Policy, type ReleaseRecord, releaseKey } from './records.ts';
-import { endOpenRelease } from './releases.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
+import { supersede, untilSuperseded } from './supersede.ts';
+import { replacedBy } from './transition.ts';
 
 /** The result of `switchOffFlag`. */
 export interface SwitchOffResult {
@@ -50,7 +50,7 @@ export async function switchOffFlag(
   const { author, root } = unwrap(client);
   const key = keyOf(client, name);
   const { principal } = await whoami(root, pickCallOptions(checked));
-  return untilCommittedPastReleases(client, checked, async (call, ended) => {
+  return untilSuperseded(client, checked, async (call, ended) => {
     const stored = await readStored(root, key, pickCallOptions(call));
     const { policy, release, revisions, text } = stored;
     if (text === null) throw new ConclaveError('NOT_FOUND', `${key} does not exist`);
@@ -60,30 +60,37 @@ export async function switchOffFlag(
     const candidate = isOpen(release) ? release?.text : undefined;
     const [value, amendment] = [withFlagOff(text, flag), candidate === undefined ? null : withFlagOff(candidate, flag)];
     if (value === null && amendment === null) {
-      // The flag existed only in the release that has just ended.
-      if (ended.length > 0) return { revision: revisions.release, changed: true, amended: false, ended };
       const suggestion = suggestName(flag, [...flagsOf(text).keys()]);
       throw new ConclaveError('NOT_FOUND', `${key} has no flag ${flag}${suggestion}`);
     }
-    const amended = candidate !== undefined;
     if ((value ?? text) === text && isLatestKillSwitch(stored, flag))
       return { revision: revisions.text, changed: false, amended: false, ended };
-    const documents = amended ? await readReleased(root, stored, pickCallOptions(call)) : [stored];
-    const recordOf = (other: StoredDocument): object => {
-      if (!amended) return completedAtOnce(stored, flag, principal ?? author, call.reason ?? null);
-      const restarted = restart(other.release as ReleaseRecord);
-      return other === stored ? { ...restarted, text: amendment ?? candidate, switchedOff: flag } : restarted;
+    const documents = candidate === undefined ? [stored] : await readReleased(root, stored, pickCallOptions(call));
+    const putEach = (recordOf: (other: StoredDocument) => object) =>
+      documents.map((other) => {
+        const record = { ...recordOf(other), switchedOff: other === stored ? flag : undefined };
+        return { put: releaseKey(other.key), value: JSON.stringify(record) };
+      });
+    const commit = async (records: readonly TxnStep[], amended: boolean): Promise<SwitchOffResult | null> => {
+      const unchanged = [isAt(key, revisions.text), ...documents.flatMap(recordsUnchanged)];
+      const request = { if: unchanged, then: [{ put: key, value: value ?? text }, ...records] };
+      const write: WriteOptions = { ...call, emergency: 'kill-switch' };
+      const revision = await supersede(root, amended ? [] : [stored], request, write, ended);
+      return revision === null ? null : { revision, changed: true, amended, ended };
     };
-    const records = documents.map((other) => ({ put: releaseKey(other.key), value: JSON.stringify(recordOf(other)) }));
-    const texts = documents.map((other) => (other === stored ? (value ?? text) : other.text));
-    if (amended && (losesFalse(flagsOf(text).get(flag), flagsOf(candidate).get(flag)) || !fits(records, texts))) {
-      ended.push(...(await endOpenRelease(client, name, stored, 'it cannot keep a switched-off flag off', call)));
-      return null;
+    if (candidate === undefined) {
+      const completed = putEach(() => completedAtOnce(stored, principal ?? author, call.reason ?? null));
+      return commit(completed, false);
     }
-    const then: TxnStep[] = [{ put: key, value: value ?? text }, ...records];
-    const unchanged = [isAt(key, revisions.text), ...documents.flatMap(recordsUnchanged)];
-    const { ok, revision } = await root.txn({ if: unchanged, then }, { ...call, emergency: 'kill-switch' });
-    return ok ? { revision, changed: true, amended, ended } : null;
+    const restarted = putEach((other) => {
+      const record = other.release as ReleaseRecord;
+      return restart(other === stored ? { ...record, text: amendment ?? candidate } : record);
+    });
+    const texts = documents.map((other) => (other === stored ? (value ?? text) : other.text));
+    if (!losesFalse(flagsOf(text).get(flag), flagsOf(candidate).get(flag)) && fits(restarted, texts))
+      return commit(restarted, true);
+    const stopped = putEach((other) => ({ ...other.release, ...replacedBy('kill switch') }));
+    return commit(stopped, false);
   });
 }
 
@@ -94,8 +101,7 @@ export function whyNoKillSwitch(key: string, policy: Policy | null): string | nu
 }
 
 function isLatestKillSwitch({ release, revisions }: StoredDocument, flag: string): boolean {
-  const isLive = release?.state === 'completed' && revisions.release === revisions.text;
-  return release?.switchedOff === flag && (isOpen(release) || isLive);
+  return release?.switchedOff === flag && (isOpen(release) || revisions.release === revisions.text);
 }
 
 /** Returns whether a release with these records could still replace the stable `texts` in one write. */
@@ -105,16 +111,11 @@ function fits(records: readonly { readonly value: string }[], texts: readonly (s
 }
 
 /** Instances that passed have tried another candidate, so a rolling release must earn its steps again. */
-function restart({ id: _id, step: _step, switchedOff: _flag, ...record }: ReleaseRecord): ReleaseRecord {
+function restart({ id: _id, step: _step, ...record }: ReleaseRecord): ReleaseRecord {
   return { ...record, state: 'proposed' };
 }
 
-function completedAtOnce(
-  { key, text }: StoredDocument,
-  switchedOff: string,
-  author: string | null,
-  reason: string | null,
-): ReleaseRecord {
+function completedAtOnce({ key, text }: StoredDocument, author: string | null, reason: string | null): ReleaseRecord {
   return {
     state: 'completed',
     documents: [key],
@@ -122,6 +123,5 @@ function completedAtOnce(
     author,
     reason,
     emergency: 'kill-switch',
-    switchedOff,
   };
 }

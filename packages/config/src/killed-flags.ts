@@ -4,8 +4,9 @@ import { type CallOptions, type Client, ConclaveError, type Entry } from '@concl
 import type { KeyRevision } from '@conclave/client/history';
 import { parseJson } from '@conclave/client/internal';
 import { type Change, readChanges, toRelease } from './document-history.ts';
-import { flagsOf, losesFalse, offTextOf, readSwitch, withFlagOff, withFlagText } from './flags/flags.ts';
-import { fieldsOf, type JsonNode, textOf } from './json-text.ts';
+import { flagsOf, losesFalse, offTextOf, readSwitch, withFlagOff } from './flags/flags.ts';
+import { withJson } from './json-edit.ts';
+import { fieldsOf, type JsonNode, locateJson, textOf } from './json-text.ts';
 import { releaseKey } from './records.ts';
 
 /** A flag that has been off since its kill switch, with the origin of that write. */
@@ -44,10 +45,11 @@ export async function keepKillSwitches(
     (flag) => !isOn(now.get(flag)) && (isOn(then.get(flag)) || isLost(flag)),
   );
   const isNewer = ({ revision }: Change): boolean => revision > old.modRevision;
-  const killed = isJson(text) ? await findKilled(root, key, revived, isNewer, options) : [];
+  const hasFlags = isJson(text) && fieldsOf(locateJson(text)).get('flags')?.kind === 'object';
+  const killed = hasFlags ? await findKilled(root, key, revived, isNewer, options) : [];
   for (const { flag } of killed) {
     text = isLost(flag)
-      ? withFlagText(text, flag, bareOff(now.get(flag) as JsonNode))
+      ? withJson(text, ['flags', flag], bareOff(now.get(flag) as JsonNode))
       : (withFlagOff(text, flag) ?? text);
   }
   if (text === old.text()) return { keptOff: [], value: old.value };

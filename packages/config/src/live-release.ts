@@ -3,9 +3,9 @@ import { type CallOptions, type Client, ConclaveError, type Revision, type Write
 import { whoami } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
 import { pickCallOptions, unwrap } from '@conclave/client/internal';
-import { untilCommittedPastReleases } from './conflicts.ts';
-import { isOpen, type ReleaseRecord, releaseKey, requiresRelease } from './records.ts';
+import { type ReleaseRecord, releaseKey, requiresRelease } from './records.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
+import { supersede, untilSuperseded } from './supersede.ts';
 import { endedBy, transition } from './transition.ts';
 
 /** The completed release whose values all its documents still have. */
@@ -49,7 +49,7 @@ type UndoResult =
   | { readonly ok: false };
 
 /**
- * Undoes the release that completed at `completedAt`, if it is still live. It first ends the open releases of its
+ * Undoes the release that completed at `completedAt`, if it is still live. It also ends the open releases of its
  * documents, because their candidates were made from the values that it takes back.
  */
 export async function undoLiveRelease(
@@ -60,25 +60,16 @@ export async function undoLiveRelease(
 ): Promise<UndoResult> {
   const { author, root } = unwrap(client);
   const person = (await whoami(root, pickCallOptions(given))).principal ?? author;
-  return untilCommittedPastReleases(client, given, async (options, ended): Promise<UndoResult | null> => {
+  return untilSuperseded(client, given, async (options, ended): Promise<UndoResult | null> => {
     const live = await findLiveRelease(client, name, pickCallOptions(options));
     if (live?.revision !== completedAt) return { ok: false };
     const write: WriteOptions = { ...options, emergency: 'rollback' };
-    const open = live.current.filter(({ release }) => isOpen(release));
-    // Documents that share a release name the same first document.
-    for (const stored of new Map(open.map((item) => [item.release?.documents[0], item])).values()) {
-      const release = stored.release as ReleaseRecord;
-      const ending = endedBy(person, release, options.reason ?? 'the release before it was undone');
-      const released = await readReleased(root, stored, pickCallOptions(options));
-      if ((await root.txn(transition(released, ending), write)).ok) ended.push(...release.documents);
-    }
-    if (open.length > 0) return null;
     const documents = live.completed.map((stored, i) => ({ ...stored, revisions: live.current[i]!.revisions }));
     const undo = transition(documents, endedBy(person, live.release, options.reason));
     const unchanged = documents.map(({ key }) => isAt(key, completedAt));
     try {
-      const { ok, revision } = await root.txn({ ...undo, if: [...undo.if, ...unchanged] }, write);
-      return ok ? { ok, revision, ended } : null;
+      const revision = await supersede(root, live.current, { ...undo, if: [...undo.if, ...unchanged] }, write, ended);
+      return revision === null ? null : { ok: true, revision, ended };
     } catch (error) {
       if (ConclaveError.is(error, 'TOO_LARGE') && (await discardCandidates(root, live.current, write))) return null;
       throw error;

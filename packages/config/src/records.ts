@@ -49,8 +49,8 @@ export interface Release {
   readonly author: string | null;
   /** The `sub` claim of an author who is one of the policy's `people`. */
   readonly authorSub?: string;
-  /** Set if `conclave config apply` proposed it, so that a later run notices a reverted file. */
-  readonly applied?: true;
+  /** The name of the directory from which `conclave config apply` proposed it, so a later run notices a revert. */
+  readonly applied?: string;
   readonly reason: string | null;
   /** `rollback` if its author says that it restores an older value. `kill-switch` if it only switched a flag off. */
   readonly emergency?: 'rollback' | 'kill-switch';
@@ -136,6 +136,16 @@ export const reportsPrefix = (key: string, release: number): string => `${instan
 /** Returns whether a release is `proposed` or `rolling`. */
 export function isOpen(release: Release | null): boolean {
   return release?.state === 'proposed' || release?.state === 'rolling';
+}
+
+/**
+ * Returns whether a write other than a kill switch puts another release in the place of an open one. That is the
+ * proposal of a rollback, or the undone record of the live release.
+ */
+export function supersedes(before: Release | null, after: Release | null): boolean {
+  if (!isOpen(before)) return false;
+  if (after?.state === 'rolled-back') return after.id !== before?.id;
+  return after?.state === 'proposed' && after.emergency === 'rollback' && after.approver === undefined;
 }
 
 /** Room for the fields that a record gains after its proposal, even if every character needs an escape. */

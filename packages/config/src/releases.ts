@@ -75,23 +75,11 @@ export async function undoRelease(
       other.revisions.text === revisions.release && other.revisions.release === revisions.release;
     const changed = isOpen(release) ? undefined : documents.find((other) => !isIntact(other));
     if (changed === undefined) return endedBy(author, release, options.reason);
-    throw new ConclaveError('NOT_FOUND', `the release cannot be undone, because ${changed.key} has changed since`);
+    const cause = changed.release?.emergency === 'kill-switch' ? 'had a kill switch' : 'changed';
+    const advice = `restore an earlier revision of ${key}, which may need approval or force`;
+    const problem = `the release cannot be undone, because ${changed.key} has ${cause} since`;
+    throw new ConclaveError('NOT_FOUND', `${problem}: ${advice}`);
   });
-}
-
-/**
- * Ends the open release that stands in the way of an emergency change. Returns the whole keys of its documents, or none
- * if it has changed since it was read.
- */
-export async function endOpenRelease(
-  client: Client,
-  name: string,
-  { revisions }: StoredDocument,
-  reason: string,
-  options: WriteOptions,
-): Promise<readonly string[]> {
-  const result = await undoRelease(client, name, revisions.release, { ...options, reason: options.reason ?? reason });
-  return result.ok ? result.documents : [];
 }
 
 /** `decide` gets the named document first. */
@@ -165,8 +153,10 @@ export async function inspectRelease(
       ? current
       : await readStored(root, current.key, { ...call, revision: status.revision });
     const all = await readReleased(root, first, pickCallOptions(call));
+    // A rollback may have superseded the release in some of its documents.
+    const own = all.filter((other) => other.release?.state === release.state && other.release.id === release.id);
     const described = await Promise.all(
-      all.map(async (stored) => describeDocument(root, stored, pickCallOptions(call))),
+      own.map(async (stored) => describeDocument(root, stored, pickCallOptions(call))),
     );
     const documents = described.map(({ document }) => document);
     return { ...status, policy: first.policy, documents, waitingFor: waitingFor(release, first.policy, described) };

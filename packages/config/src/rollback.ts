@@ -13,15 +13,15 @@ import {
   writeRules,
 } from '@conclave/client/internal';
 import { compareBytes } from '@conclave/protocol';
-import { untilCommittedPastReleases } from './conflicts.ts';
 import { readChanges } from './document-history.ts';
-import { replaceDocument, type SetOptions } from './documents.ts';
+import { replaceDocument, restoreDocument, type SetOptions } from './documents.ts';
 import { listConfigHistory } from './history.ts';
 import { keepKillSwitches } from './killed-flags.ts';
 import { findLiveRelease, undoLiveRelease } from './live-release.ts';
 import { isOpen, policyKey, type ReleaseState, releaseKey, requiresRelease } from './records.ts';
-import { endOpenRelease, undoRelease } from './releases.ts';
+import { undoRelease } from './releases.ts';
 import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
+import { untilSuperseded } from './supersede.ts';
 
 /** Options for `rollbackConfig`. `force` requires `to`. */
 export interface RollbackOptions extends SetOptions {
@@ -52,7 +52,7 @@ export type RollbackResult =
       readonly restored: Revision | null;
       /** The flags that stay off because of a kill switch, although the restored revision has them on. */
       readonly keptOff: readonly string[];
-      /** The whole keys of the documents whose open release had to end first. */
+      /** The whole keys of the documents whose open release had to end. */
       readonly ended: readonly string[];
       /**
        * The state that the release was in, or `null` if a value was restored. If it was `proposed` or `rolling`, the
@@ -96,16 +96,11 @@ export async function rollbackConfig(
 ): Promise<RollbackResult> {
   const call = beginCall(client, options, rollbackRules);
   if (call.force && call.to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
-  return untilCommittedPastReleases(client, call, async (attempt, ended) => tryRollback(client, name, attempt, ended));
+  return untilSuperseded(client, call, async (attempt) => tryRollback(client, name, attempt));
 }
 
-/** Returns `null` after it has ended a release, or if the leader has advanced the release to stop meanwhile. */
-async function tryRollback(
-  client: Client,
-  name: string,
-  options: RollbackOptions,
-  ended: string[],
-): Promise<RollbackResult | null> {
+/** Returns `null` if the leader has advanced the release to stop meanwhile. */
+async function tryRollback(client: Client, name: string, options: RollbackOptions): Promise<RollbackResult | null> {
   const { force = false, ifRevision, to, ...call } = options;
   const key = keyOf(client, name);
   const stored = await readIfAllowed(client, key, pickCallOptions(call));
@@ -131,7 +126,7 @@ async function tryRollback(
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
   const { root } = unwrap(client);
   const { keptOff, value } = await keepKillSwitches(root, key, current?.text() ?? '{}', old, pickCallOptions(call));
-  const restoration = { documents: [key], restored: old.modRevision, keptOff, ended, previous: null };
+  const restoration = { documents: [key], restored: old.modRevision, keptOff, ended: [], previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
     if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text) {
@@ -149,20 +144,15 @@ async function tryRollback(
     const undone = { documents: live.release.documents, restored: null, keptOff, previous: 'completed' } as const;
     return result.ok ? { ...result, changed: true, proposed: false, ...undone } : result;
   }
+  const text = toExactText(value);
+  if (!force && stored?.release?.text === text && isOpen(stored.release) && stored.release.documents.length === 1)
+    return { ok: true, revision: stored.revisions.release, changed: false, proposed: true, ...restoration };
   const reason = call.reason ?? `rollback to revision ${old.modRevision}`;
-  if (!force && stored !== null && isOpen(stored.release)) {
-    if (stored.release?.text === toExactText(value) && stored.release.documents.length === 1)
-      return { ok: true, revision: stored.revisions.release, changed: false, proposed: true, ...restoration };
-    ended.push(...(await endOpenRelease(client, name, stored, reason, call)));
-    return null;
-  }
-  const result = await replaceDocument(client, name, current, value, {
-    ...call,
-    force,
-    reason,
-    emergency: 'rollback',
-  });
-  return result.ok ? { ...result, changed: true, proposed: result.proposed.length > 0, ...restoration } : result;
+  const write = { ...call, reason, emergency: 'rollback' } as const;
+  const result = await (force || text === null || !stored?.policy
+    ? replaceDocument(client, name, current, value, { ...write, force })
+    : restoreDocument(client, { name, text, ifRevision: current?.modRevision ?? 0 }, write));
+  return result.ok ? { ...restoration, ...result, changed: true, proposed: result.proposed.length > 0 } : result;
 }
 
 /** Returns `null` if the caller may not read the records. Trying it out would put a refusal into the audit log. */

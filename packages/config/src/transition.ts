@@ -36,13 +36,17 @@ export function rolledBack(outcome: string): ReleaseChange {
   return { state: 'rolled-back', outcome: toReason(outcome) };
 }
 
+export function replacedBy(emergency: 'forced change' | 'rollback' | 'kill switch'): ReleaseChange {
+  return rolledBack(`replaced by a ${emergency}`);
+}
+
 /** Returns the change with which a person rolls a release back. `endingOf` reads the start of its outcome. */
 export function endedBy(person: string | null, { author, state }: Release, reason?: string): ReleaseChange {
   const ending: Ending = state !== 'proposed' ? 'rolled back' : person === author ? 'withdrawn' : 'rejected';
   return rolledBack(`${ending}${person === null ? '' : ` by ${person}`}${reason ? `: ${reason}` : ''}`);
 }
 
-/** Why a release was rolled back. The leader ends one that has `failed`, and a forced change leaves it `replaced`. */
+/** Why a release was rolled back. The leader ends one that has `failed`, and an emergency leaves it `replaced`. */
 export type Ending = 'failed' | 'rejected' | 'withdrawn' | 'rolled back' | 'replaced';
 
 /** Returns `null` unless the release was rolled back. */

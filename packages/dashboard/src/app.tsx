@@ -10,15 +10,15 @@ import { formatError } from './design/format.ts';
 import { lazyPage, preloadPages } from './lazy-pages.tsx';
 import { UnknownNamespace } from './namespaces/switcher.tsx';
 import { offeredPages, pagePermissions, startPage } from './page-permissions.ts';
-import { ClusterPage } from './pages/cluster/cluster-page.tsx';
-import { InboxPage } from './pages/inbox/inbox-page.tsx';
+import { OverviewPage } from './pages/overview/overview-page.tsx';
 import { chosenNamespace, type PageName, pages, route } from './router.ts';
 import { Shortcuts } from './shortcuts.tsx';
 import { Sidebar } from './sidebar.tsx';
 
 const views: Readonly<Record<PageName, () => JSX.Element>> = {
-  inbox: InboxPage,
-  cluster: ClusterPage,
+  overview: OverviewPage,
+  timeline: lazyPage(async () => (await import('./pages/timeline/timeline-page.tsx')).TimelinePage),
+  cluster: lazyPage(async () => (await import('./pages/cluster/cluster-page.tsx')).ClusterPage),
   load: lazyPage(async () => (await import('./pages/load/load-page.tsx')).LoadPage),
   keys: lazyPage(async () => (await import('./pages/keys/keys-page.tsx')).KeysPage),
   config: lazyPage(async () => (await import('./pages/config/config-page.tsx')).ConfigPage),

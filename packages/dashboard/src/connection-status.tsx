@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { user } from './auth/user.ts';
 import { connection, lacksQuorum } from './cluster/connection.ts';
 import { status } from './cluster/status.ts';
-import { Callout } from './design/feedback.tsx';
+import { Callout, Empty } from './design/feedback.tsx';
 import { Clock } from './design/time.tsx';
 
 /** Failing over to another member is normally faster than this, and should not flash a warning. */
@@ -41,6 +41,25 @@ export function ConnectionStatus(): JSX.Element {
 export function useOutage(): 'disconnected' | 'no leader' | null {
   if (useDisconnected() && !lacksQuorum.value) return 'disconnected';
   return lacksQuorum.value || status.value?.hasQuorum === false ? 'no leader' : null;
+}
+
+/** Stands in for data that has not arrived. During an outage, it says why. */
+export function Loading(): JSX.Element {
+  return (
+    <UnlessOutage>
+      <Empty title="Loading…" />
+    </UnlessOutage>
+  );
+}
+
+/** Replaces a placeholder with the reason why the page cannot get data, if there is one. */
+export function UnlessOutage({ children }: { readonly children: JSX.Element }): JSX.Element {
+  const outage = useOutage();
+  if (outage === 'disconnected') return <Empty title="Unknown until the page reconnects" />;
+  if (outage === null) return children;
+  return (
+    <Empty title="Unknown while the cluster has no leader">This loads once a majority of the voters is back.</Empty>
+  );
 }
 
 /** Warns that the page is disconnected or the cluster has no leader, so stale data is not mistaken for health. */

@@ -1,7 +1,8 @@
 import { Fragment, type JSX } from 'preact';
 import { maxMatches, type Scan } from './cluster/polling.ts';
 import type { LivePagedList } from './cluster/use-paged-list.ts';
-import { Empty, Failure } from './design/feedback.tsx';
+import { Loading } from './connection-status.tsx';
+import { Failure } from './design/feedback.tsx';
 import { formatCount } from './design/format.ts';
 import type { OnViewportChange } from './design/virtual-scroll.tsx';
 
@@ -18,7 +19,7 @@ interface ListViewProps<T> {
 export function ListView<T>({ children, empty, list, search }: ListViewProps<T>): JSX.Element {
   const rows = search?.found ?? list.rows ?? [];
   const isLoaded = search?.isDone ?? list.isComplete;
-  const placeholder = isLoaded ? empty : <Empty title="Loading…" />;
+  const placeholder = isLoaded ? empty : <Loading />;
   return (
     <>
       <Failure error={(search ?? list).error} />

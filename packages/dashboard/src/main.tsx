@@ -16,7 +16,9 @@ import './pages/jobs/jobs.css';
 import './pages/keys/keys.css';
 import './pages/load/load.css';
 import './pages/locks/locks.css';
+import './pages/overview/overview.css';
 import './pages/services/services.css';
+import './pages/timeline/timeline.css';
 import { render } from 'preact';
 import { App } from './app.tsx';
 

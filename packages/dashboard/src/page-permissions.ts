@@ -1,4 +1,3 @@
-import { configKeys } from '@conclave/config/internal';
 import { computed, type ReadonlySignal } from '@preact/signals';
 import type { Abilities } from './auth/abilities.ts';
 import { may } from './auth/user.ts';
@@ -12,12 +11,14 @@ interface PagePermission {
 
 const cluster: PagePermission = { needs: 'cluster read', isMet: ({ readCluster }) => readCluster };
 const keys: PagePermission = { needs: 'keys read', isMet: (abilities) => abilities.readableRanges('').length > 0 };
+const summary: PagePermission = {
+  needs: cluster.needs,
+  isMet: (abilities) => abilities.readCluster || abilities.readsAnyLocks || keys.isMet(abilities),
+};
 
 export const pagePermissions: Readonly<Record<PageName, PagePermission>> = {
-  inbox: {
-    needs: `keys read,write ${configKeys.release}`,
-    isMet: (abilities) => abilities.writeUnder(configKeys.release) || abilities.jobNamespaces.length > 0,
-  },
+  overview: summary,
+  timeline: summary,
   cluster,
   load: cluster,
   keys,
@@ -39,7 +40,4 @@ export const offeredPages: ReadonlySignal<readonly PageName[]> = computed(() =>
 );
 
 /** The page to show if the URL names none. */
-export const startPage: ReadonlySignal<PageName> = computed(() => {
-  const offered = offeredPages.value;
-  return offered.find((page) => page === 'inbox' || page === 'cluster') ?? offered[0] ?? 'inbox';
-});
+export const startPage: ReadonlySignal<PageName> = computed(() => offeredPages.value[0] ?? 'overview');

@@ -2,7 +2,8 @@ import { computed, type ReadonlySignal, signal } from '@preact/signals';
 
 /** The navigation label, title and group of each page. The order also determines the keyboard shortcuts. */
 export const pages = {
-  inbox: ['Inbox', 'Inbox', null],
+  overview: ['Overview', 'Overview', null],
+  timeline: ['Timeline', 'Timeline', null],
   config: ['Config', 'Configuration', 'Data'],
   keys: ['Keys', 'Keys', 'Data'],
   events: ['Events', 'Events', 'Data'],

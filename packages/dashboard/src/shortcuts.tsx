@@ -4,7 +4,7 @@ import { Modal } from './design/dialog.tsx';
 import { offeredPages } from './page-permissions.ts';
 import { navigate, pages } from './router.ts';
 
-const pageKeys = '1234567890-';
+const pageKeys = '1234567890-=';
 
 /** Handles the global keyboard shortcuts and shows their help. They are inactive inside form fields and dialogs. */
 export function Shortcuts(): JSX.Element | null {

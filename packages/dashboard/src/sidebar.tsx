@@ -29,7 +29,7 @@ export function Sidebar({ current }: { readonly current: PageName }): JSX.Elemen
         >
           <Icon name={isMenuOpen ? 'close' : 'menu'} />
           <span class="visually-hidden">Menu</span>
-          {isMenuOpen ? null : <Count tones={[...tonesOf('cluster'), ...tonesOf('inbox')]} />}
+          {isMenuOpen ? null : <Count tones={[...tonesOf('cluster'), ...tonesOf('overview')]} />}
         </button>
         <img src="./icon.svg" alt="" />
         <div>
@@ -66,7 +66,7 @@ export function Sidebar({ current }: { readonly current: PageName }): JSX.Elemen
 
 /** The sections of the inbox that each page's badge counts. */
 const counted: Readonly<Partial<Record<PageName, readonly Item['section'][]>>> = {
-  inbox: ['approvals', 'releases', 'jobs'],
+  overview: ['approvals', 'releases', 'jobs'],
   config: ['approvals', 'releases'],
   jobs: ['jobs'],
 };

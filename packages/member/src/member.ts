@@ -13,7 +13,10 @@ import {
   type Issuer,
   type LeaseId,
   type Permission,
+  type Permissions,
   ProtocolError,
+  type Query,
+  type Result,
   supportedLevels,
 } from '@conclave/protocol';
 import { assertLevelSupported, FailedCommandError, UnsupportedLevelError } from '@conclave/state-machine';
@@ -36,6 +39,7 @@ import { type RepairCall, Repairs } from './repair/repairs.ts';
 import { loadOptions, type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
+import { toRequestError } from './request-error.ts';
 import { RequestService } from './service/request-service.ts';
 import { memberIsStopping } from './service/service-clients.ts';
 import { bounds, type MemberAddress, type MemberSettings } from './settings.ts';
@@ -133,7 +137,19 @@ export class Member {
 
     // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.
     // The service precedes the watches, so a watch that an entry forbids does not receive that entry's events.
-    this.#components = [peers, leaderRole, replication, memory, service, gateway, watches, repairs, this.stats];
+    this.#components = [
+      peers,
+      leaderRole,
+      replication,
+      memory,
+      service,
+      gateway,
+      watches,
+      repairs,
+      this.stats,
+      this.stats.incidents,
+      this.stats.locks,
+    ];
     this.service = service;
     this.admission = admission;
     this.clock = environment.clock;
@@ -261,8 +277,20 @@ export class Member {
    * Rejects with `ProtocolError`: UNAUTHENTICATED, PERMISSION_DENIED, or UNAVAILABLE if unknown credentials cannot be
    * checked with the leader.
    */
-  async authorize(applicant: Applicant, permission: Permission, request: string): Promise<void> {
-    await this.service.access.authorize(applicant, permission, request);
+  async authorize(applicant: Applicant, permission: Permission, request: string): Promise<Permissions> {
+    return this.service.access.authorize(applicant, permission, request);
+  }
+
+  /** Reads this member's own state for the host, without access checks or a read barrier. Throws `ProtocolError`. */
+  queryLocally(query: Query): Result {
+    if (this.#refusal !== null) throw new ProtocolError('UNAVAILABLE', this.#refusal);
+    try {
+      const result = this.#context.machine.query(query);
+      if (result.type === 'error') throw new ProtocolError(result.code, result.message);
+      return result;
+    } catch (error) {
+      throw toRequestError(this.#context, error, 'not-applied');
+    }
   }
 
   /** Returns the first frame to send to a peer. Throws `PeerRefusedError` if the other end has the wrong key. */
@@ -274,7 +302,7 @@ export class Member {
   async admit(hello: PeerHello, connection: PeerConnection): Promise<void> {
     await this.#peers.admit(hello, connection);
     this.#replication.snapshotSender.peerConnected(hello.memberId);
-    this.stats.terms.connected(hello.memberId);
+    this.stats.leaderChanges.connected(hello.memberId);
   }
 
   /** Answers a damaged member that was found at a peer's address. Throws `PeerRefusedError` or `PeerProtocolError`. */
@@ -304,7 +332,7 @@ export class Member {
   peerLost(peer: MemberId, channel: Channel): void {
     if (channel === 'control') {
       this.#replication.peerDisconnected(peer);
-      this.stats.terms.disconnected(peer);
+      this.stats.leaderChanges.disconnected(peer);
     }
     this.#peers.messenger.reportLoss(peer, channel);
   }

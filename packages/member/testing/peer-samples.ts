@@ -69,7 +69,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
   transferRequest: { request, to },
   transferResponse: { request, failure: 'target-behind' },
   transferCause: { cause: 'shutdown' },
-  stats: { update: bytes },
+  stats: { update: bytes, servedAtMs: 1_000, missed: [] },
   inspect: { request },
   inspectSnapshots: { request },
   inspected: { request, result: bytes },

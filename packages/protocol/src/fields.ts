@@ -35,6 +35,8 @@ export const valueBytes = bytes(0, limits.maxRaisedValueBytes);
 export const principal = string(limits.maxPrincipalBytes);
 export const author = nullable(principal);
 export const reason = nullable(string(limits.maxReasonBytes));
+/** A client's account of why it could not renew a hold in time. */
+export const explanation = string(limits.maxExplanationBytes);
 /** A way back from a bad configuration value. */
 export type Emergency = 'rollback' | 'forced' | 'kill-switch';
 export const emergency = nullable(choice<Emergency>({ rollback: 1, forced: 2, 'kill-switch': 3 }));

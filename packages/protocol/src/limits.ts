@@ -48,9 +48,13 @@ export const limits = {
   maxLockClaims: 64,
   /** Length of `heldLocks`. */
   maxHeldLocks: 64,
+  /** Length of a holder's `waitsFor`. */
+  maxAwaitedLocks: 8,
   maxPermits: 1_000_000,
-  /** Ended holds retained per lock. */
-  maxPastHolds: 8,
+  /** A client's explanation of a lost hold. */
+  maxExplanationBytes: 192,
+  /** Incidents that are retained of each kind. */
+  maxIncidentsPerKind: 64,
   /** Holders and waiters of one lock. */
   maxLockQueue: 10_000,
   /** Unacknowledged mutations per session. */
@@ -153,6 +157,7 @@ export const wireLimits = {
   maxUrlBytes: 512,
   maxProofBytes: 16_384,
   maxMembers: 64,
+  maxStatsQueryBytes: 2_048,
   maxStatsBytes: 1_048_576,
   maxErrorMessageBytes: 2_048,
   maxErrorDetailsBytes: 1_024,

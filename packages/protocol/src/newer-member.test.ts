@@ -102,13 +102,12 @@ test('a new value of any other enumeration arrives as unknown', () => {
   assert.deepEqual(decodeMemberFrame(pack([[70, 4, 99]])), [{ type: 'sessionEnded', session: 4, cause: 'unknown' }]);
 });
 
-test('an older member can pass on a new alarm and a new cause of an election', () => {
-  const received = decodeStatsUpdate(pack([[[2, [], [], [], [['fanStopped', 3, 2, 0, 'hot']]]], [[7, 2, 0, 99]]]));
-  const { members, terms } = decodeStatsUpdate(encodeStatsUpdate(received));
+test('an older member can pass on a new alarm', () => {
+  const received = decodeStatsUpdate(pack([[[2, [], [], [], [['fanStopped', 3, 2, 0, 'hot']]]]]));
+  const { members } = decodeStatsUpdate(encodeStatsUpdate(received));
   assert.deepEqual(members[0]?.alarms, [
     { kind: 'fanStopped', severity: 'note', member: 2, sinceMs: 0, detail: 'hot' },
   ]);
-  assert.equal(terms[0]?.cause, 'unknown');
   assert.equal(describeAlarm('constructor').title, 'Alarm constructor');
 });
 

@@ -2,6 +2,7 @@
 
 import { author, count, LeaseId, memberId, shortString, wallTimeMs } from './fields.ts';
 import { wireLimits } from './limits.ts';
+import { LockActivityQuery, LockActivityResult, TopLocksQuery, TopLocksResult } from './lock-stats.ts';
 import { list, nullable, struct, union, variantBy } from './schema/composites.ts';
 import { boolean, choice, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
@@ -19,9 +20,9 @@ export const statsSpans: Readonly<Record<StatsSpan, { readonly periodMs: number;
 
 /** Size limits for one member's statistics in a message. */
 export const statsLimits = {
-  maxTermRecords: 64,
   maxFreshSamples: 16,
   maxAlarms: 32,
+  maxIncidents: 4_096,
   maxAlarmDetailBytes: 256,
   maxClientDetails: 256,
   maxLabelsBytes: 1_024,
@@ -62,34 +63,6 @@ export const MemberSample = struct({
   stateBytes: nullable(count),
   /** Free disk space. */
   freeBytes: nullable(count),
-});
-
-/**
- * Why a leader was elected. It had just `started` and knew no leader, or the previous leader `disconnected` or was
- * `silent` for an election timeout. Otherwise the previous leader transferred leadership: because a client `requested`
- * it, for a `shutdown`, because it was `leaving` the voters, or because of its disk (`diskLow`, `diskStalled`).
- */
-export type TermCause = Infer<typeof TermCause>;
-export const TermCause = choice({
-  unknown: 0,
-  started: 1,
-  requested: 2,
-  disconnected: 3,
-  silent: 4,
-  shutdown: 5,
-  leaving: 6,
-  diskLow: 7,
-  diskStalled: 8,
-});
-
-/** A Raft term and its leader. */
-export interface TermRecord extends Infer<typeof TermRecord> {}
-export const TermRecord = struct({
-  term: integer(0),
-  leader: memberId,
-  /** Start of the term, on the leader's wall clock if available. */
-  sinceMs: wallTimeMs,
-  cause: TermCause,
 });
 
 /** `critical` means lost redundancy. A `note` is about clients, and does not fail `conclave check`. */
@@ -136,8 +109,21 @@ export const Alarm = struct({
   detail: string(statsLimits.maxAlarmDetailBytes),
 });
 
+/** An event in the life of the cluster. Unlike the rest of the statistics, incidents are replicated. */
+export interface Incident extends Infer<typeof Incident> {}
+export const Incident = struct({
+  /** `outage`, `restart` (of all members), `election`, `failover`, `repair`, or the kind of an alarm. */
+  kind: shortString,
+  severity: AlarmSeverity,
+  /** `null` if it concerns the whole cluster. */
+  member: nullable(memberId),
+  sinceMs: wallTimeMs,
+  /** `null` while it lasts. */
+  untilMs: nullable(wallTimeMs),
+  detail: string(statsLimits.maxAlarmDetailBytes),
+});
+
 const alarms = list<Alarm>(Alarm, statsLimits.maxAlarms);
-const terms = list<TermRecord>(TermRecord, statsLimits.maxTermRecords);
 const newSamples = list<MemberSample>(MemberSample, statsLimits.maxFreshSamples);
 
 /** A member's samples since the last update, oldest first, and all of its active alarms. */
@@ -150,9 +136,9 @@ export const MemberStats = struct({
   alarms,
 });
 
-/** New statistics from the members, and the recent terms, oldest first. */
+/** New statistics from the members. */
 export interface StatsUpdate extends Infer<typeof StatsUpdate> {}
-export const StatsUpdate = struct({ members: list<MemberStats>(MemberStats, wireLimits.maxMembers), terms });
+export const StatsUpdate = struct({ members: list<MemberStats>(MemberStats, wireLimits.maxMembers) });
 
 /** One client connection. */
 export interface ClientDetails extends Infer<typeof ClientDetails> {}
@@ -188,11 +174,10 @@ export const MemberDetails = struct({
   alarms,
 });
 
-/** The active alarms of all reachable members, and the recent terms, oldest first. */
+/** The active alarms of all reachable members. */
 export interface ClusterHealth extends Infer<typeof ClusterHealth> {}
 export const ClusterHealth = struct({
   alarms: list<Alarm>(Alarm, statsLimits.maxAlarms * wireLimits.maxMembers),
-  terms,
 });
 
 /** Progress of a snapshot that the leader is sending to a member. */
@@ -214,6 +199,10 @@ export const StatsQuery = union('stats query', [
   variantBy('about', 'health', 2, {}),
   /** Forwarded to the leader. */
   variantBy('about', 'snapshots', 3, {}),
+  /** Selects the incidents that had not ended by `sinceMs`. */
+  variantBy('about', 'incidents', 8, { sinceMs: wallTimeMs }),
+  TopLocksQuery,
+  LockActivityQuery,
 ]);
 
 export type StatsResult = Infer<typeof StatsResult>;
@@ -223,6 +212,9 @@ export const StatsResult = union('stats result', [
   variantBy('about', 'member', 1, { details: MemberDetails }),
   variantBy('about', 'health', 2, { health: ClusterHealth }),
   variantBy('about', 'snapshots', 3, { deliveries: list<SnapshotDelivery>(SnapshotDelivery, wireLimits.maxMembers) }),
+  variantBy('about', 'incidents', 8, { incidents: list<Incident>(Incident, statsLimits.maxIncidents) }),
+  TopLocksResult,
+  LockActivityResult,
 ]);
 
 /** Explanation of an alarm for operators. */
@@ -367,7 +359,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   leaderChanges: {
     title: 'Frequent elections',
     effect: 'Writes and locks pause during each election, and abandoned locks and leases last longer.',
-    remedy: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
+    remedy: 'Run conclave timeline for the causes. Look for a crash or network failure, and check the disk and CPU.',
     runbook: 'leader-changes',
   },
   clientsRejected: {

@@ -1,5 +1,6 @@
 // Property tests over random logs. They compare the state machine with a naive model, and with a second instance that
 // checkpoints, sweeps and restarts at random times.
+
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
@@ -25,6 +26,7 @@ import { type Intent, IntentWriter, names } from '../testing/random-intent.ts';
 import { contention, nestedLocking } from '../testing/random-locks.ts';
 import { intents, rangeQuery } from '../testing/random-log.ts';
 import type { Applied } from './apply.ts';
+import { maxExplainedHolders } from './bounds.ts';
 import type { ErrorResponse } from './errors.ts';
 
 const runs = process.env['CONCLAVE_TEST_SOAK'] ? 300 : 60;
@@ -329,6 +331,7 @@ function compareLists(member: MachineMember, model: Model): void {
   assert.deepEqual([changedAt, machine.level, nextMember], [model.membersChangedAt, model.level, model.nextMember]);
   for (const name of names) {
     compareLock(machine.query({ type: 'lock', name }), model, name);
+    compareLosses(machine, model, name);
   }
 }
 
@@ -340,6 +343,15 @@ function keysByPage(machine: MachineMember['machine'], lease: number): Uint8Arra
     keys.push(...page.keys);
     if (!page.more) return keys;
   }
+}
+
+function awaitedBy({ requests }: Model, session: number): LockName[] {
+  const awaited = requests
+    .filter((request) => request.session === session && (request.fence === 0 || request.upgrading))
+    .toSorted((a, b) => a.sequence - b.sequence)
+    .flatMap(({ claims }) => claims.map(({ name }) => name))
+    .filter(({ kind }) => kind !== 'election');
+  return [...new Map(awaited.map((name) => [`${name.kind} ${name.name.join()}`, name])).values()];
 }
 
 function compareLock(found: Result | ErrorResponse, model: Model, name: LockName): void {
@@ -367,19 +379,28 @@ function compareLock(found: Result | ErrorResponse, model: Model, name: LockName
       name,
       limit: claim?.mode === 'permits' ? claim.limit : null,
       holding: model.holders(name).length,
-      holders: occupants.map((request) => ({
+      holders: occupants.map((request, i) => ({
         ...waiter(request),
         fence: request.fence,
         delayMs: request.delayMs > 0 ? request.delayMs : null,
+        waitsFor: request.delayMs > 0 || i >= maxExplainedHolders ? [] : awaitedBy(model, request.session),
       })),
       waiting: upgrading.length + queue.length,
       queue: [
         ...upgrading.map((request) => ({ ...waiter(request), mode: 'exclusive', priority: 0 })),
         ...queue.map((request) => ({ ...waiter(request), priority: request.priority })),
       ],
-      past: model.past.find(({ lock }) => lock === nameText(name))?.holds ?? [],
     }),
   });
+}
+
+function compareLosses(machine: MachineMember['machine'], model: Model, name: LockName): void {
+  const lost = machine.query({ type: 'lostHolds', prefix: new Uint8Array(), name, limit: 0 });
+  assert.ok(lost.type === 'lostHolds', lost.type);
+  assert.deepEqual(
+    plain(lost.holds.map(({ cause, fence, locks, session }) => ({ cause, fence, locks, session }))),
+    plain(model.lost.filter(({ locks }) => locks.map(nameText).includes(nameText(name)))),
+  );
 }
 
 function plainApplied(applied: Applied): unknown {

@@ -8,6 +8,8 @@ import {
   type Revision,
   type SessionEndCause,
 } from '@conclave/protocol';
+import type { LockRequest } from './locks/lock.ts';
+import { type LockTransition, transitionOf } from './locks/transitions.ts';
 import type { Version } from './mvcc/version.ts';
 import type { SessionLease } from './sessions/lease.ts';
 
@@ -92,11 +94,14 @@ export class ApplyContext {
   review: 'needed' | 'passed' | null = null;
   changes: readonly WrittenVersion[] = noChanges;
   grants = 0;
-  endedHolds = 0;
+  lostHolds = 0;
+  /** The client's explanation, if the command ends holds that it has given up at its own deadline. */
+  loss: string | null = null;
   membersChanged = false;
   action: AuditRecord | null = null;
   notifications: Notification[] | null = null;
   deadlines: DeadlineChange[] | null = null;
+  transitions: LockTransition[] | null = null;
 
   constructor(
     index: number,
@@ -139,6 +144,15 @@ export class ApplyContext {
   notify(notification: Notification): void {
     if (this.notifications === null) this.notifications = [notification];
     else this.notifications.push(notification);
+  }
+
+  /** Reports a step of a lock request. Call it before the step changes the request. */
+  report(request: LockRequest, type: LockTransition['type']): void {
+    for (const { lock } of request.claims) {
+      const transition = transitionOf(request, lock, type, this.wallTimeMs);
+      if (this.transitions === null) this.transitions = [transition];
+      else this.transitions.push(transition);
+    }
   }
 
   changeDeadline(change: DeadlineChange): void {

@@ -18,6 +18,7 @@ import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnsupportedLevelError } from './errors.ts';
+import { incidentSet } from './incidents.ts';
 import { compact, historyTrim } from './keys/compaction.ts';
 import { type AppliedEvents, LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
@@ -26,7 +27,9 @@ import { checkReview } from './keys/review.ts';
 import { clusterLevel } from './level.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
+import { lossExplain } from './locks/lost-holds.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
+import type { LockTransition } from './locks/transitions.ts';
 import { clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
 import { namespaceSet } from './quotas/namespaces.ts';
 import { quotaSet } from './quotas/operations.ts';
@@ -59,6 +62,7 @@ export interface Applied {
   readonly events: AppliedEvents | null;
   readonly notifications: readonly Notification[];
   readonly deadlines: readonly DeadlineChange[];
+  readonly transitions: readonly LockTransition[];
   /** Whether the member table, a cluster setting or the level changed. */
   readonly membersChanged: boolean;
   /** The administrative action that the command performed, or `null`. */
@@ -83,6 +87,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
   const { counters } = state;
   // A new leader's clock may lag behind its predecessor's, but cluster time must not go backward.
   counters.clusterTimeMs = Math.max(counters.clusterTimeMs, entry.payload.clusterTimeMs);
+  counters.wallTimeMs = entry.payload.wallTimeMs;
   if (command === entry.payload.commands[0]) evictExpired(state, counters.clusterTimeMs, maxEvictionsPerEntry);
   const { identity, operation } = command;
   let session: SessionLease | null = null;
@@ -124,6 +129,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
     events,
     notifications: context.notifications ?? none,
     deadlines: context.deadlines === null ? renewals : [...renewals, ...context.deadlines],
+    transitions: context.transitions ?? none,
     membersChanged: context.membersChanged,
     action: context.action,
   };
@@ -161,6 +167,7 @@ function withoutEffects(state: State, response: Response | null, repeated: boole
     events: null,
     notifications: none,
     deadlines: none,
+    transitions: none,
     membersChanged: false,
     action: null,
   };
@@ -225,6 +232,8 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return lockCancel(state, context, operation);
     case 'lockConvert':
       return lockConvert(state, context, operation);
+    case 'lossExplain':
+      return lossExplain(state, context, operation);
     case 'proclaim':
       return proclaim(state, context, operation);
     case 'compact':
@@ -264,6 +273,9 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'memberRepairClose':
       memberRepairClose(state, operation);
       return null;
+    case 'incidentSet':
+      incidentSet(state, operation);
+      return null;
     case 'leaseExpire':
       leaseExpire(state, context, operation);
       return null;
@@ -281,6 +293,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'lock':
     case 'lockRequest':
     case 'locks':
+    case 'lostHolds':
     case 'members':
     case 'rules':
     case 'quotas':

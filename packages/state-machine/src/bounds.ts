@@ -47,14 +47,30 @@ export const smallResponseBytes = 256;
 /** Response cache budget per session. Beyond it, only a command's revision is cached. */
 export const maxCachedBytesPerSession = 1_048_576;
 
+/** Holders of one lock that get a `waitsFor`. Each costs a pass over the requests of its session. */
+export const maxExplainedHolders = 16;
+
 /** Lock requests of one session that can wait at a time. */
 export const maxWaitingRequestsPerSession = 4_096;
 
 /** Holds in a lock delay. A revocation that would exceed this is rejected. */
 const maxDelayedHolds = 100_000;
 
-/** Locks whose ended holds are retained. */
-export const maxPastLocks = 2_048;
+export const lostHoldBounds = {
+  /** A week of cluster time. */
+  ageMs: 604_800_000,
+  /** The memory of a record with its explanation, and of each of its locks, apart from names and other texts. */
+  recordBytes: 768,
+  lockBytes: 256,
+  /** A record counts as more than 1 KiB, so a namespace has fewer than 512. */
+  namespaceBytes: 524_288,
+  /** A full namespace first evicts the records of sessions that have more than this. */
+  sessionBytes: 32_768,
+  /** Beyond this, the largest namespace gives way. It is small enough for `estimateMemory` to leave it out. */
+  totalBytes: 4_194_304,
+  /** A session that loses more holds at once gets records for its oldest ones. */
+  perCommand: 256,
+} as const;
 
 /** Largest response that is cached in full for an idempotency key. */
 export const maxIdempotentResponseBytes = 4_096;

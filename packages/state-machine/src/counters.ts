@@ -19,6 +19,8 @@ export class Counters implements StoredRecord {
   deadlockBudgetFullAtMs = 0;
   /** Sum of the checksums of all versions ever written. A wrong write stays in the digest after it is overwritten. */
   writesChecksum = 0;
+  /** The leader's wall-clock time of the last command. */
+  wallTimeMs = 0;
 }
 
 export const countersTable: Table<{ readonly counters: Counters }> = defineTable({
@@ -33,6 +35,7 @@ export const countersTable: Table<{ readonly counters: Counters }> = defineTable
     historyBytes: uint,
     deadlockBudgetFullAtMs: uint,
     writesChecksum: uint,
+    wallTimeMs: uint,
   }),
   load: ({ counters }, row) => Object.assign(counters, row),
 });

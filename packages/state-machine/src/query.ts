@@ -2,6 +2,7 @@ import type { Query, Result, Revision, Txn } from '@conclave/protocol';
 import { queryHistoryInSteps } from './keys/history.ts';
 import { queryTxnInSteps } from './keys/operations.ts';
 import { queryRange, queryRangeInSteps } from './keys/range.ts';
+import { listLostHolds } from './locks/lost-holds.ts';
 import { listLocks, queryLock, queryLockRequest } from './locks/queries.ts';
 import { listMembers } from './members.ts';
 import { listNamespaces } from './quotas/namespaces.ts';
@@ -37,6 +38,8 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
       return queryLockRequest(state, query);
     case 'locks':
       return listLocks(state, query);
+    case 'lostHolds':
+      return listLostHolds(state, query);
     case 'rules':
       return state.rules.current.listing;
     case 'quotas':

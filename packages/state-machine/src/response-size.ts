@@ -7,7 +7,7 @@ import {
   type Range,
   type Txn,
 } from '@conclave/protocol';
-import { overheadBytes } from './bounds.ts';
+import { maxExplainedHolders, overheadBytes } from './bounds.ts';
 import { spanOf } from './encoding/key-bytes.ts';
 import { type Lock, lockKey } from './locks/lock.ts';
 import type { Version } from './mvcc/version.ts';
@@ -41,6 +41,7 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   // Even the smallest page sorts all keys of the lease.
   if (type === 'leaseKeys') return listBytes(0, state.leases.get(operation.lease)?.keys.size ?? 0);
   if (type === 'namespaces') return listBytes(0, state.prefixQuotas.quotas.length);
+  if (type === 'lostHolds') return overheadBytes + Math.min(state.lostHolds.bytes, limits.maxRangeBytes);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
   if (type === 'locks') return listBytes(operation.limit, state.locks.size);
   if (type === 'lock') return requestsBytes(state.locks.get(lockKey(operation.name)));
@@ -134,5 +135,8 @@ function listBytes(limit: number, count: number): number {
 
 function requestsBytes(lock: Lock | undefined): number {
   const requests = lock === undefined ? 0 : lock.holders.size + lock.queue.size;
-  return overheadBytes + requests * (overheadBytes + requesterBytes);
+  const awaited = Math.min(lock?.holders.size ?? 0, maxExplainedHolders) * limits.maxAwaitedLocks;
+  return (
+    overheadBytes + requests * (overheadBytes + requesterBytes) + awaited * (overheadBytes + limits.maxLockNameBytes)
+  );
 }

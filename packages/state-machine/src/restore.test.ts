@@ -47,7 +47,11 @@ test('a restore ends all sessions and holds, advances fences, and compacts histo
     found.entries.map(({ key }) => text(key)),
     ['kept', 'keyed'],
   );
-  assert.equal(member.store.comparable().length, 3, 'the counters, the history digest and the retention');
+  assert.equal(
+    member.store.comparable().length,
+    4,
+    'the counters, the lost hold, the history digest and the retention',
+  );
   assert.equal(member.store.versionCount, 2);
   // The client may have cached a write that the backup lacks, so `modifiedSince` is ignored.
   const known = machine.query(range(everything, { modifiedSince: before + 5 }));

@@ -15,7 +15,7 @@ import type { State } from './state.ts';
  * Turns a restored backup into the state of a new cluster. All sessions and leases end. The revision, and therefore
  * every new fence, jumps past anything that an earlier incarnation can have issued. Old history becomes compacted, so
  * that no watch resumes across the restore. Extended history stays readable, so that documents can be rolled back. The
- * level, the access rules, their mode, the namespaces, the quotas and the retention rules are kept.
+ * level, the access rules, their mode, the namespaces, the quotas, the retention rules and the lost holds are kept.
  */
 export function reincarnate(state: State, wallTimeMs: number, incarnation: number, revokeTokens: boolean): void {
   const { counters } = state;
@@ -34,10 +34,6 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
   }
   for (const request of state.delayed.values()) endDelay(state, createContext(state, wallTimeMs), request);
   evictExpired(state, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY);
-  for (const past of state.past.values()) {
-    state.past.remove(past);
-    state.tracker.markDeleted(past);
-  }
   clearMembers(state);
   const rules = restoredRules(state.rules.current, revokeTokens);
   if (rules !== state.rules.current) state.tracker.markDirty(state.rules);
@@ -50,7 +46,9 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
 }
 
 /** The new cluster's first leader records its own founding members. */
-function clearMembers({ cluster, members, repair, tracker }: State): void {
+function clearMembers({ cluster, incidents, members, repair, tracker }: State): void {
+  for (const record of incidents.values()) tracker.markDeleted(record);
+  incidents.clear();
   for (const record of members.values()) tracker.markDeleted(record);
   members.clear();
   tracker.markDeleted(cluster);

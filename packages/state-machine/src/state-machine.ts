@@ -1,6 +1,7 @@
 import {
   type ClusterResource,
   type HoldRef,
+  type Incident,
   type KeyRange,
   type LeaseDescription,
   type LeaseId,
@@ -27,6 +28,7 @@ import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInStep
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
+import { LockView } from './locks/lock-view.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
 import type { MemoryCounts } from './memory.ts';
@@ -156,6 +158,10 @@ export class StateMachine {
   /** The input of `estimateMemory`. Do not keep it, because a snapshot replaces it. */
   get memoryCounts(): MemoryCounts {
     return this.#state;
+  }
+
+  get locks(): LockView {
+    return new LockView(this.#state);
   }
 
   get incarnation(): number {
@@ -397,6 +403,14 @@ export class StateMachine {
 
   membership(): Membership {
     return describeMembership(this.#state);
+  }
+
+  get incidents(): Incident[] {
+    return [...this.#state.incidents.values()].flatMap(({ incidents }) => incidents);
+  }
+
+  get lastCommandWallMs(): number {
+    return this.#state.counters.wallTimeMs;
   }
 
   /** The latest repair, or `null` if there has been none. */

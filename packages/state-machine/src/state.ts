@@ -4,11 +4,12 @@ import { Shares } from './bounds.ts';
 import { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { Counters } from './counters.ts';
 import { RunningDigest } from './encoding/digest.ts';
+import type { IncidentsRecord } from './incidents.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { Sweeper } from './keys/sweeper.ts';
 import { LevelRecord } from './level.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
-import { PastLocks } from './locks/past-holds.ts';
+import { LostHolds } from './locks/lost-holds.ts';
 import { ClusterRecord, type MemberRecord } from './members.ts';
 import { BlockStore, type ValueSource } from './mvcc/block-store.ts';
 import { VersionStore } from './mvcc/version-store.ts';
@@ -36,7 +37,9 @@ export interface State {
   readonly locks: SortedMap<string, Lock>;
   /** Ended holds that are still in their lock delay, keyed by `requestName`. */
   readonly delayed: Map<string, LockRequest>;
-  readonly past: PastLocks;
+  readonly lostHolds: LostHolds;
+  /** By kind. */
+  readonly incidents: Map<string, IncidentsRecord>;
   readonly idempotencyKeys: IdempotencyKeys;
   readonly cluster: ClusterRecord;
   readonly rules: RulesRecord;
@@ -70,7 +73,8 @@ export function emptyState(source: ValueSource): State {
     secrets: new Map(),
     locks: sortedMap(),
     delayed: new Map(),
-    past: new PastLocks(),
+    lostHolds: new LostHolds(),
+    incidents: new Map(),
     idempotencyKeys: new IdempotencyKeys(shares.memory),
     cluster: new ClusterRecord(),
     rules: new RulesRecord(),

@@ -13,7 +13,6 @@ import {
   ProtocolError,
   type Result,
 } from '@conclave/protocol';
-import { maxPastLocks } from '../src/bounds.ts';
 import type { Model, ModelLease, ModelRequest, ModelSession } from './model.ts';
 
 type LockOperation = Extract<
@@ -340,7 +339,9 @@ function endHold(
   end: HoldEnd,
   successor: ModelRequest | null,
 ): void {
-  recordPastHold(model, hold, end);
+  const { claims, fence, session } = hold;
+  if (end !== 'released' && end !== 'closed')
+    model.lost.unshift({ cause: end, fence, locks: claims.map((claim) => claim.name), session });
   cacheFinalState(model, hold, { state: 'released', fence: hold.fence });
   hold.upgrading = false;
   if (delayMs > 0) {
@@ -356,20 +357,6 @@ function endHold(
   grantWaiting(model);
   const { name } = hold.claims[0]!;
   if (name.kind === 'election' && model.holders(name).length === 0) model.remove(electionKey(name.name), cause);
-}
-
-function recordPastHold(
-  model: Model,
-  { claims, fence, sequence, session, sinceWallMs }: ModelRequest,
-  end: HoldEnd,
-): void {
-  const hold = { session, sequence, fence, sinceWallMs, endedWallMs: model.header!.wallTimeMs, end };
-  for (const { name } of claims) {
-    const lock = nameText(name);
-    const known = model.past.find((past) => past.lock === lock)?.holds ?? [];
-    const holds = [hold, ...known].slice(0, limits.maxPastHolds);
-    model.past = [...model.past.filter((past) => past.lock !== lock), { lock, holds }].slice(-maxPastLocks);
-  }
 }
 
 function revokeHold(model: Model, hold: ModelRequest, now: boolean): number {

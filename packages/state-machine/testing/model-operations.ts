@@ -110,6 +110,9 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'namespaceSet':
     case 'namespaces':
     case 'historyTrim':
+    case 'lossExplain':
+    case 'lostHolds':
+    case 'incidentSet':
     case 'memberRepair':
     case 'memberRepairClose':
       throw new Error(`${operation.type} is not modeled, and has its own tests`);

@@ -10,9 +10,9 @@ import {
   type LockClaim,
   type LockName,
   type LockState,
+  type LostHold,
   limits,
   type Operation,
-  type PastHold,
   ProtocolError,
   type Result,
 } from '@conclave/protocol';
@@ -63,11 +63,6 @@ export interface ModelRequest {
   delayMs: number;
 }
 
-export interface ModelPast {
-  readonly lock: string;
-  readonly holds: readonly PastHold[];
-}
-
 export interface ModelMember {
   readonly member: number;
   readonly name: string;
@@ -102,8 +97,8 @@ export class Model {
   entries: Entries = [];
   leases: ModelLease[] = [];
   requests: ModelRequest[] = [];
-  /** Least recently used first. */
-  past: ModelPast[] = [];
+  /** Newest first. No random log is long enough to reach a bound. */
+  lost: Pick<LostHold, 'cause' | 'fence' | 'locks' | 'session'>[] = [];
   idempotencyKeys: { key: string; expiresAtMs: number; fingerprint: string; cached: ModelResponse }[] = [];
   members: readonly ModelMember[] = [];
   nextMember = 0;

@@ -97,7 +97,11 @@ export const lockOperations: readonly { weight: number; arbitrary: fc.Arbitrary<
     weight: 3,
     arbitrary: fc.nat({ max: 9 }).map(
       (at) =>
-        (model: Model): Operation => ({ type: 'lockCancel', sequence: model.requests[at]?.sequence ?? at + 1 }),
+        (model: Model): Operation => ({
+          type: 'lockCancel',
+          sequence: model.requests[at]?.sequence ?? at + 1,
+          loss: null,
+        }),
     ),
   },
   {

@@ -196,7 +196,7 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
     weight: 1,
     arbitrary: slot.map(
       (at) =>
-        (model: Model): Operation => ({ type: 'sessionClose', session: pickLease(model, at) ?? 1 }),
+        (model: Model): Operation => ({ type: 'sessionClose', session: pickLease(model, at) ?? 1, loss: null }),
     ),
   },
   {

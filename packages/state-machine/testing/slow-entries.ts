@@ -60,7 +60,7 @@ function run({ endings, groups }: ValueOf<typeof scenario>): number {
     }
     return first;
   });
-  const close = (id: number): Operation => ({ type: 'sessionClose', session: id });
+  const close = (id: number): Operation => ({ type: 'sessionClose', session: id, loss: null });
   for (const { group: index, how } of [{ group: 0, how: 'close' }, ...endings]) {
     const id = firstSessions[index]!;
     if (how === 'close') apply(close(id), session(id, requestsPerSession + 1));

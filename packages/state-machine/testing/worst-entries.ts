@@ -131,7 +131,7 @@ for (const [locks, waiters] of [
     for (let waiter = 0; waiter < waiters; waiter++) {
       for (let i = 0; i < locks; i++) all.do(first + 1 + Math.floor(sent++ / perSession), share(lock(`${i}`)));
     }
-    return () => all.do(first, { type: 'sessionClose', session: first });
+    return () => all.do(first, { type: 'sessionClose', session: first, loss: null });
   });
 }
 
@@ -140,7 +140,7 @@ measure('end of a session with 2,200 waits for one lock', () => {
   const first = all.open(3);
   all.do(first, acquire(lock('a')));
   for (let i = 0; i < 2_200; i++) all.do(first + 1, acquire(lock('a')));
-  return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
+  return () => all.do(first + 1, { type: 'sessionClose', session: first + 1, loss: null });
 });
 
 measure('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', () => {
@@ -151,7 +151,7 @@ measure('end of a session with 75 waits for 64 locks each, ahead of 300 waiters'
   all.do(first, acquireAll(shared));
   for (let i = 0; i < 75; i++) all.do(first + 1, acquireAll(names));
   for (let offset = 2; offset < 6; offset++) for (let i = 0; i < 75; i++) all.do(first + offset, acquireAll(shared));
-  return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
+  return () => all.do(first + 1, { type: 'sessionClose', session: first + 1, loss: null });
 });
 
 measure('release of a semaphore with 9,500 waiters', () => {

@@ -25,9 +25,12 @@ spec:
         - { action: replace, targetLabel: instance, sourceLabels: [namespace, pod], separator: / }
 {{- if .Values.monitoring.alerts }}
 {{- $namespace := .Release.Namespace }}
+{{- /* Prometheus renames Conclave's label `namespace`, because each target has that of Kubernetes. */}}
+{{- $text := .Files.Get "files/conclave.rules.yml" | replace "(job, namespace)" "(job, exported_namespace)" }}
+{{- $text = $text | replace "$labels.namespace" "$labels.exported_namespace" }}
 {{- /* All releases share the job name, so the rules must count members by Service. */}}
 {{- $up := printf "up{job=\"conclave\", namespace=%q, service=\"%s-headless\"}" $namespace $name }}
-{{- $text := .Files.Get "files/conclave.rules.yml" | replace "by (job" "by (namespace, service" }}
+{{- $text = $text | replace "by (job" "by (namespace, service" }}
 {{- $rules := $text | replace "absent(up{job=\"conclave\"})" (printf "absent(%s)" $up) | fromYaml }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -4,6 +4,7 @@ import { ConclaveError } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
   assessJob,
+  describeRerun,
   describeSkipped,
   type Job,
   type JobName,
@@ -11,12 +12,13 @@ import {
   jobKey,
   readJobInstances,
   readJobRecord,
+  rerunJob,
   suggestName,
   unwrap,
 } from '@conclave/client/internal';
-import { type Connection, clientFlags, withClient } from '../client.ts';
+import { type Connection, clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { exitCode, NegativeResult } from '../exit.ts';
+import { exitCode, NegativeResult, UsageError } from '../exit.ts';
 import { type NamespaceFlags, namespace } from '../namespace.ts';
 import { type Cell, formatCount, type OutputFlags, report } from '../output.ts';
 import { listScopes, type Scope, tabulate } from '../scopes.ts';
@@ -76,13 +78,39 @@ const check = command({
   },
 });
 
+const rerun = command({
+  summary: 'Ask the application to run a failed job again.',
+  details: [
+    'One instance repeats the failed firing. If none is running, the request waits for one. A one-time job runs when a',
+    'process next calls `once()`. The command does not wait for the run. Exits with 1 unless the last run has failed.',
+  ],
+  json: '{namespace,kind,name,instances}',
+  arguments: ['NAME'],
+  flags: { reason, ...jobFlags },
+  async run(flags, name) {
+    await withClient(flags, async (connection) => {
+      const found = await inspectJobs(flags, connection, [name], 1);
+      const namespaces = new Set(found.map((each) => each.namespace || "''"));
+      if (namespaces.size > 1)
+        throw new UsageError(`there is a job ${name} in ${[...namespaces].join(' and ')}: choose with --namespace`);
+      // A scheduled and a one-time job can share a name.
+      const job = found.find(({ runs }) => runs[0]?.state === 'failed') ?? found[0]!;
+      await rerunJob(job.client, job, connection.write).catch((error: unknown) => {
+        throw ConclaveError.is(error, 'INVALID_ARGUMENT') ? new NegativeResult(error.message) : error;
+      });
+      const result = { namespace: job.namespace, kind: job.kind, name, instances: job.instances?.count ?? null };
+      report(flags, result, `Requested another run of ${job.namespace}${name}. ${describeRerun(job)}`);
+    });
+  },
+});
+
 export const jobs: Command = {
-  summary: 'List, inspect or check the jobs of `cron()` and `once()`.',
+  summary: 'List, inspect, check or rerun the jobs of `cron()` and `once()`.',
   details: [
     'Without --namespace, these commands cover the root and every namespace that you may see.',
     'Exits with 1 if there is no such job. See docs/guides/jobs.md.',
   ],
-  subcommands: { list, inspect, check },
+  subcommands: { list, inspect, check, run: rerun },
 };
 
 /** Inspects the jobs with these names, or all jobs if there are no names. */

@@ -7,7 +7,7 @@ import {
   revokeLock,
   whoami,
 } from '@conclave/client/admin';
-import { suggestName, unwrap } from '@conclave/client/internal';
+import { isJobLock, suggestName, unwrap } from '@conclave/client/internal';
 import {
   base64,
   type Connection,
@@ -26,10 +26,12 @@ import { formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnc
 import { listScopes } from '../scopes.ts';
 import { fetchSessions, formatMetadata, type Sessions } from '../session-metadata.ts';
 import { checkNamespace } from '../unknown-names.ts';
+import { fetchHistory, findRevokedFence, printHistory } from './locks-history.ts';
+import { top } from './locks-top.ts';
 
 const clientDetails = [
   'The cluster has verified the PRINCIPAL. CLIENT is what the session says about itself. It is empty if the session',
-  "has ended, or is another principal's and you may neither revoke the lock nor read sessions.",
+  "is another principal's and you may neither revoke the lock nor read sessions.",
 ];
 
 const maxSuggestedLocks = 10_000;
@@ -49,14 +51,16 @@ const list = command({
   summary: 'List locks that have holders or waiters.',
   details: clientDetails,
   json: '{locks:[{name,nameEncoding?,holder,holding,waiting,delayed}]}, with a holder as in `locks inspect`',
-  flags: lockFlags,
+  flags: { all: toggle('include the locks of cron and once jobs'), ...lockFlags },
   async run(flags) {
     const prefix = Buffer.from(flags.namespace ?? '');
     const listings: LockListing[] = [];
     const sessions = await withClient(flags, async ({ call, client }) => {
       for (const scope of await listScopes(flags, { call, client }, `${flags.kind}s read`)) {
-        for await (const listing of listLocks(client, { prefix: scope.namespace, kind: flags.kind, ...call }))
+        for await (const listing of listLocks(client, { prefix: scope.namespace, kind: flags.kind, ...call })) {
+          if (!flags.all && listing.kind === 'lock' && isJobLock(listing.name)) continue;
           listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
+        }
       }
       if (listings.length === 0) await checkNamespace(flags, { call, client });
       const holders = listings.flatMap(({ holder }) => holder ?? []);
@@ -93,13 +97,14 @@ const list = command({
 });
 
 const inspect = command({
-  summary: 'Show the holders, waiters and past holders of a lock.',
+  summary: 'Show the holders, waiters, recent requests and losses of a lock.',
   details: clientDetails,
   json: [
-    '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,past}',
-    '  holders: [{session,sequence,owner,process,mode,count,since,fence,delayMs,metadata}]',
-    '  queue:   [{session,sequence,owner,process,mode,count,since,priority,metadata}]',
-    '  past:    [{session,sequence,fence,since,until,end,metadata}]',
+    '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,requests,lost}',
+    '  holders:  [{session,sequence,owner,process,mode,count,since,fence,delayMs,waitsFor:[{kind,name}],metadata}]',
+    '  queue:    [{session,sequence,owner,process,mode,count,since,priority,metadata}]',
+    '  requests: [{session,owner,process,fence,end,queuedAt,grantedAt,endedAt}]',
+    '  lost:     [{fence,session,owner,process,since,lostAt,cause,by,reason,explanation}]',
   ].join('\n'),
   arguments: ['NAME'],
   flags: { base64, ...lockFlags },
@@ -107,16 +112,21 @@ const inspect = command({
     const { kind } = flags;
     await withClient(flags, async ({ call, client }) => {
       const info = await inspectLock(client, parseFullName(flags, name), { kind, ...call });
-      const requests = [...info.holders, ...info.queue, ...info.past];
-      if (requests.length === 0) await warnOfTypo({ call, client }, info);
+      const requests = [...info.holders, ...info.queue];
+      const history = await fetchHistory({ call, client }, info);
+      if (requests.length + history.requests.length + history.lost.length === 0)
+        await warnOfTypo({ call, client }, info);
       const sessions = await fetchSessions({ call, client }, requests);
       const nameBytes = info.nameBytes.subarray(Buffer.byteLength(flags.namespace ?? ''));
-      if (!flags.json) return printInfo({ ...info, nameBytes }, sessions);
-      const [holders, queue, past] = [info.holders, info.queue, info.past].map((part) =>
+      if (!flags.json) {
+        printInfo({ ...info, nameBytes }, sessions);
+        return printHistory(history);
+      }
+      const [holders, queue] = [info.holders, info.queue].map((part) =>
         part.map((request) => withMetadata(sessions, request)),
       );
       const { holding, permits, waiting } = info;
-      printJson({ kind, ...jsonBytes('name', nameBytes), permits, holding, holders, waiting, queue, past });
+      printJson({ kind, ...jsonBytes('name', nameBytes), permits, holding, holders, waiting, queue, ...history });
     });
   },
 });
@@ -135,24 +145,24 @@ function withMetadata(sessions: Sessions, request: Pick<LockRequestInfo, 'sessio
   return { ...request, metadata: sessions.get(request.session)?.metadata ?? {} };
 }
 
-function printInfo({ holders, kind, nameBytes, past, permits, queue }: LockInfo, sessions: Sessions): void {
+function printInfo({ holders, kind, nameBytes, permits, queue }: LockInfo, sessions: Sessions): void {
   printLine(`${kind} ${formatKey(nameBytes)}${permits === null ? '' : `, ${permits} permits`}`);
-  const row = (state: string, request: (typeof holders | typeof queue | typeof past)[number], note: string) => {
-    const mode = 'mode' in request ? formatMode(request) : '';
-    const fence = 'fence' in request ? request.fence : null;
-    const session = sessions.get(request.session);
-    const owner = 'owner' in request ? request.owner : (session?.owner ?? null);
-    const client = formatMetadata(session?.metadata) || ('process' in request ? (request.process ?? '') : '');
-    return [state, request.session, mode, fence, request.since.toISOString(), note, owner, client];
+  const row = (state: string, request: LockRequestInfo & { readonly fence?: number }, note: string) => {
+    const { fence = null, owner, process, session, since } = request;
+    const client = formatMetadata(sessions.get(session)?.metadata) || (process ?? '');
+    return [state, session, formatMode(request), fence, since.toISOString(), note, owner, client];
   };
   const rows = [
     ...holders.map((holder) => row(holder.delayMs === null ? 'holds' : 'delayed', holder, '')),
     ...queue.map((waiter) => row('waits', waiter, waiter.priority === 0 ? '' : `priority ${waiter.priority}`)),
-    ...past.map((hold) => row('held', hold, `${hold.end} ${hold.until.toISOString()}`)),
   ];
   const hint = kind === 'lock' ? '. For an election or a semaphore, pass --kind' : '';
   if (rows.length === 0) printLine(`no holders or waiters${hint}`);
   else printTable([['', 'SESSION', 'MODE', 'FENCE', 'SINCE', '', 'PRINCIPAL', 'CLIENT'], ...rows]);
+  const waits = holders.flatMap(({ session, waitsFor }) =>
+    waitsFor.map((awaited) => `session ${session} also waits for the ${awaited.kind} ${awaited.name}`),
+  );
+  for (const line of new Set(waits)) printLine(line);
 }
 
 function formatMode({ count, mode }: LockRequestInfo): string {
@@ -183,7 +193,7 @@ const revoke = command({
         if (info.holders.length === 0) await warnOfTypo({ call, client }, info);
         return info;
       };
-      const fence = flags.fence ?? findOnlyFence(name, await inspectHolders());
+      const fence = flags.fence ?? (await findOnlyFence({ call, client }, name, await inspectHolders()));
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
       const { delayMs = 0, revoked = false } =
         fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...write });
@@ -195,20 +205,19 @@ const revoke = command({
 });
 
 export const locks: Command = {
-  summary: 'List, inspect or revoke locks, elections and semaphores.',
-  subcommands: { list, inspect, revoke },
+  summary: 'List, rank, inspect or revoke locks, elections and semaphores.',
+  subcommands: { list, top, inspect, revoke },
 };
 
 /** Returns `null` if the lock is not held. Throws `UsageError` if it is unclear which holder the operator means. */
-function findOnlyFence(name: string, { holders, past: [previous] }: LockInfo): number | null {
-  const fences = [...new Set(holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => fence))];
+async function findOnlyFence(connection: Connection, name: string, info: LockInfo): Promise<number | null> {
+  const fences = [...new Set(info.holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => fence))];
   const [fence = null] = fences;
   if (fences.length > 1)
     throw new UsageError(`${name} has several holders (fences ${fences.join(', ')}): use --fence F`);
   // A repeated command would take the lock from the next holder.
-  if (fence !== null && previous?.end === 'revoked')
-    throw new UsageError(
-      `fence ${previous.fence} of ${name} is revoked. To revoke its new holder, use --fence ${fence}`,
-    );
+  const revoked = fence === null ? null : findRevokedFence(await fetchHistory(connection, info));
+  if (revoked !== null)
+    throw new UsageError(`fence ${revoked} of ${name} is revoked. To revoke its new holder, use --fence ${fence}`);
   return fence;
 }

@@ -14,7 +14,7 @@ import {
 } from '../admin.ts';
 import { leaseTimesLeft } from '../internal.ts';
 
-test('inspectLock shows the holders, waiters and past holds', async (context) => {
+test('inspectLock shows the holders and waiters', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ metadata: { host: 'a' } });
   const { client: other } = await harness.client();
@@ -24,20 +24,14 @@ test('inspectLock shows the holders, waiters and past holds', async (context) =>
   await until(async () => (await inspectLock(operator, 'orders/42')).waiting === 1);
   const info = await inspectLock(operator, 'orders/42');
   assert.deepEqual(
-    [info.kind, info.name, info.permits, info.holding, info.holders[0]?.fence, info.past],
-    ['lock', 'orders/42', null, 1, lock.fence, []],
+    [info.kind, info.name, info.permits, info.holding, info.holders[0]?.fence],
+    ['lock', 'orders/42', null, 1, lock.fence],
   );
   const holder = await inspectLease(operator, info.holders[0]?.session ?? 0);
   assert.deepEqual([holder?.isSession, holder?.holds, holder?.metadata['host']], [true, 1, 'a']);
   const revoked = await revokeLock(operator, 'orders/42', { fence: lock.fence, now: true, reason: 'stuck' });
   assert.deepEqual(revoked, { revoked: true, delayMs: 0 });
   const granted = await pendingLock;
-  const after = await inspectLock(operator, 'orders/42');
-  assert.deepEqual(
-    after.past.map(({ end, fence, session }) => [end, fence, session]),
-    [['revoked', lock.fence, info.holders[0]?.session]],
-  );
-  assert.ok(after.holders[0] !== undefined && after.holders[0].since >= (after.past[0]?.since ?? new Date(0)));
   assert.deepEqual(await revokeLock(operator, 'orders/42', { fence: lock.fence }), { revoked: false, delayMs: 0 });
   granted.assertHeld();
 });

@@ -6,7 +6,6 @@ import type {
   LockName,
   LockSummary,
   LockWaiter,
-  PastHold,
 } from '@conclave/protocol';
 import {
   boolean,
@@ -58,15 +57,11 @@ export interface LockHolderInfo extends LockRequestInfo {
   readonly fence: number;
   /** For a lost hold, the milliseconds from `since` until the next grant. `null` while the lock is held. */
   readonly delayMs: number | null;
-}
-
-/** A hold that has ended. */
-export interface PastHoldInfo extends LockRequestId {
-  readonly fence: number;
-  readonly since: Date;
-  readonly until: Date;
-  /** Why the hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
-  readonly end: 'released' | 'revoked' | 'expired' | 'closed' | 'sessionRevoked';
+  /**
+   * Up to eight locks and semaphores that the holder's session is queued for, if you may read them. Only `inspectLock`
+   * fills this in, for the first 16 holders.
+   */
+  readonly waitsFor: readonly { readonly kind: LockKind; readonly name: string }[];
 }
 
 /** The result of `inspectLock`. */
@@ -85,8 +80,6 @@ export interface LockInfo {
   readonly waiting: number;
   /** The first 1,000 waiting requests, in queue order. */
   readonly queue: readonly LockWaiterInfo[];
-  /** The last eight ended holds, newest first. Kept only for recently used locks. */
-  readonly past: readonly PastHoldInfo[];
 }
 
 /** A summary of one lock, from `listLocks`. */
@@ -146,7 +139,7 @@ export interface RevokeLockResult {
   readonly delayMs: number;
 }
 
-/** Returns the holders, waiters and recent holds of a lock. Takes the full name and ignores the client's namespace. */
+/** Returns the holders and waiters of a lock. Takes the full name and ignores the client's namespace. */
 export async function inspectLock(client: Client, name: Key, options: InspectLockOptions = {}): Promise<LockInfo> {
   checkOptions(options, kindRules);
   const { kind = 'lock', ...call } = options;
@@ -182,7 +175,7 @@ export async function revokeLock(client: Client, name: Key, options: RevokeLockO
   return { revoked, delayMs };
 }
 
-function toLockInfo({ holders, holding, limit, name, past, queue, waiting }: LockDescription): LockInfo {
+function toLockInfo({ holders, holding, limit, name, queue, waiting }: LockDescription): LockInfo {
   return {
     ...toNameFields(name),
     permits: limit,
@@ -190,7 +183,6 @@ function toLockInfo({ holders, holding, limit, name, past, queue, waiting }: Loc
     holders: holders.map(toHolder),
     waiting,
     queue: queue.map((waiter) => ({ ...toRequest(waiter), priority: waiter.priority })),
-    past: past.map(toPastHold),
   };
 }
 
@@ -199,12 +191,13 @@ function toListing({ delayed, holder, holding, name, waiting }: LockSummary): Lo
   return { ...toNameFields(name), holder: first, holding, waiting, delayed };
 }
 
-function toNameFields({ kind, name }: LockName): Pick<LockInfo, 'kind' | 'name' | 'nameBytes'> {
+export function toNameFields({ kind, name }: LockName): Pick<LockInfo, 'kind' | 'name' | 'nameBytes'> {
   return { kind, name: toText(name), nameBytes: name.slice() };
 }
 
-function toHolder({ delayMs, fence, ...waiter }: LockHolder): LockHolderInfo {
-  return { ...toRequest(waiter), fence, delayMs };
+function toHolder({ delayMs, fence, waitsFor, ...waiter }: LockHolder): LockHolderInfo {
+  const awaited = waitsFor.map(({ kind, name }) => ({ kind, name: toText(name) }));
+  return { ...toRequest(waiter), fence, delayMs, waitsFor: awaited };
 }
 
 function toRequest({
@@ -217,8 +210,4 @@ function toRequest({
   sinceWallMs,
 }: Omit<LockWaiter, 'priority'>): LockRequestInfo {
   return { session, sequence, owner, process, mode, count, since: new Date(sinceWallMs) };
-}
-
-function toPastHold({ end, endedWallMs, fence, sequence, session, sinceWallMs }: PastHold): PastHoldInfo {
-  return { session, sequence, fence, since: new Date(sinceWallMs), until: new Date(endedWallMs), end };
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { demoteMember, setQuota, transferLeadership } from '../admin.ts';
 import type { Client } from '../client.ts';
-import { clusterHealth, findProblems, memberStats, type Problem, type TermCause } from '../internal.ts';
+import { clusterHealth, findProblems, listIncidents, memberStats, type Problem } from '../internal.ts';
 
 async function problemsOf(client: Client): Promise<Problem[]> {
   return findProblems(await client.status(), (await clusterHealth(client)).alarms);
@@ -48,14 +48,14 @@ test('each leadership transfer records its reason, and none counts as a lost lea
   const harness = await Harness.start(context);
   const { cluster } = harness;
   const { client } = await harness.client();
-  const causeOf = async (provoke: (leader: number) => unknown): Promise<TermCause | undefined> => {
+  const causeOf = async (provoke: (leader: number) => unknown): Promise<string> => {
     await harness.sleep(3_000);
     await provoke(cluster.leader ?? 0);
     await harness.sleep(3_000);
-    return (await clusterHealth(client)).terms.at(-1)?.cause;
+    return (await listIncidents(client)).find(({ kind }) => kind === 'election')?.detail ?? '';
   };
-  assert.equal(await causeOf(async () => transferLeadership(client)), 'requested');
-  assert.equal(await causeOf((leader) => cluster.setDiskLow(leader, true)), 'diskLow');
+  assert.match(await causeOf(async () => transferLeadership(client)), /request$/);
+  assert.match(await causeOf((leader) => cluster.setDiskLow(leader, true)), /nearly full/);
   for (const id of cluster.ids) cluster.setDiskLow(id, false);
   const stall = async (leader: number): Promise<void> => {
     const resume = cluster.stallDisk(leader);
@@ -64,8 +64,8 @@ test('each leadership transfer records its reason, and none counts as a lost lea
     resume();
     await write;
   };
-  assert.equal(await causeOf(stall), 'diskStalled');
-  assert.equal(await causeOf(async (leader) => demoteMember(client, leader)), 'leaving');
+  assert.match(await causeOf(stall), /stalled/);
+  assert.match(await causeOf(async (leader) => demoteMember(client, leader)), /left the voters/);
   assert.deepEqual(await problemsOf(client), []);
 });
 

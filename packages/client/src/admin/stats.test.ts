@@ -12,8 +12,7 @@ test('the samples and clients of every member are available through any member',
   void watcher.next();
   for (let i = 0; i < 10; i++) await worker.put('k', `${i}`);
   await worker.get('k');
-  for await (const { members, terms } of watchStats(operator)) {
-    assert.equal(terms.at(-1)?.leader, harness.cluster.leader);
+  for await (const { members } of watchStats(operator)) {
     const reporting = members.filter(({ minutes }) => minutes.length > 0);
     if (reporting.length === 3) break;
   }
@@ -28,8 +27,6 @@ test('the samples and clients of every member are available through any member',
     [1, 1, [['worker', 1, 1]]],
   );
   await assert.rejects(inspectMember(operator, { member: 9 }), { code: 'NOT_FOUND' });
-  const { terms } = await clusterHealth(operator);
-  assert.equal(terms[0]?.cause, 'started');
 });
 
 test('queries about a member that is down do not block other replies on the connection', async (context) => {

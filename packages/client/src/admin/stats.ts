@@ -44,10 +44,10 @@ export async function inspectMember(client: Client, options: MemberOptions = {})
   return details;
 }
 
-/** Returns the active alarms, oldest first, and the recent leader terms, as far as the connected member knows them. */
+/** Returns the active alarms, oldest first, as far as the connected member knows them. */
 export async function clusterHealth(client: Client, options: CallOptions = {}): Promise<ClusterHealth> {
-  const { alarms, terms } = (await queryStats(client, { about: 'health' }, options)).health;
-  return { alarms: alarms.toSorted((a, b) => a.sinceMs - b.sinceMs), terms };
+  const { alarms } = (await queryStats(client, { about: 'health' }, options)).health;
+  return { alarms: alarms.toSorted((a, b) => a.sinceMs - b.sinceMs) };
 }
 
 /** Returns the progress of the snapshots that the leader is sending to new or lagging members. */
@@ -121,7 +121,7 @@ export async function* watchStats(
   }
 }
 
-async function queryStats<Q extends StatsQuery>(
+export async function queryStats<Q extends StatsQuery>(
   client: Client,
   query: Q,
   options: CallOptions,

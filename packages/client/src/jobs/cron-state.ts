@@ -1,6 +1,7 @@
 // The keys of a scheduled job:
-//   jobs/cron/NAME         the schedule, the last handled firing and the current run
-//   jobs/runs/NAME/FIRING  the outcome of each recent run, in chronological order
+//   jobs/cron/NAME             the schedule, the last handled firing and the current run
+//   jobs/runs/NAME/RUN         the outcome of each recent run, in the order of the firings
+//   jobs/reruns/cron/NAME/RUN  a request to repeat a failed run
 import { checkOptions, integer } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -29,6 +30,8 @@ export const defaultKeep = 100;
 const maxDeletesPerTrim = 500;
 /** The state is padded to this size. It then does not grow when a run starts, so a full quota does not stop the job. */
 const stateBytes = 512;
+/** Attempts are padded in keys, so that they sort as numbers. */
+const attemptDigits = 6;
 
 /** The stored state of a scheduled job. */
 export interface CronState {
@@ -40,6 +43,8 @@ export interface CronState {
   readonly last: Date;
   /** The run that has started and has no recorded outcome yet. */
   readonly running: (RunStart & { readonly firing: Date }) | null;
+  /** When a rerun ended, until the next firing is handled. `graceMs` counts from here for a firing that it held up. */
+  readonly rerunEndedAt?: Date;
 }
 
 /** A finished run of a scheduled job, or a series of firings that did not run. */
@@ -72,12 +77,14 @@ function parseState(entry: Entry): CronState {
   if (!isScheduleText(schedule) || !isScheduleText(timezone)) {
     throw invalidRecord(entry, `schedule and timezone must be strings of at most ${maxScheduleBytes} bytes`);
   }
-  const state = { schedule, timezone, last: parseDate(entry, fields, 'last') };
+  const rerun = 'rerunEndedAt' in fields && { rerunEndedAt: parseDate(entry, fields, 'rerunEndedAt') };
+  const state = { schedule, timezone, last: parseDate(entry, fields, 'last'), ...rerun };
   if (running === null) return { ...state, running };
   if (typeof running !== 'object') throw invalidRecord(entry, 'running is not an object');
   const start = running as Readonly<Record<string, unknown>>;
   const firing = parseDate(entry, start, 'firing');
-  return { ...state, running: firing > state.last ? { ...parseRunStart(entry, start), firing } : null };
+  const isOpen = firing > state.last || 'rerunOf' in start;
+  return { ...state, running: isOpen ? { ...parseRunStart(entry, start), firing } : null };
 }
 
 function isScheduleText(value: unknown): value is string {
@@ -86,7 +93,13 @@ function isScheduleText(value: unknown): value is string {
 
 /** Returns the time up to which all firings have started or were skipped. */
 export function startedUntil({ last, running }: CronState): Date {
-  return running?.firing ?? last;
+  return running !== null && running.firing > last ? running.firing : last;
+}
+
+/** Returns the state once `run` has ended. A rerun does not move the schedule. */
+export function stateAfter({ last, schedule, timezone }: CronState, { endedAt, firing, rerunOf }: CronRun): CronState {
+  const progress = rerunOf === undefined ? { last: firing } : { last, rerunEndedAt: endedAt };
+  return { schedule, timezone, ...progress, running: null };
 }
 
 /** Returns `null` if this instance cannot parse the schedule, for example because it does not know the time zone. */
@@ -115,7 +128,10 @@ export async function inspectCron(client: Client, name: string, options: CallOpt
   checkClient(client);
   checkOptions(options, callRules);
   const entry = await client.get(`jobs/cron/${escapeName(name)}`, options);
-  if (entry === null) return null;
+  return entry && parseCronInfo(entry);
+}
+
+export function parseCronInfo(entry: Entry): CronInfo {
   const fields = parseFields(entry);
   return { ...parseState(entry), next: fields['next'] === null ? null : parseDate(entry, fields, 'next') };
 }
@@ -131,7 +147,17 @@ export function stateStep(path: string, state: CronState): TxnStep {
 }
 
 export function runStep(path: string, { firing, ...outcome }: CronRun): TxnStep {
-  return { put: `jobs/runs/${path}/${firing.toISOString()}`, value: JSON.stringify(outcome) };
+  return { put: `jobs/runs/${path}/${runId(firing, outcome.rerunOf)}`, value: JSON.stringify(outcome) };
+}
+
+/** Returns the last part of a run's key. A rerun sorts after the failure that it repeats, which stays on record. */
+export function runId(firing: Date, rerunOf: number | undefined): string {
+  return firing.toISOString() + (rerunOf === undefined ? '' : `+${String(rerunOf).padStart(attemptDigits, '0')}`);
+}
+
+/** Returns the time in a key that ends with a `runId`. */
+export function firingText(key: string): string {
+  return key.slice(key.lastIndexOf('/') + 1).replace(/\+\d+$/, '');
 }
 
 /** Options for `listCronRuns`. */
@@ -151,10 +177,15 @@ export async function listCronRuns(
   const { limit = defaultKeep, ...call } = options;
   const prefix = `jobs/runs/${escapeName(name)}/`;
   const { entries } = await client.list({ prefix }, { ...call, reverse: true, limit });
+  return parseRuns(entries);
+}
+
+/** Leaves out invalid records. */
+export function parseRuns(entries: readonly Entry[]): CronRun[] {
   return entries.flatMap((entry) => {
     try {
       const outcome = parseSkipped(entry) ?? parseOutcome(entry);
-      const firing = parseDate(entry, { firing: entry.key.slice(prefix.length) }, 'firing');
+      const firing = parseDate(entry, { firing: firingText(entry.key) }, 'firing');
       return outcome === null ? [] : [{ ...outcome, firing }];
     } catch {
       return [];

@@ -4,6 +4,7 @@ import { callSafely, reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore, getInternals } from '../client-handle.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
+import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { WorkOptions } from '../lock/work.ts';
 import { toText } from '../text.ts';
@@ -16,11 +17,13 @@ import {
   readState,
   runStep,
   startedUntil,
+  stateAfter,
   stateStep,
   storedSchedule,
   trimRuns,
 } from './cron-state.ts';
 import { registerLoop } from './duplicate-loops.ts';
+import { cronRequest, findRequestedRun, RequestWatch } from './rerun-requests.ts';
 import {
   describeStart,
   escapeName,
@@ -203,6 +206,7 @@ class CronInstance implements CronHandle {
       ...(ttlMs !== undefined && { ttlMs }),
     });
     const { expression: schedule, timezone } = this.#schedule;
+    const requests = new RequestWatch(this.#client, this.#name, lock);
     try {
       let state = await this.#loadState(lock);
       while (!this.#isStopping && !lock.signal.aborted) {
@@ -217,8 +221,10 @@ class CronInstance implements CronHandle {
         const due = this.#findDue(state, currentTime);
         state = await this.#skipUntil(lock, state, due === null ? currentTime : new Date(due.getTime() - 1));
         if (due !== null) return await this.#execute(lock, state, due);
-        if (this.#follows(state)) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
-        else {
+        if (this.#follows(state)) {
+          if (requests.signal.aborted) return await this.#rerun(lock, state);
+          await this.#sleepUntil(this.#schedule.next(state.last), requests.signal);
+        } else {
           // A changed schedule starts now. Its earlier times were never scheduled, so they were not missed.
           const last = currentTime > state.last ? currentTime : state.last;
           state = await this.#record(lock, { schedule, timezone, last, running: null });
@@ -226,6 +232,7 @@ class CronInstance implements CronHandle {
       }
       lock.signal.throwIfAborted();
     } finally {
+      requests.close();
       await lock[Symbol.asyncDispose]();
     }
   }
@@ -237,8 +244,8 @@ class CronInstance implements CronHandle {
     return state ?? this.#record(lock, { schedule, timezone, last: now(this.#client), running: null });
   }
 
-  async #record(lock: Lock, state: CronState): Promise<CronState> {
-    await writeGuarded(this.#client, lock, [stateStep(this.#path, state)]);
+  async #record(lock: Lock, state: CronState, more: readonly TxnStep[] = []): Promise<CronState> {
+    await writeGuarded(this.#client, lock, [stateStep(this.#path, state), ...more]);
     return state;
   }
 
@@ -277,9 +284,9 @@ class CronInstance implements CronHandle {
       if (previous === null) return null;
       schedules.push(previous);
     }
-    const expiredUntil = new Date(
-      Math.max(state.last.getTime(), currentTime.getTime() - Math.max(minGraceMs, graceMs)),
-    );
+    const cutoffMs = currentTime.getTime() - Math.max(minGraceMs, graceMs);
+    const wasHeldUp = state.rerunEndedAt !== undefined && state.rerunEndedAt.getTime() > cutoffMs;
+    const expiredUntil = wasHeldUp ? state.last : new Date(Math.max(state.last.getTime(), cutoffMs));
     return findFiring(schedules, catchUp === 'all' ? 'first' : 'last', expiredUntil, currentTime);
   }
 
@@ -302,7 +309,14 @@ class CronInstance implements CronHandle {
     await trimRuns(this.#client, lock, this.#path, this.#options.keep ?? defaultKeep);
   }
 
-  async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
+  async #rerun(lock: Lock, state: CronState): Promise<void> {
+    const failed = await findRequestedRun(this.#client, this.#name, lock, { signal: this.#stopping.signal });
+    if (failed !== null) await this.#execute(lock, state, failed.firing, failed);
+  }
+
+  async #execute(lock: Lock, state: CronState, firing: Date, failed: CronRun | null = null): Promise<void> {
+    const requests = failed === null ? [] : [cronRequest(this.#name, failed)];
+    const deletions = requests.map(({ put }) => ({ delete: put }));
     const { onRun } = this.#options;
     const { cause, outcome } = await executeRun(this.#client, {
       name: this.#name,
@@ -312,8 +326,9 @@ class CronInstance implements CronHandle {
       stopping: this.#stopping.signal,
       onStart: (ended) => void (this.#jobEnded = ended),
       interrupted: state.running,
-      begin: (start) => this.#record(lock, { ...state, running: { ...start, firing } }),
-      undo: () => this.#record(lock, state),
+      failed,
+      begin: (start) => this.#record(lock, { ...state, running: { ...start, firing } }, deletions),
+      undo: () => this.#record(lock, state, requests),
       end: (result) => this.#finish(lock, state, { ...result, firing }),
       run: (context) => this.#run({ ...context, firing }),
       onError: (error) => this.#handleError(error),
@@ -327,7 +342,7 @@ class CronInstance implements CronHandle {
 
   /** Marks the run's firing as handled, and adds the run to the history unless the cluster refuses that. */
   async #finish<Run extends CronRun>(lock: Lock, state: CronState, run: Run): Promise<Run> {
-    const handled = { ...state, last: run.firing, running: null };
+    const handled = stateAfter(state, run);
     try {
       await writeGuarded(this.#client, lock, [runStep(this.#path, run), stateStep(this.#path, handled)]);
     } catch (error) {
@@ -341,9 +356,9 @@ class CronInstance implements CronHandle {
     return run;
   }
 
-  async #sleepUntil(next: Date | null, lost: AbortSignal): Promise<void> {
+  async #sleepUntil(next: Date | null, wake: AbortSignal): Promise<void> {
     const remainingMs = next === null ? maxSleepMs : next.getTime() - now(this.#client).getTime();
-    await this.#sleep(Math.min(maxSleepMs, Math.max(1, remainingMs)), lost);
+    await this.#sleep(Math.min(maxSleepMs, Math.max(1, remainingMs)), wake);
   }
 
   /** Returns early if the instance stops or `signal` aborts. */

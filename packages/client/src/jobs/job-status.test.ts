@@ -10,7 +10,7 @@ test("a job's status is its most urgent condition", () => {
   const failed = { ...running, endedAt: hour(-1), state: 'failed', error: 'timeout' } as const;
   const cron = { schedule: '0 * * * *', timezone: 'UTC', last: hour(-1), next: hour(1) };
   const none = { count: 0, sessions: [] };
-  const job: Job = { cron, running: null, runs: [done, failed], instances: { count: 1, sessions: [7] } };
+  const job: Job = { cron, running: null, runs: [done, failed], instances: { count: 1, sessions: [] } };
   const cases: readonly (readonly [Partial<Job>, string])[] = [
     [{}, 'Succeeded'],
     [{ runs: [] }, 'Not run yet'],
@@ -19,6 +19,8 @@ test("a job's status is its most urgent condition", () => {
     [{ running, instances: null }, 'Running'],
     [{ running, cron: { ...cron, next: hour(-0.5) } }, 'Running'],
     [{ running, cron: { ...cron, next: hour(-2) } }, 'Overdue'],
+    [{ running, cron: null }, 'Running'],
+    [{ running: { ...running, startedAt: hour(-2) }, cron: null }, 'Overdue'],
     [{ running, instances: none }, 'Interrupted'],
     [{ instances: none }, 'No instances'],
     [{ cron: null, instances: none }, 'Succeeded'],

@@ -1,4 +1,5 @@
-// Tells people whether a job needs attention, on the dashboard and on the command line.
+// Tells people whether a job needs attention, on the dashboard, on the command line and in the metrics.
+import type { LockHolderInfo } from '../admin/locks.ts';
 import { type CronInfo, type CronRun, describeSkipped } from './cron-state.ts';
 import type { JobOutcome } from './run.ts';
 
@@ -9,7 +10,10 @@ export interface Job {
   /** Newest first. */
   readonly runs: readonly (JobOutcome | CronRun)[];
   /** The sessions that hold or wait for the job's lock, in turn order. `null` if the user may not see the lock. */
-  readonly instances: { readonly count: number; readonly sessions: readonly number[] } | null;
+  readonly instances: {
+    readonly count: number;
+    readonly sessions: readonly Pick<LockHolderInfo, 'session' | 'owner' | 'process'>[];
+  } | null;
 }
 
 export interface JobStatus {
@@ -26,14 +30,15 @@ const maxOverlapMs = 3_600_000;
 
 /** Returns the job's most urgent condition. */
 export function assessJob({ cron, instances, running, runs: [last] }: Job, nowMs: number): JobStatus {
-  const lateMs = nowMs - (cron?.next?.getTime() ?? nowMs);
+  const lateMs = nowMs - ((cron === null ? running?.startedAt : cron.next)?.getTime() ?? nowMs);
   if (running !== null) {
     if (instances?.count === 0) {
       const advice = 'Its instance stopped during the run. The next instance that starts will retry it.';
       return { tone: 'warn', text: 'Interrupted', advice };
     }
     if (lateMs <= maxOverlapMs) return { tone: 'accent', text: 'Running' };
-    const advice = `The current run on ${running.by} holds up the next one. If it hangs, restart that instance.`;
+    const problem = cron === null ? 'began over an hour ago' : 'holds up the next one';
+    const advice = `The current run on ${running.by} ${problem}. If it hangs, restart that instance.`;
     return { tone: 'warn', text: 'Overdue', advice };
   }
   if (cron !== null && cron.next !== null) {

@@ -96,7 +96,7 @@ test('a shutdown keeps the leadership until the function ends, and then hands it
   assert.deepEqual([leader.isDone, standby.terms.length, leader.errors], [false, 0, ['DEADLINE_EXCEEDED']]);
   drained.resolve();
   await leader.done;
-  assert.equal((await inspectLock(leader.client, 'e', { kind: 'election' })).past.length, 1);
+  assert.equal((await inspectLock(leader.client, 'e', { kind: 'election' })).waiting, 0);
   await standby.term(1);
 });
 

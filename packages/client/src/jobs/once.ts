@@ -8,6 +8,7 @@ import type { Lock } from '../lock/handle.ts';
 import { planWait } from '../lock/wait.ts';
 import type { WorkOptions } from '../lock/work.ts';
 import { type Session, sessionRule } from '../session/session.ts';
+import { hasOnceRequest } from './rerun-requests.ts';
 import {
   escapeName,
   executeRun,
@@ -55,7 +56,7 @@ export type OnceOutcome = JobOutcome & {
 
 /**
  * Runs a job on one instance, unless it already has an outcome. Other callers wait and receive the same outcome, even a
- * failure. Call `deleteOnce` to allow another run.
+ * failure. `deleteOnce` allows another run, and so does `conclave jobs run` after a failure.
  *
  * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
  * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, and `maxHoldMs` the job.
@@ -77,11 +78,13 @@ export async function once<T>(
   const key = recordKey(name);
   const { environment } = getCore(client);
   const { deadline } = planWait(environment, true, options);
-  const read = async (): Promise<Entry | null> =>
-    client.get(key, toCallOptions(environment, planWait(environment, false, options).deadline));
+  const call = (): CallOptions => toCallOptions(environment, planWait(environment, false, options).deadline);
+  const read = async (): Promise<Entry | null> => client.get(key, call());
+  const isFinal = async (outcome: JobOutcome): Promise<boolean> =>
+    outcome.state === 'done' || !(await hasOnceRequest(client, name, outcome, call()));
   const stored = await read();
   const recorded = stored && parseOutcome(stored);
-  if (recorded !== null) return { ...recorded, ran: false, cause: null };
+  if (recorded !== null && (await isFinal(recorded))) return { ...recorded, ran: false, cause: null };
   const lock = await client.lock(key, {
     ...toCallOptions(environment, deadline),
     ...(timeoutMs === 0 && { timeoutMs }),
@@ -91,8 +94,9 @@ export async function once<T>(
   try {
     // The previous lock holder may have finished the job.
     const entry = await read();
-    const record = entry && parseRecord(entry);
-    if (record !== null && record.state !== 'running') return { ...record, ran: false, cause: null };
+    const record = entry && parseOnceInfo(entry);
+    if (record !== null && record.state !== 'running' && (await isFinal(record)))
+      return { ...record, ran: false, cause: null };
     const label = `once ${name}`;
     const { cause, outcome, ran } = await executeRun(client, {
       name,
@@ -100,7 +104,8 @@ export async function once<T>(
       lock,
       options,
       stopping: signal,
-      interrupted: record,
+      interrupted: record?.state === 'running' ? record : null,
+      failed: record?.state === 'failed' ? record : null,
       begin: (start) => {
         const value = JSON.stringify({ state: 'running', ...start }) + ' '.repeat(reservedBytes);
         return writeGuarded(client, lock, [{ put: key, value }]);
@@ -127,10 +132,10 @@ export async function inspectOnce(client: Client, name: string, options: CallOpt
   checkClient(client);
   checkOptions(options, callRules);
   const entry = await client.get(recordKey(name), options);
-  return entry && parseRecord(entry);
+  return entry && parseOnceInfo(entry);
 }
 
-function parseRecord(entry: Entry): OnceInfo {
+export function parseOnceInfo(entry: Entry): OnceInfo {
   return parseOutcome(entry) ?? { ...parseRunStart(entry, parseFields(entry)), state: 'running' };
 }
 

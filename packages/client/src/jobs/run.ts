@@ -12,10 +12,10 @@ import { lostError } from '../session/hold.ts';
 import { revoked } from '../session/loss.ts';
 import { ttlRule } from '../session/session.ts';
 import { toBytes } from '../text.ts';
+import { describeError } from './describe-error.ts';
 import { type HoldContext, HoldScope } from './hold-context.ts';
 
 const maxResultBytes = 65_536;
-const maxErrorCharacters = 1_024;
 /** Size limit of the `by` option. */
 const maxByBytes = 1_024;
 /** Leaves room for `jobs/once/` or `jobs/cron/` in the name of the job's lock. */
@@ -31,7 +31,7 @@ const maxDeniedMs = 600_000;
 /** The argument of a job function. */
 export interface JobContext extends HoldContext {
   readonly name: string;
-  /** Starts at 1. A higher number means that earlier attempts were interrupted and may have done part of the work. */
+  /** Starts at 1. A higher number means that interrupted or failed attempts may have done part of the work. */
   readonly attempt: number;
 }
 
@@ -41,7 +41,7 @@ export class JobNotStartedError extends Error {
 }
 brandClass(JobNotStartedError, 'job-not-started');
 
-/** The recorded outcome of a run: the job's return value or its error message. */
+/** The recorded outcome of a run: the job's return value or its error message with the causes. */
 export type JobOutcome =
   | (RunEnd & { readonly state: 'done'; readonly result: unknown })
   | (RunEnd & { readonly state: 'failed'; readonly error: string });
@@ -52,6 +52,8 @@ export interface RunStart {
   readonly by: string;
   readonly fence: number;
   readonly attempt: number;
+  /** The attempt that had failed, if somebody asked for this run with `conclave jobs run` or the dashboard. */
+  readonly rerunOf?: number;
   /** Wall-clock time on that instance. */
   readonly startedAt: Date;
 }
@@ -90,6 +92,8 @@ export interface RunPlan {
   readonly onStart?: (ended: Promise<unknown>) => void;
   /** The previous attempt, if it ended without an outcome. */
   readonly interrupted: RunStart | null;
+  /** The failed attempt that this run repeats on request, or `null`. */
+  readonly failed: RunStart | null;
   /** Records the start. It must take enough room that `end` can succeed at a full quota. */
   readonly begin: (start: RunStart) => Promise<unknown>;
   /** Reverts `begin`, so that a job that did not start uses up no attempt. */
@@ -110,14 +114,17 @@ export async function executeRun(
   client: Client,
   plan: RunPlan,
 ): Promise<{ outcome: JobOutcome; cause: unknown; ran: boolean }> {
-  const { interrupted, lock, options } = plan;
-  if (interrupted !== null && interrupted.attempt >= (options.maxAttempts ?? defaultMaxAttempts)) {
-    const error = `the job was interrupted ${interrupted.attempt} times`;
+  const { failed, interrupted, lock, options } = plan;
+  const rerunOf = failed?.attempt ?? interrupted?.rerunOf;
+  const attempts = (failed ?? interrupted)?.attempt ?? 0;
+  const interruptions = attempts - (rerunOf ?? 0);
+  if (interrupted !== null && interruptions >= (options.maxAttempts ?? defaultMaxAttempts)) {
+    const error = `the job was interrupted ${interruptions} times`;
     const outcome = await plan.end({ ...interrupted, state: 'failed', error, endedAt: now(client) });
     plan.onError(new Error(`${plan.label}: ${error}`));
     return { outcome, cause: null, ran: false };
   }
-  const start = describeStart(client, lock, options, (interrupted?.attempt ?? 0) + 1);
+  const start = { ...describeStart(client, lock, options, attempts + 1), ...(rerunOf !== undefined && { rerunOf }) };
   await plan.begin(start);
   // The process may have been paused or told to stop while it recorded the start.
   if (plan.stopping?.aborted === true) {
@@ -232,15 +239,6 @@ function toJobResult(returned: unknown): JobResult {
   }
 }
 
-function describeError(error: unknown): string {
-  try {
-    return String(error instanceof Error ? error.message : error).slice(0, maxErrorCharacters);
-  } catch {
-    // An object without a prototype, or one whose `toString` throws.
-    return 'the job threw a value that cannot be converted to a string';
-  }
-}
-
 /** Escapes the name, so that a slash in it cannot put one job's keys under another job's prefix. */
 export function escapeName(name: string): string {
   check('name', name, shortText(limits.maxKeyBytes, 1));
@@ -259,12 +257,12 @@ export function parseFields(entry: Entry): Fields {
 }
 
 export function parseRunStart(entry: Entry, fields: Fields): RunStart {
-  const { attempt, by, fence } = fields;
+  const { attempt, by, fence, rerunOf } = fields;
   if (typeof by !== 'string' || by.length > maxByBytes) {
     throw invalidRecord(entry, `by must be a string of at most ${maxByBytes} bytes`);
   }
   if (!isCount(fence) || !isCount(attempt)) throw invalidRecord(entry, 'fence and attempt must be positive integers');
-  return { by, fence, attempt, startedAt: parseDate(entry, fields, 'startedAt') };
+  return { by, fence, attempt, ...(isCount(rerunOf) && { rerunOf }), startedAt: parseDate(entry, fields, 'startedAt') };
 }
 
 function isCount(value: unknown): value is number {

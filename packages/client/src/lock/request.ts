@@ -139,8 +139,9 @@ export async function requestLock(
     // V8 is slow to add a property after a spread.
     return { sentMs, ...result };
   };
-  const cancel = (): void => {
-    if (slot.sequence !== null) void cleanUp(session, { type: 'lockCancel', sequence: slot.sequence }, options.label);
+  const cancel = (loss: string | null = null): void => {
+    if (slot.sequence !== null)
+      void cleanUp(session, { type: 'lockCancel', sequence: slot.sequence, loss }, options.label);
   };
   try {
     const initial = await send();
@@ -301,11 +302,11 @@ export async function releaseLock(
   session.liveness.checkDeadlines();
   // Abort the signal before the cluster can grant the lock again.
   hold.end(released);
-  const { fence } = hold;
+  const { fence, loss } = hold;
   const { sequence } = hold.holder;
-  if (hold.isConverting) {
-    // The current fence is unknown, so cancel instead. Unlike a release, that requires no fence.
-    await cleanUp(session, { type: 'lockCancel', sequence }, label);
+  if (hold.isConverting || loss !== null) {
+    // Unlike a release, a cancel can report a loss, and does not need the fence that a conversion may have changed.
+    await cleanUp(session, { type: 'lockCancel', sequence, loss }, label);
     return true;
   }
   const result = await cleanUp(session, { type: 'lockRelease', sequence, fence, successor }, label);

@@ -65,15 +65,23 @@ export class Hold {
   reverting: Promise<void> | null = null;
   /** The call that acquired the hold, if it is monitored. */
   call: LockCall | null = null;
+  /** Why the hold passed its own deadline, or `null` if it has not. */
+  loss: string | null = null;
   readonly #owner: HoldOwner;
-  readonly #onExpired: () => void;
+  readonly #onExpired: (loss: string) => void;
   #fence: Fence;
   #isContended = false;
   /** The controller and the error are created on demand, because most holders never read the signal. */
   #controller: AbortController | null = null;
   #createError: (() => ConclaveError) | null = null;
 
-  constructor({ report }: Environment, owner: HoldOwner, grant: Guard, confirmedMs: number, onExpired: () => void) {
+  constructor(
+    { report }: Environment,
+    owner: HoldOwner,
+    grant: Guard,
+    confirmedMs: number,
+    onExpired: (loss: string) => void,
+  ) {
     this.events = new Emitter(report, ['contended']);
     this.name = grant.name;
     this.holder = grant.holder;
@@ -124,8 +132,10 @@ export class Hold {
 
   checkDeadline(nowMs: number): void {
     if (!this.lease.isExpired(nowMs)) return;
-    this.end(this.#owner.explainExpiry(this.lease));
-    this.#onExpired();
+    const loss = this.#owner.explainExpiry(this.lease);
+    this.loss = loss.reason;
+    this.end(loss);
+    this.#onExpired(loss.reason);
   }
 
   handlePush(push: LockPush): void {

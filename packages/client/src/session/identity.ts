@@ -76,6 +76,8 @@ export class SessionIdentity implements MutationSession {
   #isExtending = false;
   #disconnects = 0;
   #pendingMutations = 0;
+  /** Why the session passed its local deadline, if the cluster may have had holds for it then. */
+  #loss: string | null = null;
 
   constructor(environment: Environment, exchange: Exchange, { metadata, ttlMs }: SessionOptions, owner: SessionOwner) {
     this.#environment = environment;
@@ -85,7 +87,11 @@ export class SessionIdentity implements MutationSession {
     this.ttl = new SessionTtl(ttlMs);
     this.liveness = new SessionLiveness(environment, this.ttl, {
       leaseStarted: (lease) => owner.leaseStarted(lease),
-      explainExpiry: (lease) => owner.explainExpiry(lease),
+      explainExpiry: (lease) => {
+        const loss = owner.explainExpiry(lease);
+        if (lease === this.liveness.lease && !this.isIdle) this.#loss = loss.reason;
+        return loss;
+      },
       expired: () => this.#handleLocalExpiry(),
     });
     this.queue = new RequestQueue(
@@ -304,6 +310,10 @@ export class SessionIdentity implements MutationSession {
     const error = new ConclaveError(code, `${this.liveness.label} has ended: ${cause}`, { details: { cause } });
     this.liveness.end(cause === 'fenced' || cause === 'closed' ? cause : 'expired', error);
     this.#dispose();
+    if (cause !== 'expired' || this.#loss === null) return;
+    // The cluster expired the session before the close could explain it. Nothing waits for this request.
+    const mutation = encode({ type: 'lossExplain', session: this.#id, explanation: this.#loss });
+    this.#exchange.mutate(mutation, { label: 'session.explain', deadline: noDeadline }).catch(() => {});
   }
 
   /** Aborts the signals, waits for pending mutations, and then closes the session in the cluster. */
@@ -334,7 +344,7 @@ export class SessionIdentity implements MutationSession {
 
   async #sendClose(): Promise<void> {
     this.#phase = 'closing';
-    const mutation = encode({ type: 'sessionClose', session: this.#id });
+    const mutation = encode({ type: 'sessionClose', session: this.#id, loss: this.#loss });
     const options = { label: 'session.close', deadline: noDeadline, retryWhile: () => this.#mayExistInCluster };
     try {
       await this.#exchange.mutate(mutation, options, this, { sequence: null, isUnnumbered: true });

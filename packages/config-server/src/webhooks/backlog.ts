@@ -3,7 +3,15 @@
 import { type CallOptions, type Client, ConclaveError, type KeyEntry, type Revision } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/history';
 import type { Policy } from '@conclave/config';
-import { configKeys, isOpen, policyKey, readChanges, toRelease } from '@conclave/config/internal';
+import {
+  configKeys,
+  isOpen,
+  policyKey,
+  type ReleaseRecord,
+  readChanges,
+  supersededBy,
+  toRelease,
+} from '@conclave/config/internal';
 import { compareBytes } from '@conclave/protocol';
 import {
   type DatedChange,
@@ -92,12 +100,21 @@ export async function readBacklog(
           kind === 'policy'
             ? await readPolicyEvent(client, document, { ...change, time }, options)
             : await readReleaseEvent(client, document, prefix, { ...change, time }, options);
-        if (event === null || !events.includes(event.type)) continue;
+        const ending = kind === 'policy' ? null : endingEvent(document, prefix, { ...change, time });
+        // The space puts the end of a release before the event of the write that has ended it.
+        const wanted = [
+          { position: { ...position, key: ` ${key}` }, event: ending },
+          { position, event },
+        ].filter(
+          (item): item is Pending =>
+            item.event !== null && events.includes(item.event.type) && compare(item.position, after) > 0,
+        );
+        if (wanted.length === 0) continue;
         if (isExpired(time, nowMs)) {
           lostUpTo = Math.max(lostUpTo, change.revision);
           break;
         }
-        add(position, event);
+        for (const item of wanted) add(item.position, item.event);
       }
     }
   }
@@ -147,6 +164,18 @@ async function readPolicyEvent(
 }
 
 /** A release has a record for each of its documents. The first one that `prefix` selects stands for all. */
+function standsForAll(document: string, prefix: string, { documents }: ReleaseRecord): boolean {
+  return documents.find((key) => key.startsWith(prefix)) === document;
+}
+
+/** Returns the second event of a rollback or a kill switch that has also ended an open release. */
+function endingEvent(document: string, prefix: string, change: DatedChange): WebhookEvent | null {
+  const release = change.emergency === 'kill-switch' ? toRelease(change.entry) : supersededBy(change);
+  if (release?.state !== 'rolled-back' || !standsForAll(document, prefix, release)) return null;
+  const event = releaseEvent(document, change, release, null);
+  return event && { ...event, identity: `superseded ${event.identity}` };
+}
+
 async function readReleaseEvent(
   client: Client,
   document: string,
@@ -159,7 +188,9 @@ async function readReleaseEvent(
     const flag = release?.switchedOff;
     return flag === undefined ? null : killSwitchEvent(document, change, flag, isOpen(release));
   }
-  if (release === null || release.documents.find((key) => key.startsWith(prefix)) !== document) return null;
+  if (release === null || !standsForAll(document, prefix, release)) return null;
+  // This write only discards the candidate of a release whose end has been reported.
+  if (release.state === 'rolled-back' && release.text === '') return null;
   // The policy cannot change while the release is open.
   const policy = release.state === 'proposed' ? await client.get(policyKey(document), options) : null;
   return releaseEvent(document, change, release, (policy?.json() as Policy | undefined)?.approval ?? null);

@@ -62,11 +62,12 @@ async function readCompared(
   const old = (await readBefore(key, revision))?.entry;
   if (!old) return null;
   const latest = await readBefore(key, revision + 1);
-  // A forced change writes the document in the revision in which it replaces a release.
-  if (latest?.revision === revision && data['cause'] !== 'replaced')
+  // An emergency write can overwrite the document and the record in the revision in which it replaces a release.
+  const isReplaced = data['cause'] === 'replaced';
+  if (latest?.revision === revision && !isReplaced)
     return latest.entry && { label: 'Changes', before: old.text(), after: latest.entry.text() };
   if (!type.startsWith('release.')) return null;
-  const release = toRelease((await readBefore(releaseKey(key), revision + 1))?.entry ?? null);
+  const release = toRelease((await readBefore(releaseKey(key), isReplaced ? revision : revision + 1))?.entry ?? null);
   const label = type === 'release.rolled-back' ? 'Not released' : 'Changes';
   return release && { label, before: old.text(), after: release.text };
 }

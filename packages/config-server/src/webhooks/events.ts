@@ -50,8 +50,7 @@ export function releaseEvent(
   };
   const subject = `change to ${nameAll(documents)}${quoted(reason)}`;
   const whose = `${nameOf(author)}'s ${subject}`;
-  // An empty text is the discarded candidate of a release whose end has been reported.
-  if (state === 'rolling' || release.text === '') return null;
+  if (state === 'rolling') return null;
   if (state === 'completed') return event('release.completed', `${whose} is now live.`);
   if (state === 'proposed' && approver !== null) {
     const { comment = null } = release;

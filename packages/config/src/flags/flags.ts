@@ -85,16 +85,6 @@ export function losesFalse(before: JsonNode | undefined, after: JsonNode | undef
   return had === true && has === false;
 }
 
-/** Returns the document with a flag added or replaced, or unchanged if it has no object `flags`. */
-export function withFlagText(text: string, name: string, json: string): string {
-  const flags = fieldsOf(locateJson(text)).get('flags');
-  if (flags?.kind !== 'object') return text;
-  const old = fieldsOf(flags).get(name);
-  if (old !== undefined) return replaceNode(old, json);
-  const member = `${JSON.stringify(name)}: ${json}${flags.members.length > 0 ? ',' : ''}`;
-  return replaceNode(flags, `{${member}${textOf(flags).slice(1)}`);
-}
-
 /**
  * Returns the flag in a new copy of its document. Off gives everyone `false`, or disables a flag without that variant.
  * Switching off and on again restores the rules byte for byte.

@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useOutage } from '../connection-status.tsx';
+import { UnlessOutage } from '../connection-status.tsx';
 import { Empty } from '../design/feedback.tsx';
 
 /** Stands in for a page or panel that the user may not see. `needs` is the missing grant, as the CLI spells it. */
@@ -29,11 +29,15 @@ interface NoneFoundProps {
 
 /** Stands in for an empty list. It claims that there is nothing only if the user and the page could tell. */
 export function NoneFound({ children, seesAll = true, title }: NoneFoundProps): JSX.Element {
-  const outage = useOutage();
-  if (outage === 'no leader') return <Empty title="Unknown while the cluster has no leader" />;
-  if (outage === 'disconnected') return <Empty title="Unknown until the page reconnects" />;
-  if (seesAll) return <Empty title={title}>{children}</Empty>;
   return (
-    <Empty title={`${title} among those that you may read`}>Your roles do not let you list them all. {children}</Empty>
+    <UnlessOutage>
+      {seesAll ? (
+        <Empty title={title}>{children}</Empty>
+      ) : (
+        <Empty title={`${title} among those that you may read`}>
+          Your roles do not let you list them all. {children}
+        </Empty>
+      )}
+    </UnlessOutage>
   );
 }

@@ -51,9 +51,13 @@ export interface QueryResult<T> {
 
 /**
  * Runs a query on every `tick` while the tab is visible, with at most one request in flight. `queryKey` must change
- * whenever an input of `fetchValue` does.
+ * whenever an input of `fetchValue` does. After a success, it pauses for `idleMs` or until `refreshNow`.
  */
-export function useQuery<T>(queryKey: string, fetchValue: (signal: AbortSignal) => Promise<T>): QueryResult<T> {
+export function useQuery<T>(
+  queryKey: string,
+  fetchValue: (signal: AbortSignal) => Promise<T>,
+  idleMs = 0,
+): QueryResult<T> {
   const [result, setResult] = useState<QueryResult<T> & { readonly queryKey: string }>({
     value: undefined,
     error: null,
@@ -61,10 +65,13 @@ export function useQuery<T>(queryKey: string, fetchValue: (signal: AbortSignal) 
   });
   useEffect(() => {
     const abort = new AbortController();
+    let [startedMs, dueMs] = [0, 0];
     const refresh = async (): Promise<void> => {
-      if (document.hidden) return;
+      if (document.hidden || (performance.now() < dueMs && !isOutdated(startedMs))) return;
+      startedMs = performance.now();
       try {
         const value = await fetchValue(abort.signal);
+        dueMs = performance.now() + idleMs;
         if (!abort.signal.aborted) setResult({ value, error: null, queryKey });
       } catch (error) {
         if (!abort.signal.aborted) {

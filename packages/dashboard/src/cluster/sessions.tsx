@@ -11,7 +11,7 @@ const cache = new Map<number, Signal<LeaseInfo | null | undefined>>();
 const maxCached = 20_000;
 
 /** Returns `undefined` while the session is loading, or if the user may not inspect sessions. */
-export function loadSession(id: number): LeaseInfo | null | undefined {
+function loadSession(id: number): LeaseInfo | null | undefined {
   if (!may.value.readSessions) return undefined;
   const cached = cache.get(id);
   if (cached !== undefined) return cached.value;
@@ -57,21 +57,13 @@ export function SessionClient({ metadata, owner }: Partial<Pick<LeaseInfo, 'meta
 export const aboutSessions =
   'A client keeps a session alive while it runs. When the session ends, its locks and attached keys are released.';
 
-interface SessionLinkProps {
-  readonly id: number;
-  /** The principal to show if the session has ended, or the user may not inspect sessions. */
-  readonly owner?: string | null;
-  /** The host, PID and program to show in the same cases. */
-  readonly process?: string | null;
-}
-
 /** A link to a session, showing its principal, labels and ID. */
-export function SessionLink({ id, owner = null, process = null }: SessionLinkProps): JSX.Element {
+export function SessionLink({ id }: { readonly id: number }): JSX.Element {
   const session = loadSession(id);
   const link = may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
   return (
     <a class="session" {...link}>
-      <SessionClient owner={owner} metadata={process === null ? {} : { process }} {...session} />{' '}
+      <SessionClient {...session} />{' '}
       <span class="muted" title={aboutSessions}>
         {session?.isSession === false ? 'lease' : 'session'}&nbsp;{id}
         {session === null ? ', ended' : null}

@@ -1,4 +1,4 @@
-import { type MemberSample, type StatsSpan, type TermRecord, watchStats } from '@conclave/client/internal';
+import { type MemberSample, type StatsSpan, watchStats } from '@conclave/client/internal';
 import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';
@@ -7,12 +7,9 @@ export interface FreshSamples extends Readonly<Record<StatsSpan, readonly Member
   readonly member: number;
 }
 
-const terms = signal<readonly TermRecord[]>([]);
 const latest = signal<ReadonlyMap<number, MemberSample>>(new Map());
 const fresh = signal<readonly FreshSamples[]>([]);
 
-/** Recent leadership terms, oldest first. */
-export const termHistory: ReadonlySignal<readonly TermRecord[]> = terms;
 /** The latest one-second sample of each member. That of an unreachable member tells when it was last seen. */
 export const latestSamples: ReadonlySignal<ReadonlyMap<number, MemberSample>> = latest;
 /** The samples from the most recent update. */
@@ -24,7 +21,6 @@ async function subscribe(stopped: AbortSignal): Promise<void> {
   while (!stopped.aborted) {
     try {
       for await (const update of watchStats(client, { signal: stopped })) {
-        terms.value = update.terms;
         fresh.value = update.members;
         latest.value = mergeLatest(latest.value, fresh.value);
       }

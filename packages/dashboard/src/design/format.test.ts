@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatBytes, formatCompact, formatCount, formatDuration, formatLatency } from './format.ts';
+import { formatBytes, formatCompact, formatCount, formatCountOf, formatDuration, formatLatency } from './format.ts';
 
 function assertFormats<T>(format: (value: T) => string, expected: readonly (readonly [T, string])[]): void {
   for (const [value, text] of expected) assert.equal(format(value), text);
@@ -34,13 +34,21 @@ test('numbers are formatted with separators or scaled units', () => {
   ]);
 });
 
-test('a duration is formatted with its two largest units', () => {
+test('a short duration has milliseconds, and a long one its two largest units', () => {
   assertFormats(formatDuration, [
-    [-5, '0 s'],
+    [-5, '0 ms'],
+    [200.4, '200 ms'],
+    [999.6, '1 s'],
+    [1_250, '1.25 s'],
     [59_999, '59 s'],
     [60_000, '1 min'],
     [200_000, '3 min 20 s'],
     [18_720_000, '5 h 12 min'],
     [273_600_000, '3 d 4 h'],
   ]);
+});
+
+test('a noun agrees with its count', () => {
+  const texts = [0, 1, 1_200].map((count) => formatCountOf(count, 'connection'));
+  assert.deepEqual(texts, ['0 connections', '1 connection', '1,200 connections']);
 });

@@ -9,6 +9,11 @@ export function formatCount(count: number): string {
   return grouped.format(count);
 }
 
+/** Formats a count with a noun that has a regular plural: 1 key, 12,345 keys. */
+export function formatCountOf(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
 /** Formats a number with up to three digits: 0.5, 12, 1.23k, 45.6M. */
 export function formatCompact(value: number): string {
   let [scaled, step] = [value, 0];
@@ -35,8 +40,17 @@ const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
 
-/** Formats a duration with its two largest units: 4 s, 3 min 20 s, 3 d 4 h. */
+/** Formats a measured duration: 200 ms, 1.25 s, 42 s, 3 min 20 s. */
 export function formatDuration(ms: number): string {
+  return ms < 10 * second ? formatShort(Math.max(0, Math.round(ms))) : formatAge(ms);
+}
+
+function formatShort(ms: number): string {
+  return ms < second ? `${ms} ms` : `${threeDigits(ms / second)} s`;
+}
+
+/** Formats a duration that counts along with the clock, with its two largest units: 4 s, 3 min 20 s, 3 d 4 h. */
+export function formatAge(ms: number): string {
   if (ms < minute) return `${Math.max(0, Math.floor(ms / second))} s`;
   const [large, largeName, small, smallName] =
     ms < hour ? [minute, 'min', second, 's'] : ms < day ? [hour, 'h', minute, 'min'] : ([day, 'd', hour, 'h'] as const);

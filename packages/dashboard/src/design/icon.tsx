@@ -2,7 +2,8 @@ import type { JSX } from 'preact';
 
 /** SVG paths on a 16 × 16 grid. */
 const shapes = {
-  inbox: 'M2.500 9 4 3.500h8L13.500 9v3.500h-11zM2.500 9H6l.5 1.500h3L10 9h3.500',
+  overview: 'M2.500 2.500h4v6h-4zM9.500 2.500h4v3h-4zM2.500 11.500h4v2h-4zM9.500 8.500h4v5h-4z',
+  timeline: 'M4 2v12M2.500 5h3M2.500 11h3M8 5h5.500M8 11h4',
   cluster: 'M8 2.5 13.500 5.500v5L8 13.500 2.500 10.500v-5zM8 8l5.500-2.500M8 8 2.500 5.500M8 8v5.500',
   load: 'M2 12.500 5.500 8l3 2.500L14 4M2 2v12h12',
   keys: 'M2.500 4h11M2.500 8h11M2.500 12h7',

@@ -1,6 +1,6 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { formatDuration } from './format.ts';
+import { formatAge, formatDuration } from './format.ts';
 
 const now = signal(Date.now());
 setInterval(() => {
@@ -10,6 +10,11 @@ setInterval(() => {
 /** The browser's wall-clock time, updated every second. */
 export const nowMs: ReadonlySignal<number> = now;
 
+/** Subscribes to `nowMs`, which can be a second old, but returns the exact time. */
+function exactNowMs(): number {
+  return Math.max(nowMs.value, Date.now());
+}
+
 /** Absorbs small clock differences between the browser and the cluster. */
 const justNowMs = 2_000;
 
@@ -18,16 +23,17 @@ export function Ago({ timeMs }: { readonly timeMs: number }): JSX.Element {
   const elapsedMs = nowMs.value - timeMs;
   return (
     <time dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>
-      {elapsedMs < justNowMs ? 'just now' : `${formatDuration(elapsedMs)} ago`}
+      {elapsedMs < justNowMs ? 'just now' : `${formatAge(elapsedMs)} ago`}
     </time>
   );
 }
 
-/** Shows the time elapsed since `timeMs`, such as "3 min". */
+/** Shows the time elapsed since `timeMs`, such as "200 ms" or "3 min". */
 export function Since({ timeMs }: { readonly timeMs: number }): JSX.Element {
+  const elapsedMs = exactNowMs() - timeMs;
   return (
     <time dateTime={new Date(timeMs).toISOString()} title={`since ${formatDateTime(timeMs)}`}>
-      {formatDuration(nowMs.value - timeMs)}
+      {elapsedMs < 1_000 ? formatDuration(elapsedMs) : formatAge(elapsedMs)}
     </time>
   );
 }
@@ -38,7 +44,7 @@ export function Until({ timeMs }: { readonly timeMs: number }): JSX.Element {
   if (remainingMs < -justNowMs) return <Ago timeMs={timeMs} />;
   return (
     <time dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>
-      {remainingMs < 1_000 ? 'now' : `in ${formatDuration(remainingMs)}`}
+      {remainingMs < 1_000 ? 'now' : `in ${formatAge(remainingMs)}`}
     </time>
   );
 }

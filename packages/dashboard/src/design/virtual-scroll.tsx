@@ -1,5 +1,6 @@
 import type { JSX, RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { type Sort, SortHeader } from './sortable.tsx';
 
 /** Called with the first and last rendered row whenever they change. */
 export type OnViewportChange = (first: number, last: number) => void;
@@ -86,6 +87,8 @@ export interface Column {
 export interface VirtualTableProps<T> {
   readonly label: string;
   readonly columns: readonly Column[];
+  /** Lets the user sort by each column, under its name. */
+  readonly sort?: Sort<string>;
   readonly items: readonly T[];
   /** Renders a `tr` with `aria-rowindex={index + 2}`. ARIA counts from 1 and includes the header. */
   readonly row: (item: T, index: number) => JSX.Element;
@@ -97,7 +100,8 @@ const rowHeight = 33;
 const headerHeight = 30;
 
 /** A table that renders only its visible rows. */
-export function VirtualTable<T>({ columns, items, label, onViewportChange, row }: VirtualTableProps<T>): JSX.Element {
+export function VirtualTable<T>(props: VirtualTableProps<T>): JSX.Element {
+  const { columns, items, label, onViewportChange, row, sort } = props;
   const count = items.length;
   const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
   const rows = items.slice(first, last + 1).map((item, offset) => row(item, first + offset));
@@ -115,11 +119,15 @@ export function VirtualTable<T>({ columns, items, label, onViewportChange, row }
         <table class="table" aria-label={label} aria-rowcount={count + 1}>
           <thead>
             <tr aria-rowindex={1}>
-              {columns.map(({ class: className = '', name, width }) => (
-                <th key={name} class={className} style={{ width }}>
-                  {name}
-                </th>
-              ))}
+              {columns.map(({ class: className = '', name, width }) =>
+                sort !== undefined ? (
+                  <SortHeader key={name} sort={sort} by={name} class={className} width={width} />
+                ) : (
+                  <th key={name} class={className} style={{ width }}>
+                    {name}
+                  </th>
+                ),
+              )}
             </tr>
           </thead>
           <tbody>{rows}</tbody>

@@ -166,6 +166,12 @@ test('dangerous and misspelled values are refused with the reason', { skip }, ()
   }
 });
 
+test("the alerts tell Conclave's namespaces from those of Kubernetes", { skip }, () => {
+  const rules = JSON.stringify(find(render('conclave'), 'PrometheusRule').spec);
+  assert.match(rules, /by \(namespace, service, exported_namespace\) \(conclave_jobs_failed\)/);
+  assert.doesNotMatch(rules, /\$labels\.namespace/);
+});
+
 test('the alerts count each release by itself, and notice missing pods and backups', {
   skip: requires('helm', 'promtool'),
 }, () => {

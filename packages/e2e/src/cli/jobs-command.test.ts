@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import { cron, deleteOnce, inspectCron, once } from '@conclave/client/jobs';
+import { cron, inspectCron, once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -36,7 +36,12 @@ test("a monitor that may only read a namespace's jobs learns which have failed o
   await expectJobs('check', 1, /^import +Failed +The last run failed: the disk is full$/);
   await expectJobs('check nightly/report', 0, /No problems found in 1 job/);
 
-  await deleteOnce(shop, 'import');
+  await expectJobs('run import', 7, /keys write/);
+  await setRole(host, 'monitor', ['keys read shop/jobs/', 'locks read shop/jobs/', 'keys write shop/jobs/reruns/']);
+  await expectJobs('run nightly/report', 1, /only a failed job can run again/);
+  await expectJobs('run import', 0, /^Requested another run of shop\/import. Nothing runs now/);
+  assert.equal((await once(shop, 'import', () => {})).ran, true);
+
   await nightly.close();
   await expectJobs('check --json', 1, /"status":"no instances"/);
   await expectJobs('check --namespace bank/', 7, /keys read/);

@@ -131,7 +131,17 @@ test('locks list and inspect show holders and waiters, and revoke takes the lock
     waitTimeoutMs,
     () => 'the lock has no waiter',
   );
-  assert.deepEqual(Object.keys(info), ['kind', 'name', 'permits', 'holding', 'holders', 'waiting', 'queue', 'past']);
+  assert.deepEqual(Object.keys(info), [
+    'kind',
+    'name',
+    'permits',
+    'holding',
+    'holders',
+    'waiting',
+    'queue',
+    'requests',
+    'lost',
+  ]);
   const [first] = info['holders'] as { fence: number; mode: string; metadata: Record<string, string> }[];
   assert.deepEqual([first?.fence, first?.mode, first?.metadata['program']], [fence, 'exclusive', 'conclave lock']);
   assert.match(
@@ -155,7 +165,7 @@ test('locks list and inspect show holders and waiters, and revoke takes the lock
   assert.ok(((await waitForGrant(next))['fence'] as number) > fence);
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 6, signal: null }, holder.output());
   const shown = await json('locks', 'inspect', 'stuck');
-  assert.equal((shown['past'] as { end: string }[])[0]?.end, 'revoked');
+  assert.equal((shown['requests'] as { end: string }[])[0]?.end, 'revoked');
   next.signal('SIGINT');
   assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0);
 });
@@ -205,20 +215,20 @@ test('shared locks, multiple locks and semaphores admit exactly the allowed hold
   assert.deepEqual([several.code, several.stdout], [0, 'c\nd']);
 });
 
-test('revoke needs the fence of one of several holders, and inspect still shows their metadata', {
+test('revoke needs the fence of one of several holders, and inspect still names their process', {
   timeout,
 }, async () => {
-  const session = await client.session({ ttlMs: 60_000, metadata: { ...noDefaults, app: 'reports' } });
+  const session = await client.session({ ttlMs: 60_000, metadata: { ...noDefaults, program: 'reports' } });
   const holds = await Promise.all([1, 2].map(async () => client.lock('readers', { session, mode: 'shared' })));
   assert.deepEqual(await runForExitCodes(['locks', 'revoke', 'readers']), [2]);
   for (const { fence } of holds) {
     const revoked = await json('locks', 'revoke', 'readers', '--fence', `${fence}`, '--now');
     assert.deepEqual(revoked, { name: 'readers', fence, revoked: true, delayMs: 0 });
   }
-  const { past } = (await json('locks', 'inspect', 'readers')) as { past: { metadata: Record<string, string> }[] };
+  const { lost } = (await json('locks', 'inspect', 'readers')) as { lost: { process: string }[] };
   assert.deepEqual(
-    past.map(({ metadata }) => metadata),
-    [{ app: 'reports' }, { app: 'reports' }],
+    lost.map(({ process }) => process),
+    ['reports', 'reports'],
   );
   assert.deepEqual(await runForExitCodes(['locks', 'revoke', 'readers']), [1]);
   await session.close();

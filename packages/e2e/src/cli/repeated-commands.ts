@@ -37,7 +37,7 @@ const readOnly = [
   ['member', 'role', 'principal', 'token', 'issuer', 'audit', 'quota'].map((noun) => `${noun} list`),
   ['locks', 'jobs', 'session', 'lease', 'snapshot', 'namespace'].flatMap((noun) => [`${noun} list`, `${noun} inspect`]),
   ['list', 'get', 'history', 'diff', 'status'].map((verb) => `config ${verb}`),
-  ['cluster inspect', 'jobs check', 'upgrade status', 'auth whoami', 'auth status'],
+  ['timeline', 'cluster inspect', 'jobs check', 'locks top', 'upgrade status', 'auth whoami', 'auth status'],
 ].flat();
 /** These need a browser or systemd. `sign-in/login.test.ts` and `deploy/systemd.test.ts` run them twice. */
 const testedElsewhere = ['login', 'service install'];
@@ -126,6 +126,7 @@ const data: readonly Step[] = [
   { script: 'conclave lock job -- true' },
   { script: 'conclave elect job me -- true' },
   { script: `conclave once job -- sh -c 'echo ran >> once.log'` },
+  { script: 'conclave jobs run broken', before: async () => sh('conclave once broken -- false', 1) },
   { script: 'conclave lease grant --ttl 1h', adds: /^lease/ },
   {
     script: 'conclave lease renew $ID',

@@ -69,6 +69,7 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'watch [KEY]': ['watch config/limtis', 'config/limits'],
   'watch --prefix': ['watch --prefix confgi/', 'config/'],
   'locks list --namespace': ['locks list --namespace confgi/', 'config/'],
+  'locks top --namespace': ['locks top --namespace confgi/', 'config/'],
   'config list --namespace': ['config list --namespace confgi/', 'config/'],
   'put --namespace': ['put a 1 --namespace conifg/', 'config/'],
   'config set --namespace': ['config set limits 1 --namespace ocnfig/', 'config/'],
@@ -101,6 +102,7 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'locks revoke NAME': ['locks revoke depoly', 'deploy'],
   'locks revoke --fence': ['locks revoke deploy --fence 99999', /not held with fence/],
   'jobs inspect NAME': ['jobs inspect migarte', 'migrate'],
+  'jobs run NAME': ['jobs run migarte', 'migrate'],
   'jobs check [NAME…]': ['jobs check migrate migarte', 'migrate'],
   ...Object.fromEntries(
     ['session inspect', 'session revoke', 'lease renew', 'lease inspect', 'lease revoke'].map((name) => [
@@ -114,7 +116,7 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
 const otherKinds = new Set(
   [
     'N DURATION SIZE TEXT JSON VALUE [REVISION] CMD SHELL [COMMAND…] HASH TOKEN AGE_KEY on|off',
-    'KIND LEVEL FORMAT ALGORITHM FILE [FILE] DIR PATH DIR|URL FILE|URL',
+    'KIND SPAN LEVEL FORMAT ALGORITHM FILE [FILE] DIR PATH DIR|URL FILE|URL',
     'URL PORT HOST HOST… HOST:PORT [FOUNDER…] ADDRESS [ADDRESS] C,P ID=C,P',
   ].flatMap((line) => line.split(' ')),
 ).add('[-- COMMAND…]');

@@ -12,12 +12,12 @@ import { listFrames, toHex } from './frames.ts';
 import {
   lastingQueries,
   otherQueries,
+  settleAfterRestart,
   storeBlob,
   storeDocuments,
   storeJobs,
   storeKeysAndLocks,
   storeSettings,
-  waitForNoSessions,
 } from './frozen-contents.ts';
 import { type Credentials, checksumFile, type Expected, FrozenRelease } from './frozen-release.ts';
 import { LoneMember, runJson } from './lone-member.ts';
@@ -61,7 +61,7 @@ async function writeFiles(): Promise<Credentials> {
   const { admin } = credentials;
   // The restart gives LevelDB table files as well as write-ahead logs.
   await using member = await LoneMember.start(directory);
-  await waitForNoSessions(member, admin);
+  await settleAfterRestart(member, admin);
   await using _checkpointed = await storeKeysAndLocks(member, admin, 'checkpointed/');
   await member.run(admin, ['snapshot', 'save', draft.backup]);
   await member.run(admin, ['snapshot', 'schedule', path('backups'), '--once', '--recipient', recipient]);

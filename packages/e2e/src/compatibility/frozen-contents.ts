@@ -1,8 +1,10 @@
 // The contents of the cluster that `npm run freeze` saves. A new kind of stored data belongs here, with a command that
 // shows it.
+
 import { generateKeyPairSync } from 'node:crypto';
 import { type Client, connect } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
+import { listIncidents } from '@conclave/client/internal';
 import { cron, once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { createNamespace, encryptSecret } from '@conclave/config/internal';
@@ -117,7 +119,8 @@ export async function storeKeysAndLocks(member: LoneMember, token: string, prefi
   const [client, rival] = [await member.connect(token), await member.connect(token)];
   const scoped = client.namespace(prefix);
   const session = await client.session({ ttlMs, metadata: { host: 'frozen' } });
-  await (await scoped.lock('lock', { session })).release();
+  const { fence } = await scoped.lock('lock', { session });
+  await member.run(token, ['locks', 'revoke', `${prefix}lock`, '--fence', `${fence}`, '--now', '--reason', 'is lost']);
   await scoped.lock('lock', { session });
   await scoped.lock('shared', { session, mode: 'shared' });
   await scoped.semaphore('semaphore', { permits: 3 }).acquire({ session });
@@ -137,11 +140,13 @@ export async function storeBlob(member: LoneMember, token: string, backup: strin
   await member.run(token, ['snapshot', 'save', backup]);
 }
 
-/** Waits until the sessions of a member's previous process have expired. */
-export async function waitForNoSessions(member: LoneMember, token: string): Promise<void> {
+/** Waits until the sessions of a member's previous process have expired, and its restart is an incident. */
+export async function settleAfterRestart(member: LoneMember, token: string): Promise<void> {
   await using client = await member.connect(token);
   const isEmpty = async (): Promise<boolean> => (await admin.listSessions(client).next()).done === true;
   await waitFor(isEmpty, waitTimeoutMs, () => 'a session is left', 200);
+  const isRecorded = async (): Promise<boolean> => (await listIncidents(client)).some(({ kind }) => kind === 'restart');
+  await waitFor(isRecorded, waitTimeoutMs, () => 'the restart is not recorded', 200);
 }
 
 /** Closes its clients, because a default session would expire while a test reads the frozen data. */

@@ -1,10 +1,18 @@
 // Two editors and a reviewer share a namespace. Ann uses the command line, and none of them is an admin.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createToken } from '@conclave/client/admin';
-import { approveRelease, inspectConfig, type Policy, setConfigs, switchOffFlag, updatePolicy } from '@conclave/config';
+import {
+  approveRelease,
+  inspectConfig,
+  type Policy,
+  rollbackConfig,
+  setConfigs,
+  switchOffFlag,
+  updatePolicy,
+} from '@conclave/config';
 import { createNamespace } from '@conclave/config/internal';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -70,6 +78,28 @@ test("a revert fails until the release of anyone's earlier apply has ended", asy
     );
   await ann('rollback reverted');
   await ann('apply git');
+});
+
+test('a revert that removes the file fails too, but another directory only names the release', async () => {
+  await manage('added', '1');
+  for (const directory of ['ours', 'theirs']) mkdirSync(join(cwd, directory, 'documents'), { recursive: true });
+  const file = join(cwd, 'ours/documents/added.json');
+  writeFileSync(file, '2');
+  await ann('apply ours');
+  rmSync(file);
+  assert.match((await ann('apply ./ours/ --wait', 1)).stderr, /^added: .*config rollback added --namespace shop\/$/);
+  assert.match((await ann('apply theirs')).stderr, /^added: .*the directory ours/);
+  await rollbackConfig(cy, 'added');
+  await ann('apply ours');
+});
+
+test('waiting for a release fails once a rollback has taken its place', async () => {
+  const to = await manage('superseded', '1');
+  for (const text of ['2', '3']) await release('superseded', text);
+  await setConfigs(cy, [{ name: 'superseded', text: '4' }]);
+  const { revision } = await inspectConfig(cy, 'superseded');
+  await rollbackConfig(cy, 'superseded', { to });
+  assert.match((await ann(`status superseded --wait --revision ${revision}`, 1)).stdout, /replaced by a rollback/);
 });
 
 test('an editor undoes the live value although a proposal waits or was rejected, and is told how', async () => {

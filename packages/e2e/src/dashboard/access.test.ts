@@ -129,14 +129,16 @@ for (const role of ['viewer', 'operator']) {
       if (role === 'operator') await button(page, name).first().waitFor();
       else assert.equal(await button(page, name).count(), 0, String(name));
     };
-    assert.equal(await offeredPages(page), 'Locks Services Cluster Load Clients');
-    await expectText(page, 'Follower');
+    assert.equal(await offeredPages(page), 'Overview Timeline Locks Services Cluster Load Clients');
+    await expectText(page, 'Voters online: 3 of 3, 1 can fail');
+    assert.equal(await page.locator('.inbox').count(), 0);
+    await visit(page, 'cluster', 'Follower');
     await expectOffer(/^Make leader/);
     assert.equal(await button(page, /^(Add member|Remove)/).count(), 0);
     await visit(page, 'load', 'Write latency');
     await visit(page, 'locks?lock=shop/checkout', 'No waiters');
     await expectOffer('Revoke hold');
-    await visit(page, 'locks?show=waits', 'No sessions are waiting');
+    await visit(page, 'locks', 'No contention');
     await visit(page, 'services', 'no access');
     await page.getByRole('region', { name: 'services/api/' }).getByRole('link', { name: /root/ }).click();
     await expectText(page, 'services/api/web-1');
@@ -153,7 +155,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   const grants = ['keys read,write shop/', 'keys read config/shop', 'locks hold shop/', 'locks read deploy'];
   await using tab = await openTab(await cluster.tokenFor('shop', ...grants));
   const { page } = tab;
-  assert.equal(await offeredPages(page), 'Inbox Config Keys Events Locks Jobs');
+  assert.equal(await offeredPages(page), 'Overview Timeline Config Keys Events Locks Jobs');
   await expectText(page, 'Nothing is waiting for you');
   await visit(page, 'keys', '3 keys · showing only the keys that you may read');
   await page.getByLabel('Search keys').fill('config');
@@ -169,7 +171,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   await visit(page, 'events', 'shop/banner');
   await expectText(page, 'config/shop');
   await visit(page, 'locks', 'Find by name');
-  await expectText(page.getByRole('region', { name: 'Locks, elections and semaphores' }), 'shop/checkout');
+  await expectText(page.getByRole('region', { name: 'In use' }), 'shop/checkout');
   await page.getByLabel('Name of the lock').fill('shop/checkout');
   await button(page, 'Show').click();
   await expectText(page, 'No waiters');
@@ -188,7 +190,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   await setRole(cluster.admin, 'shop', ['cluster read']);
   await expectText(page, noAccess);
   assert.match(tab.problems.join(), /keys read/, 'the member ended the watch on the open key');
-  await visit(page, 'cluster', 'Leadership history');
+  await visit(page, 'cluster', 'Recent history');
 });
 
 test('an admin manages roles and tokens, and the audit trail records it', options, async () => {
@@ -321,10 +323,10 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
 });
 
 // This test ends the cluster, so it must be the last one.
-test('no page claims to be empty while the cluster has no leader', options, async () => {
-  const token = await cluster.tokenFor('idle', 'keys read,write idle/');
+test('no page claims to be empty, keeps loading or offers a transfer without a leader', options, async () => {
+  const token = await cluster.tokenFor('idle', 'keys read,write idle/', 'locks read idle/', 'cluster read,operate');
   await using inbox = await openTab(token);
-  await visit(inbox.page, 'inbox', 'Nothing is waiting for you');
+  await visit(inbox.page, 'overview', 'Nothing is waiting for you');
   await using keys = await openTab(token);
   await visit(keys.page, 'keys?prefix=idle/', 'No keys yet');
   await Promise.all([2, 3].map(async (id) => cluster.member(id).stop()));
@@ -332,4 +334,12 @@ test('no page claims to be empty while the cluster has no leader', options, asyn
     await page.bringToFront();
     await expectText(page, 'Unknown while the cluster has no leader');
   }
+  for (const name of ['Config', 'Locks', 'Jobs']) {
+    await navigation(inbox.page).filter({ hasText: name }).click();
+    await inbox.page.getByRole('heading', { level: 1, name }).waitFor();
+    await expectText(inbox.page, 'Unknown while the cluster has no leader');
+  }
+  await visit(inbox.page, 'cluster', 'The cluster is unavailable');
+  await expectText(inbox.page.locator('[data-member="1"]'), /Follower|Candidate/);
+  assert.equal(await button(inbox.page, /^Make leader/).count(), 0);
 });

@@ -133,7 +133,7 @@ test('Cluster: transfers leadership, adds a member and removes it', options, asy
   await row.getByRole('button', { name: `Make leader: member-${next}` }).click();
   await button('Transfer leadership').click();
   await expectText(row, 'Leader');
-  await expectText(page, 'An operator requested a transfer.');
+  await expectText(page, "handed over at an operator's request");
 
   await button('Add member').click();
   await page.getByLabel('Client URL').fill('ws://127.0.0.1:1');
@@ -259,31 +259,22 @@ test('Locks: shows holders and waiters, and forces a release', options, async ()
   await using waiter = await cluster.connect();
   const held = await holder.lock('orders/42', { ttlMs: 1_000 });
   const next = waiter.lock('orders/42', { session: await waiter.session({ metadata: { host: 'web-2\u202e' } }) });
-  await open('#/locks?show=waits');
-  await page.getByRole('img', { name: /session \d+ waits for session \d+: orders\/42/ }).waitFor();
-  await saveScreenshot(page, 'waits');
   await open('#/locks');
-  await page.getByRole('link', { name: 'orders/42' }).click();
+  await page.getByRole('table', { name: 'In use' }).getByRole('link', { name: 'orders/42' }).click();
   const panel = page.getByRole('region', { name: 'orders/42' });
   await expectText(panel, 'Queue (1)');
   await expectText(panel, /session\s\d+/);
-  await using _long = await holder.lock('billing/invoices/2026-12/customer-4711');
-  const name = page.getByRole('cell', { name: 'billing/invoices' });
-  for (const size of [{ width: 1_024, height: 768 }, desktop]) {
-    await page.setViewportSize(size);
-    const { width = 0 } = (await name.boundingBox()) ?? {};
-    assert.ok(width > 250, `a name has ${width} px next to the details, on a screen of ${size.width}`);
-  }
-  await expectText(panel, `web-2\ufffd · pid ${process.pid} · `);
+  await expectText(panel, `web-2\ufffd ${process.pid} `);
   await button('Revoke hold').click();
   await confirm('its host is gone', 'Revoke hold');
   await using granted = await next;
   assert.equal(held.signal.aborted && granted.fence > held.fence, true);
-  await expectText(panel, /revoked/);
+  await expectText(panel, 'its host is gone');
   await expectText(panel, 'No waiters');
   await using binary = await holder.lock(Uint8Array.of(0xfe));
   await using other = await holder.lock(Uint8Array.of(0xff));
   assert.equal(binary.fence < other.fence, true);
+  await page.getByRole('link', { name: 'Back to the list' }).click();
   await page.getByRole('link', { name: '0xfe' }).waitFor();
   await page.getByRole('link', { name: '0xff' }).click();
   await expectText(page.getByRole('region', { name: '0xff' }), `fence ${other.fence}`);
@@ -293,7 +284,7 @@ test('Locks: shows holders and waiters, and forces a release', options, async ()
   await expectText(page.getByRole('region', { name: `Session ${session}` }), 'orders/42');
 });
 
-test('Locks: scrolls, refreshes and searches multi-page lists of locks and sessions', options, async () => {
+test('Locks: scrolls, refreshes, searches and sorts multi-page lists of locks and sessions', options, async () => {
   await using holder = await cluster.connect();
   const names = Array.from({ length: 2_200 }, (_, i) => `many/${i + 1_000}`);
   // If a busy machine let the session expire, the waiting calls would go on in a new one, without the first locks.
@@ -321,6 +312,11 @@ test('Locks: scrolls, refreshes and searches multi-page lists of locks and sessi
   await inUse.getByText('many/3105').waitFor({ state: 'detached' });
   await page.getByLabel('Search locks').fill('y/3199');
   await expectText(page, '1 found in 2,199');
+  // Sorting covers the rows that a fresh page has not loaded.
+  await page.reload();
+  await inUse.getByRole('button', { name: 'Name' }).click();
+  await inUse.locator('[aria-sort="ascending"]').getByRole('button').click();
+  await expectText(inUse.getByRole('row').nth(1), 'many/3199');
 
   const leases = await Promise.all(names.map(async () => grantLease(client, { ttlMs: 60_000 })));
   const last = Math.max(...leases);
@@ -483,7 +479,7 @@ test('the page fails over when its member is killed, and the chart shows a gap',
   await page.getByLabel('Search clients').waitFor();
   await open('#/cluster');
   await expectText(page.locator(`[data-member="${leader}"]`), 'Unreachable');
-  await expectText(page, 'The previous leader disconnected.');
+  await expectText(page, `The previous leader, member ${leader}, disconnected`);
   await expectText(page, 'The cluster is available, but needs attention');
   const problem = page.getByRole('region', { name: 'Member unreachable' });
   for (const text of [`member-${leader}`, /^For \d+ s/, /^Read the end of its log\. Restart it/])

@@ -31,11 +31,14 @@ test('a flag is promoted, approved and rolled back after a restore, and a killed
   t.after(async () => OpenFeature.clearProviders());
   const ann = await team.join('ann', ['staging-shop-editor', 'shop-editor'], 'config?key=staging/shop/config/flags');
   const cy = await team.join('cy', ['shop-editor'], production);
-  const bo = await team.join('bo', ['shop-reviewer'], 'inbox');
+  const bo = await team.join('bo', ['shop-reviewer'], 'overview');
   for (const { page } of [ann, cy, bo]) await page.setViewportSize(phone);
   const review = async (change: string, name: string): Promise<void> => {
-    await visit(bo.page, 'inbox');
-    await bo.page.getByRole('link', { name: change }).click();
+    await visit(bo.page, 'overview');
+    await bo.page
+      .getByRole('region', { name: 'Waiting for your approval' })
+      .getByRole('link', { name: change })
+      .click();
     await button(bo.page, 'Approve').waitFor();
     await saveScreenshot(bo.page, `story-${name}-phone`);
     await button(bo.page, 'Approve').click();

@@ -1,4 +1,4 @@
-// The inbox and the navigation. The tests share one member and a tab for each person, and depend on running in order.
+// The overview's inbox and the navigation. The tests share one member and a tab for each person, and run in order.
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -69,7 +69,7 @@ test('a proposal waits only for those who may approve all of it, and counts once
   await expectText(section(reviewer.page, 'Waiting for your approval'), 'alice: summer sale');
   assert.deepEqual(await titles(reviewer.page, 'Waiting for your approval'), ['shop/config/limits and 1 more']);
   assert.deepEqual(await titles(reviewer.page, 'Your open releases'), ['shop/config/banner']);
-  await navigationLink(reviewer.page, 'Inbox 1').waitFor();
+  await navigationLink(reviewer.page, 'Overview 1').waitFor();
   await expectText(section(alice.page, 'Your open releases'), 'summer sale');
   await expectText(alice.page, nothing);
 
@@ -78,7 +78,7 @@ test('a proposal waits only for those who may approve all of it, and counts once
   await reviewer.page.getByRole('button', { name: 'Reject' }).click();
   await reviewer.page.getByLabel('Reason').fill('not before July');
   await reviewer.page.keyboard.press('Enter');
-  await navigationLink(reviewer.page, 'Inbox').click();
+  await navigationLink(reviewer.page, 'Overview').click();
   await expectText(section(alice.page, 'Failed releases'), 'rejected by reviewer: not before July');
   await expectText(reviewer.page, nothing);
 });
@@ -143,7 +143,7 @@ test('hundreds of completed releases and finished jobs hide no older proposal', 
   }
   const done = (await shop.get('jobs/once/fine'))?.text() ?? '';
   await shop.txn({ then: Array.from({ length: 1_000 }, (_, i) => ({ put: `jobs/once/order-${i}`, value: done })) });
-  await reviewer.page.getByRole('link', { name: 'Inbox' }).click();
+  await reviewer.page.getByRole('link', { name: 'Overview' }).click();
   await reviewer.page.reload();
   await expectText(section(reviewer.page, 'Waiting for your approval'), 'the oldest proposal');
   await expectText(reviewer.page, 'too many releases or jobs');
@@ -159,7 +159,7 @@ test('on a phone, the menu shows the count, reaches every page, and closes', opt
   await checkAppearance(page, 'menu');
   await page.setViewportSize({ width: 320, height: 568 });
   const links = await page.getByRole('navigation').getByRole('link').all();
-  assert.equal(links.length, 11);
+  assert.equal(links.length, 12);
   for (const link of links) {
     const { height = 0, width = 0, x = 0, y = 0 } = (await link.boundingBox()) ?? {};
     assert.ok(height >= 40 && x + width <= 320 && y + height <= 568, await link.innerText());

@@ -48,7 +48,7 @@ async function goTo(page: Page, name: string): Promise<void> {
 }
 
 const rowByPage = {
-  Inbox: 'import',
+  Overview: 'import',
   Config: 'config/limits',
   Events: 'config/limits',
   Locks: 'checkout',
@@ -76,7 +76,7 @@ test('a chosen namespace limits the lists, and outlasts navigation and a reload'
   await expectText(main, `keys under ${staging}`);
   assert.equal(new URL(admin.url()).hash, '#/keys?namespace=staging%2Fpay%2F');
   await checkAppearance(admin, 'namespaces-keys');
-  await admin.evaluate(`location.hash = '#/inbox?namespace=prod/pya/'`);
+  await admin.evaluate(`location.hash = '#/overview?namespace=prod/pya/'`);
   await expectText(main, 'no namespace named prod/pya/. Did you mean prod/pay/?');
 });
 
@@ -120,13 +120,13 @@ test('on call sees health, jobs, hosts and history, and revokes, rolls back and 
   const approval = 'prod-pay-reviewer';
   await updatePolicy(owner, 'flags', () => ({ schema: 'flagd', approval }), { initialText: flagsText('off') });
   await setConfigs(owner, [{ name: 'flags', text: flagsText('on') }]);
-  const { page } = await team.join('olga', ['prod-pay-oncall'], `inbox?namespace=${production}`);
+  const { page } = await team.join('olga', ['prod-pay-oncall'], `overview?namespace=${production}`);
   const confirmInProduction = async (action: string): Promise<void> => {
     await expectText(page.getByRole('dialog'), `In the namespace ${production}`);
     await page.getByLabel('Reason').fill('incident 12');
     await confirm(page, action);
   };
-  await page.getByRole('link', { name: 'prod/pay/import' }).click();
+  await page.getByRole('region', { name: 'Failing jobs' }).getByRole('link', { name: 'prod/pay/import' }).click();
   await expectText(page.getByRole('region', { name: 'import' }), 'the bank timed out');
   assert.deepEqual(await switcher(page).getByRole('option').allTextContents(), ['All namespaces', production]);
   await goTo(page, 'Cluster');

@@ -54,7 +54,7 @@ export async function startTeam(): Promise<Team> {
     await submitToken(page, token);
     await page.getByLabel('Access token').waitFor({ state: 'detached' });
     await page
-      .getByRole('heading', { level: 1, name: /Inbox|Config/, includeHidden: true })
+      .getByRole('heading', { level: 1, name: /Overview|Config/, includeHidden: true })
       .waitFor({ state: 'attached' });
     return page;
   };

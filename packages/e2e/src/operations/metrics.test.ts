@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { connect } from '@conclave/client';
 import { programPath, requires } from '@conclave/harness/processes/requires';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
@@ -36,6 +37,7 @@ test('metrics report writes, syncs, leadership and free disk space', async () =>
   assert.equal(await read('conclave_write_duration_seconds_bucket{le="[+]Inf"}'), earlier + 5);
   assert.equal((await read('conclave_log_sync_duration_seconds_count')) > 5, true);
   assert.equal(await read('conclave_is_leader'), 1);
+  assert.equal(await read('conclave_jobs_failed{namespace=""}'), 0);
   // Free space is measured in the background, so it may not be known yet.
   await waitFor(
     async () => (await read('conclave_disk_free_bytes')) > 0 || null,
@@ -60,4 +62,14 @@ test('docs/reference/metrics.md lists every metric with its type and help text',
     document.split('\n').filter((line) => line.startsWith('| `conclave_')),
     rows,
   );
+});
+
+test('lock metrics name the namespace and never the lock', async () => {
+  await using client = await connect({ endpoints: [member.origin.replace('http', 'ws')] });
+  await client.withLock('orders/42', async () => {});
+  const metrics = await fetchMetrics();
+  assert.match(metrics, /^conclave_lock_wait_seconds_bucket\{namespace="",le="0.001"\} 1$/m);
+  assert.match(metrics, /^conclave_lock_hold_seconds_count\{namespace=""\} 1$/m);
+  assert.match(metrics, /^conclave_lock_losses_total\{namespace=""\} 0$/m);
+  assert.doesNotMatch(metrics, /orders/);
 });

@@ -118,7 +118,7 @@ test('a principal that may only read gets no session, lease or idempotency key',
   const denied = new RegExp(`PERMISSION_DENIED ${name} lacks the permission to write any key or hold any lock`);
   await assert.rejects(client.openSession(60_000), denied);
   await assert.rejects(client.call({ type: 'leaseGrant', ttlMs: 60_000 }), denied);
-  await assert.rejects(client.call({ type: 'lockCancel', sequence: 1 }), denied);
+  await assert.rejects(client.call({ type: 'lockCancel', sequence: 1, loss: null }), denied);
 });
 
 test('abandoned-locks: expired holds are charged until their lock delay ends, also after a restart', () => {

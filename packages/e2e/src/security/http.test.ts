@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 import { connect } from 'node:tls';
 import { setRole } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
-import { perform } from '@conclave/client/internal';
+import { perform, setNamespace } from '@conclave/client/internal';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
 const cluster = await SecureCluster.start();
@@ -73,6 +73,18 @@ test('http-gateway: health checks reveal only a status without the permission to
   const monitor = { token: await cluster.tokenFor('monitor', 'cluster read') };
   assert.match((await cluster.request('/readyz', monitor)).body, /leader: member 1/);
   assert.match((await cluster.request('/metrics', monitor)).body, /conclave_is_leader 1/);
+});
+
+test('the metrics of a namespace need the permission to read its locks', async () => {
+  for (const name of ['bank', 'shop']) await setNamespace(cluster.admin, `${name}/`, name);
+  const namespacesOf = async (principal: string, grant: string): Promise<unknown> => {
+    const { body } = await cluster.request('/metrics', {
+      token: await cluster.tokenFor(principal, 'cluster read', grant),
+    });
+    return [...new Set(body.match(/(?<=namespace=")[^"]*/g))];
+  };
+  assert.deepEqual(await namespacesOf('prometheus', 'locks read *'), ['', 'bank/', 'shop/']);
+  assert.deepEqual(await namespacesOf('oncall', 'locks read shop/'), ['shop/']);
 });
 
 test('http-gateway: a request without credentials is refused before its body is read', async () => {

@@ -130,7 +130,7 @@ const operations: Cases<ClientOperation> = {
   ],
   leaseGrant: [[changers, () => ({ ttlMs: 60_000 })]],
   leaseRevoke: byOwner(revokers, (lease) => ({ lease })),
-  sessionClose: byOwner(revokers, (session) => ({ session })),
+  sessionClose: byOwner(revokers, (session) => ({ session, loss: null })),
   lease: byOwner(inspectors, (lease) => ({ lease })),
   leaseKeys: byOwner(inspectors, (lease) => ({ ...page, lease })),
   leases: [[inspectors, () => ({ after: 0, limit: 1 })]],
@@ -140,7 +140,9 @@ const operations: Cases<ClientOperation> = {
   ],
   lockRelease: [[everyone, () => ({ sequence: 1, fence: 1, successor: null })]],
   sessionExtend: [[everyone, () => ({ ttlMs: 1_000 })]],
-  lockCancel: [[everyone, () => ({ sequence: 1 })]],
+  lockCancel: [[everyone, () => ({ sequence: 1, loss: null })]],
+  lossExplain: [[everyone, () => ({ session: 1, explanation: 'blocked' })]],
+  lostHolds: [[everyone, () => ({ prefix: bytes(''), name: null, limit: 0 })]],
   // An upgrade needs a hold, so revocation.test.ts covers it.
   lockConvert: [[everyone, () => ({ sequence: 1, mode: 'shared', wait: false, heldLocks: [] })]],
   lockRevoke: [
@@ -242,7 +244,20 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
     [adminOnly, ({ id }) => watch(scope('\0arules'))(id)],
   ],
   statusRequest: [[monitors, ({ id }) => ({ id })]],
-  statsRequest: [[monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })]],
+  statsRequest: [
+    [
+      everyone,
+      ({ id }) => ({ id, query: encodeStatsQuery({ about: 'topLocks', span: '5m', prefix: bytes(''), limit: 1 }) }),
+    ],
+    [
+      everyone,
+      ({ id }) => ({
+        id,
+        query: encodeStatsQuery({ about: 'lockActivity', span: '5m', name: { kind: 'lock', name: bytes('a') } }),
+      }),
+    ],
+    [monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })],
+  ],
   transferLeadership: [[operators, ({ id }) => ({ id, to: 9 })]],
   backupRead: [[['backups read'], ({ id }) => ({ id, chunk: 0 })]],
   issuerCheck: [[adminOnly, ({ id }) => ({ id, issuer })]],

@@ -80,7 +80,7 @@ test("foreign-lease: another principal's lease cannot be renewed or revoked", as
   const keepalive = (id: number) => ({ type: 'keepalive', id, leases: [lease], holds: [] }) as const;
   assert.equal(await outcomeOf(attacker, keepalive), 'PERMISSION_DENIED');
   await assertDenied(attacker.call({ type: 'leaseRevoke', lease }));
-  await assertDenied(attacker.call({ type: 'sessionClose', session: await victim.openSession(60_000) }));
+  await assertDenied(attacker.call({ type: 'sessionClose', session: await victim.openSession(60_000), loss: null }));
   assert.equal(await outcomeOf(victim, keepalive), 'keepaliveResponse');
 });
 

@@ -101,7 +101,7 @@ test('a holder that loses its permission keeps the lock and can release it, but 
   assert.equal(state.type === 'lock' && state.lock.holders[0]?.owner, user.name);
   const upgrade = { type: 'lockConvert', sequence: 1, mode: 'exclusive', wait: false, heldLocks: [] } as const;
   await assertDenied(client.call(upgrade, { session, sequence: 2 }));
-  const released = await client.call({ type: 'lockCancel', sequence: 1 }, { session, sequence: 3 });
+  const released = await client.call({ type: 'lockCancel', sequence: 1, loss: null }, { session, sequence: 3 });
   assert.equal(released.type === 'lockCancel' && released.was, 'held');
 });
 

@@ -141,7 +141,8 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
   await page.getByRole('link', { name: 'Access' }).waitFor();
   /** Each route, and something that it shows once it has loaded. */
   const routes = {
-    inbox: 'text=Unreadable',
+    overview: 'text=Unreadable',
+    timeline: '[aria-label=Entries] .entry',
     cluster: 'tr[data-member="2"]',
     keys: 'a.key-row',
     'keys?prefix=config/&key=config/app': 'text=[[[[',
@@ -164,7 +165,7 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
       () => [],
       (error: Error) => [error.message],
     );
-    // The inbox also announces alarms, such as a slow disk.
+    // The overview also announces alarms, such as a slow disk.
     const alerts = await page.getByRole('alert').filter({ hasNotText: 'needs attention' }).allTextContents();
     assert.deepEqual([...errors, ...alerts, ...failure], [], route);
     assert.doesNotMatch(await page.innerText('main'), /\bNaN\b|\bundefined\b|Invalid Date/, route);

@@ -85,7 +85,7 @@ export class Attacker implements Disposable {
     while (this.stockedSessions > 0 && !(await this.#stockUp(1))) {
       const connection = this.#stock.find(({ sessions }) => sessions.length > 0)!;
       const closed = connection.sessions.splice(0, step);
-      await connection.perform(closed.map(({ id }) => ({ type: 'sessionClose', session: id })));
+      await connection.perform(closed.map(({ id }) => ({ type: 'sessionClose', session: id, loss: null })));
     }
   }
 

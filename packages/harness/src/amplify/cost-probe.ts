@@ -9,7 +9,7 @@ export const maxBytesPerChargedByte = 1.5;
 const noiseBytes = 131_072;
 /** Each measurement adds this much to LevelDB's write buffers. */
 const nativeNoiseBytes = 2 * 2 ** 20;
-/** Room for the tables that the estimate leaves out, such as the past holds. */
+/** Room for the tables that the estimate leaves out, such as the lost holds. */
 const maxUnchargedBytes = 8 * 2 ** 20;
 const minRounds = 3;
 const maxRounds = 7;

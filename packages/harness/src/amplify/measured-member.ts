@@ -258,7 +258,7 @@ export class MeasuredMember implements AsyncDisposable {
       bystander.perform([put('bystander', 1)]),
       bystander.openSessions(1),
     ]);
-    if (session !== undefined) await bystander.perform([{ type: 'sessionClose', session: session.id }]);
+    if (session !== undefined) await bystander.perform([{ type: 'sessionClose', session: session.id, loss: null }]);
     socket.destroy();
     return [written ? '' : 'write', session ? '' : 'open a session'].filter(Boolean).join(' or ') || null;
   }

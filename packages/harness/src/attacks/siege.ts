@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import { clusterHealth } from '@conclave/client/internal';
+import { listIncidents } from '@conclave/client/internal';
 import { adminSocketPath } from '@conclave/server';
 import { parseInteger } from '../faults/options.ts';
 import { Cgroup } from '../processes/cgroup.ts';
@@ -47,8 +47,8 @@ const beganMs = Date.now();
 const peakMib = await besiege();
 // A dead member fails the run when the cluster is disposed of, with its log.
 const elections = (await admin.status()).term - term;
-for (const { cause, leader, sinceMs } of (await clusterHealth(admin)).terms.filter((record) => record.term > term))
-  console.log(`Member ${leader} was elected after ${Math.round((sinceMs - beganMs) / 1_000)} s. Cause: ${cause}.`);
+for (const { detail, kind, member, sinceMs } of await listIncidents(admin, { since: new Date(beganMs) }))
+  console.log(`After ${Math.round((sinceMs - beganMs) / 1_000)} s: ${kind}, member ${member ?? '-'}: ${detail}.`);
 console.log(`${elections} elections. The bystander ${describeLock()}. A member used at most ${peakMib} MiB.`);
 process.exitCode = elections === 0 && !lock.signal.aborted ? 0 : 1;
 

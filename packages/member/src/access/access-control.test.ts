@@ -207,7 +207,7 @@ test('a member tries the keys of only a few issuers at once', async (t) => {
 
 test('the host can authorize its own routes', async (t) => {
   const cluster = await start(t);
-  const authorize = async (credentials: string | null): Promise<void> =>
+  const authorize = async (credentials: string | null): Promise<unknown> =>
     cluster.member().authorize({ credentials }, 'cluster read', 'GET /metrics');
   await authorize((await cluster.user('viewer')).token);
   await assert.rejects(authorize((await cluster.user()).token), { code: 'PERMISSION_DENIED' });

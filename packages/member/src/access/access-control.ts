@@ -2,6 +2,7 @@ import {
   type Grant,
   type Issuer,
   type Permission,
+  type Permissions,
   ProtocolError,
   type Requester,
   wireLimits,
@@ -147,7 +148,7 @@ export class AccessControl implements CallerServices {
   }
 
   /** See `Member.authorize`. */
-  async authorize(applicant: Applicant, permission: Permission, request: string): Promise<void> {
+  async authorize(applicant: Applicant, permission: Permission, request: string): Promise<Permissions> {
     const caller = new Caller(this, applicant.address);
     const refusal = await new Promise<ProtocolError | null>((resolve) =>
       this.authenticate(caller, applicant, request, resolve),
@@ -155,6 +156,7 @@ export class AccessControl implements CallerServices {
     if (refusal !== null) throw refusal;
     const missing = caller.check(missingPermission, permission, request);
     if (missing !== null) throw caller.deny(missing, request);
+    return caller.permissions;
   }
 }
 

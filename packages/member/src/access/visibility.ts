@@ -3,12 +3,15 @@ import {
   endOfPrefix,
   type LockName,
   type LockWaiter,
+  type LostHold,
   lockPermissions,
   type NamespaceDescription,
   type Permission,
   type Permissions,
+  type Query,
+  type Txn,
 } from '@conclave/protocol';
-import type { Response } from '@conclave/state-machine';
+import type { Response, RestrictedLostHoldList } from '@conclave/state-machine';
 
 export interface Viewer {
   readonly principal: string | null;
@@ -18,6 +21,11 @@ export interface Viewer {
 type Requester = Pick<LockWaiter, 'owner' | 'process'>;
 
 const reading: readonly Permission[] = ['keys read', 'locks read', 'semaphores read', 'elections read'];
+
+/** Makes a query skip what the viewer may not see, if removing that afterward would leave the page short. */
+export function restrictQuery(viewer: Viewer, query: Query | Txn): Query | Txn | RestrictedLostHoldList {
+  return query.type === 'lostHolds' ? { ...query, mayRead: (lock) => seesLock(viewer, lock) } : query;
+}
 
 /** Removes from a response what the viewer may not see. */
 export function visiblePart(viewer: Viewer, response: Response): Response {
@@ -31,9 +39,14 @@ export function visiblePart(viewer: Viewer, response: Response): Response {
     }));
     return { ...response, locks };
   }
+  if (response.type === 'lostHolds')
+    return { ...response, holds: response.holds.map((hold) => visibleLoss(viewer, hold)) };
   if (response.type !== 'lock') return response;
   const { lock } = response;
-  const holders = lock.holders.map((holder) => visibleRequester(viewer, lock.name, holder));
+  const holders = lock.holders.map((holder) => ({
+    ...visibleRequester(viewer, lock.name, holder),
+    waitsFor: holder.waitsFor.filter((name) => seesLock(viewer, name)),
+  }));
   const queue = lock.queue.map((waiter) => visibleRequester(viewer, lock.name, waiter));
   return { ...response, lock: { ...lock, holders, queue } };
 }
@@ -45,11 +58,35 @@ function visibleNamespace({ permissions }: Viewer, namespace: NamespaceDescripti
   return [seesUsage ? namespace : { ...namespace, usage: null }];
 }
 
+/** With `end`, the viewer must be allowed to read all names up to there, because a total reveals its parts. */
+export function seesLock({ permissions }: Viewer, { kind, name }: LockName, end: Uint8Array | null = null): boolean {
+  return permissions.covers(lockPermissions[kind].read, name, end);
+}
+
+export function visibleRequester<T extends Requester>(
+  viewer: Viewer,
+  lock: LockName,
+  requester: T,
+  end: Uint8Array | null = null,
+): T {
+  return seesProcess(viewer, lock, requester, end) ? requester : { ...requester, process: null };
+}
+
+function visibleLoss(viewer: Viewer, hold: LostHold): LostHold {
+  const seesAll = hold.locks.some((lock) => seesProcess(viewer, lock, hold, null));
+  return seesAll ? hold : { ...hold, process: null, by: null, reason: null };
+}
+
 /** Visitors may be allowed to see who leads, but host names are for those who operate the application. */
-function visibleRequester<T extends Requester>({ permissions, principal }: Viewer, lock: LockName, requester: T): T {
-  const seesProcess =
-    (principal !== null && requester.owner === principal) ||
+function seesProcess(
+  { permissions, principal }: Viewer,
+  lock: LockName,
+  { owner }: Requester,
+  end: Uint8Array | null,
+): boolean {
+  return (
+    (principal !== null && owner === principal) ||
     permissions.allows('sessions read') ||
-    permissions.covers(lockPermissions[lock.kind].revoke, lock.name, null);
-  return seesProcess ? requester : { ...requester, process: null };
+    permissions.covers(lockPermissions[lock.kind].revoke, lock.name, end)
+  );
 }

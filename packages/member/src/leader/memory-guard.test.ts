@@ -154,9 +154,9 @@ const manyDeletes: Operation = {
 };
 const waysOut: Readonly<Record<string, Flood>> = {
   cancels: async (client, session, sequence) =>
-    client.call({ type: 'lockCancel', sequence: sequence + 500 }, { session, sequence }),
+    client.call({ type: 'lockCancel', sequence: sequence + 500, loss: null }, { session, sequence }),
   'cancels without a number': async (client, session, sequence) =>
-    client.call({ type: 'lockCancel', sequence }, { session, sequence: unnumbered }),
+    client.call({ type: 'lockCancel', sequence, loss: null }, { session, sequence: unnumbered }),
   'releases at the end of the window': async (client, session, sequence) =>
     client.call(
       { type: 'lockRelease', sequence: 1, fence: 1, successor: null },
@@ -206,7 +206,7 @@ test('a full cluster serves reads, renewals, releases and the commands that make
   await holder.call(get('k'));
   const renewed = await holder.request((id) => ({ type: 'keepalive', id, leases: [session], holds: [] }));
   assert.equal(renewed.type, 'keepaliveResponse');
-  await holder.call({ type: 'lockCancel', sequence: 1 }, { session, sequence: unnumbered });
+  await holder.call({ type: 'lockCancel', sequence: 1, loss: null }, { session, sequence: unnumbered });
   await holder.call(remove('long/1', 'long/2'), { session, sequence: 2 });
   await connect('10.0.0.2').call(remove('long/', 'long0'));
   await until(async () => succeeds(write(holder, put('after', ''))));
@@ -338,7 +338,7 @@ test('the reserve gets back the results that expire, but not those that stay', a
   );
   let sequence = 4;
   const cancel = async (): Promise<unknown> =>
-    greedy.call({ type: 'lockCancel', sequence: ++sequence }, { session, sequence: unnumbered });
+    greedy.call({ type: 'lockCancel', sequence: ++sequence, loss: null }, { session, sequence: unnumbered });
   await assert.rejects(repeat(cancel), /NO_SPACE/);
   await assert.rejects(
     repeat(async () => operator.call(remove('a', 'b'))),

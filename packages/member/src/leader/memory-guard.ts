@@ -106,7 +106,7 @@ export class MemoryGuard {
     return isShort || hasRejected ? { type: 'retentionApply' } : null;
   }
 
-  /** Halves the largest extended history if all together are too large. An owner within an equal share loses nothing. */
+  /** Halves the largest extended history if their sum is too large. An owner within an equal share loses nothing. */
   #planTrim(): Operation | null {
     const histories = this.#context.machine.memoryCounts.sweeper.extendedHistories;
     // A lowered capacity means that something else fills the memory, so it must not cost anyone their rollbacks.

@@ -97,7 +97,7 @@ test('while no majority has space, only operations that grow the state are rejec
   assert.equal((await first.call({ type: 'leaseRevoke', lease })).type, 'leaseRevoke');
   const release: Operation = { type: 'lockRelease', sequence: 1, fence, successor: null };
   assert.equal((await first.call(release, { session, sequence: 3 })).type, 'lockRelease');
-  await first.call({ type: 'sessionClose', session });
+  await first.call({ type: 'sessionClose', session, loss: null });
   const joinSecretHash = new Uint8Array(32);
   const urls = { clientUrl: 'ws://m4:1', peerUrl: 'ws://p4:1' };
   const add: Operation = { type: 'memberAdd', name: null, ...urls, joinSecretHash, role: 'learner' };

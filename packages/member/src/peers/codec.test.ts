@@ -154,7 +154,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     }),
   }),
   fc.record({ type: fc.constant('reportRequest' as const) }),
-  fc.record({ type: fc.constant('stats' as const), update: bytes }),
+  fc.record({ type: fc.constant('stats' as const), update: bytes, servedAtMs: number, missed: fc.constant([]) }),
   fc.record({ type: fc.constant('inspect' as const), request: number }),
   fc.record({ type: fc.constant('inspectSnapshots' as const), request: number }),
   fc.record({ type: fc.constant('inspected' as const), request: number, result: bytes }),
@@ -313,7 +313,7 @@ test('the unknown fields of a packed message are dropped', () => {
 });
 
 test('the bytes of a packed message do not retain the frame', () => {
-  const sent = { type: 'stats', update: Uint8Array.of(1, 2, 3) } as const;
+  const sent = { type: 'stats', update: Uint8Array.of(1, 2, 3), servedAtMs: 0, missed: [] } as const;
   const frame = Buffer.from(inOneFrame([sent]));
   const received = decodePeerFrame(frame, from, to);
   frame.fill(0);

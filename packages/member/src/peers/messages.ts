@@ -1,5 +1,5 @@
 import { EntryKind, type Index, type MemberId, type Message as RaftMessage, type Term } from '@conclave/core';
-import { errorCodes, limits, maxEntryCommands } from '@conclave/protocol';
+import { errorCodes, limits, maxEntryCommands, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import {
   boolean,
@@ -144,8 +144,8 @@ export const packedMessages = {
   /** Accompanies each timeoutNow, so that the successor can record why it was elected. */
   transferCause: { cause: keyOf(transferCauses) },
 
-  /** An encoded `StatsUpdate`, broadcast once a second. */
-  stats: { update: bytes },
+  /** An encoded `StatsUpdate` and the sender's `Testimony`, broadcast once a second. */
+  stats: { update: bytes, servedAtMs: integer, missed: list(integer as Shape<MemberId>, wireLimits.maxMembers) },
   /** Requests the receiver's details, such as its clients and alarms. */
   inspect: { request },
   /** Requests the progress of the snapshots that the leader is sending. */

@@ -11,6 +11,11 @@ import { configuredCapacity, type StateCapacity } from './state-capacity.ts';
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
 
+interface LastReport {
+  readonly wallMs: number;
+  readonly isStopping: boolean;
+}
+
 /** Exchanges log progress, disk and memory state, load, release and digests with all peers, once a second. */
 export class MemberReports {
   /** This member's client connections. `Placement` keeps it up to date. */
@@ -23,6 +28,7 @@ export class MemberReports {
   readonly #capacity: StateCapacity;
   readonly #digests: DigestSamples;
   readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
+  readonly #lastHeard = new Map<MemberId, LastReport>();
   /** This member's commit index at its last two reports, the older one first. */
   #commits: readonly [number, number] = [0, 0];
   #isStopping = false;
@@ -43,6 +49,7 @@ export class MemberReports {
     capacity.onChange = () => this.#broadcast(this.local);
     peers.messenger.on('report', (peer, report) => {
       this.#received.set(peer, { report, atMs: context.clock.nowMs() });
+      this.#lastHeard.set(peer, { wallMs: context.clock.wallMs(), isStopping: report.isStopping });
       this.onReport?.();
     });
   }
@@ -74,6 +81,11 @@ export class MemberReports {
 
   forget(peer: MemberId): void {
     this.#received.delete(peer);
+  }
+
+  /** Describes the latest report of a peer, even one that has disconnected. `null` if it has never reported. */
+  lastHeard(peer: MemberId): LastReport | null {
+    return this.#lastHeard.get(peer) ?? null;
   }
 
   /** This member's own report. */

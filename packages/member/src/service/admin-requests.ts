@@ -2,17 +2,23 @@ import type { MemberId } from '@conclave/core';
 import {
   type BackupRead,
   type ClusterStatus,
+  decodeStatsQuery,
   encodeStatsResult,
   type IssuerCheck,
+  type LockActivityQuery,
+  lockStatsLimits,
   missingForMessage,
   ProtocolError,
+  type StatsQuery,
   type StatsRequest,
   type StatsResult,
   type StatusRequest,
+  type TopLocksQuery,
   type TransferLeadership,
   wireLimits,
 } from '@conclave/protocol';
 import type { AccessControl } from '../access/access-control.ts';
+import type { Viewer } from '../access/visibility.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import { asError, type Leadership, type MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
@@ -25,12 +31,19 @@ import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
 
+type LockStatsQuery = TopLocksQuery | LockActivityQuery;
+export type ClusterStatsQuery = Exclude<StatsQuery, LockStatsQuery>;
+
 /** The statistics that clients can read. */
 export interface StatsService {
   readonly status: ClusterStatus;
   readonly disk: { readonly stateBytes: number | null };
-  /** Evaluates an encoded `StatsQuery`. Rejects with `ProtocolError`. */
-  query(encoded: Uint8Array): Promise<StatsResult>;
+  readonly locks: {
+    top(viewer: Viewer, query: TopLocksQuery): StatsResult;
+    activity(viewer: Viewer, query: LockActivityQuery): StatsResult;
+  };
+  /** Rejects with `ProtocolError`. */
+  query(query: ClusterStatsQuery): Promise<StatsResult>;
   subscribe(client: ServiceClient): void;
   unsubscribe(client: ServiceClient): void;
 }
@@ -40,6 +53,10 @@ const shortReplyBytes = admissionLimits.requestOverheadBytes;
 
 /** About the encoded size of one sample, or of one client without its labels. */
 const statsRowBytes = 256;
+
+/** Upper bounds on one place of a ranking, with its lock and its prefix, and on the activity of one lock. */
+const rankBytes = Math.floor(wireLimits.maxStatsBytes / lockStatsLimits.maxRanked);
+const activityBytes = (lockStatsLimits.maxRequests + lockStatsLimits.maxHolders) * 1_024;
 
 /** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
@@ -93,6 +110,8 @@ export class AdminRequests {
   queryStats(request: Request, message: StatsRequest): Job {
     const { client } = request;
     const call = copyViews(message);
+    const query = decodeStatsQuery(call.query);
+    if (query.about === 'topLocks' || query.about === 'lockActivity') return this.#queryLocks(request, query);
     const admitReply = (stats: StatsResult): void => {
       const bytes = estimateStatsBytes(stats);
       if (bytes > admissionLimits.smallBytes && !client.requests.hasRoom(bytes))
@@ -107,10 +126,20 @@ export class AdminRequests {
       client.admit(this.#job(request, bytes, reply));
     };
     const execute = (): void => {
-      const querying = this.#stats().query(call.query);
+      const querying = this.#stats().query(query);
       querying.then(admitReply).catch((error: unknown) => request.fail(error));
     };
     return { request, execute, recheck: () => recheck(request, call) };
+  }
+
+  /** Evaluates the query only once there is room to reply, so that the caller's latest grants decide what it sees. */
+  #queryLocks(request: Request, query: LockStatsQuery): Job {
+    const { client, id } = request;
+    return this.#job(request, query.about === 'topLocks' ? query.limit * rankBytes : activityBytes, () => {
+      const { locks } = this.#stats();
+      const stats = query.about === 'topLocks' ? locks.top(client.caller, query) : locks.activity(client.caller, query);
+      return { type: 'statsResponse', id, result: encodeStatsResult(stats) };
+    });
   }
 
   readBackup(request: Request, call: BackupRead): Job {
@@ -176,6 +205,7 @@ export class AdminRequests {
 }
 
 function estimateStatsBytes(stats: StatsResult): number {
+  if (stats.about === 'incidents') return shortReplyBytes + stats.incidents.length * 2 * statsRowBytes;
   if (stats.about === 'samples') return shortReplyBytes + stats.samples.length * statsRowBytes;
   const clients = stats.about === 'member' ? stats.details.clients : [];
   return shortReplyBytes + clients.reduce((sum, { labels }) => sum + statsRowBytes + labels.length, 0);

@@ -14,7 +14,6 @@ import type { LeaderRole } from '../leader/leader.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Repairs } from '../repair/repairs.ts';
 import type { Replication } from '../replication/replication.ts';
-import type { TermHistory } from './term-history.ts';
 
 /** Election timeouts without a leader before the alarm. It allows for a few failed elections. */
 const leaderlessElections = 5;
@@ -35,6 +34,8 @@ const repairAlarmLifeMs = 86_400_000;
 const settlingMs = 5_000;
 /** A member is down if it has not responded to the leader for this long, and for an election timeout. */
 const minSilenceMs = 3_000;
+/** Checks that are this far apart mean that the process was paused. */
+const pauseMs = 2_000;
 /** Leadership counts as unstable after this many failures of a leader within the window. Transfers do not count. */
 const unstableElections = 4;
 const electionWindowMs = 900_000;
@@ -49,7 +50,6 @@ interface AlarmSources {
   readonly leaderRole: LeaderRole;
   readonly memory: MemoryController;
   readonly repairs: Repairs;
-  readonly terms: TermHistory;
 }
 
 /** Raises, clears and logs the alarms for operators. Only the leader reports on other members and on elections. */
@@ -61,6 +61,8 @@ export class AlarmMonitor {
   readonly #startedMs: number;
   #leaderlessSinceMs: number | null = null;
   #leaderSinceMs: number | null = null;
+  #checkedMs = Number.POSITIVE_INFINITY;
+  #resumedMs = Number.NEGATIVE_INFINITY;
   readonly #skews = new Map<number, { skewMs: number; reports: number }>();
   #slowSyncDetail: string | null = null;
   /** The member's total rejections at the previous sample. */
@@ -151,10 +153,15 @@ export class AlarmMonitor {
     const isLeader = this.#sources.leaderRole.current !== null;
     this.#leaderSinceMs = isLeader ? (this.#leaderSinceMs ?? nowMs) : null;
     const isSettled = this.#leaderSinceMs !== null && nowMs - this.#leaderSinceMs >= settlingMs;
+    if (nowMs - this.#checkedMs >= pauseMs) this.#resumedMs = nowMs;
+    this.#checkedMs = nowMs;
+    // After a pause of this process, every peer looks silent until its messages have been read.
+    const hasListened = nowMs - this.#resumedMs >= minSilenceMs;
     for (const member of members) {
       const damage = this.#describeDamage(member);
       const isDown = isSettled && damage === null && !this.#isReachable(member);
-      this.#set('memberDown', member, isDown ? this.#withDialFailures('the leader cannot reach it', [member]) : null);
+      if (hasListened || !isDown)
+        this.#set('memberDown', member, isDown ? this.#withDialFailures('the leader cannot reach it', [member]) : null);
       this.#set('diverged', member, isLeader ? this.#describeDivergence(member) : null);
       this.#set('dataLost', member, damage);
       this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
@@ -210,12 +217,8 @@ export class AlarmMonitor {
 
   #describeElections(): string | null {
     const fromMs = this.#context.clock.wallMs() - electionWindowMs;
-    const causes = this.#sources.terms.all
-      .filter(({ cause, sinceMs }) => sinceMs > fromMs && (cause === 'disconnected' || cause === 'silent'))
-      .map(({ cause }) => cause);
-    return causes.length < unstableElections
-      ? null
-      : `${causes.length} leaders lost in 15 minutes: ${causes.join(', ')}`;
+    const lost = this.#context.machine.incidents.filter(({ kind, sinceMs }) => kind === 'failover' && sinceMs > fromMs);
+    return lost.length < unstableElections ? null : `${lost.length} leaders lost in 15 minutes`;
   }
 
   #describeDivergence(member: MemberId): string | null {

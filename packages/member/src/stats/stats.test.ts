@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Histogram, HistogramWindow, Meters } from '../meters.ts';
+import { LeaderChanges } from './leader-changes.ts';
 import { Sampler } from './sampler.ts';
-import { TermHistory } from './term-history.ts';
 
 const within = (value: number | null, expected: number, share = 1 / 16): boolean =>
   value !== null && Math.abs(value - expected) <= expected * share;
@@ -64,44 +64,22 @@ test('a coarse sample aggregates the fine samples of its period', () => {
   assert.equal(within(sample?.writes.p50Us ?? null, 11_000), true);
 });
 
-test('the winner of an election records its cause, and the other members learn it', () => {
-  const [elected, other, late] = [new TermHistory(), new TermHistory(), new TermHistory()];
-  const at = (history: TermHistory): string[] =>
-    history.all.map(({ cause, leader, term }) => `${term} ${leader} ${cause}`);
-  elected.leaderChanged(2, 1, true, 10);
-  other.leaderChanged(2, 1, false, 12);
-  elected.leaderChanged(3, 2, false, 20);
-  elected.disconnected(3);
-  elected.leaderChanged(2, 4, true, 30);
-  elected.leaderChanged(3, 5, false, 40);
-  elected.disconnected(3);
-  elected.connected(3);
-  elected.leaderChanged(2, 6, true, 50);
-  elected.leaderChanged(3, 7, false, 60);
-  elected.transferOffered('shutdown', 65);
-  elected.disconnected(3);
-  elected.leaderChanged(2, 8, true, 70);
-  assert.deepEqual(at(elected), [
-    '1 2 started',
-    '2 3 unknown',
-    '4 2 disconnected',
-    '5 3 unknown',
-    '6 2 silent',
-    '7 3 unknown',
-    '8 2 shutdown',
-  ]);
-  assert.deepEqual(at(other), ['1 2 unknown']);
-  other.learn(elected.latest);
-  late.learn(other.latest);
-  assert.deepEqual([at(other), at(late)], [at(elected), at(elected)]);
-  assert.equal(other.all[0]?.sinceMs, 10, "the leader's record replaces the local one");
-});
-
-test('a transfer that failed does not hide a later crash of the leader', () => {
-  const history = new TermHistory();
-  history.leaderChanged(1, 1, false, 0);
-  history.transferOffered('requested', 1_000);
-  history.disconnected(1);
-  history.leaderChanged(2, 2, true, 60_000);
-  assert.equal(history.all.at(-1)?.cause, 'disconnected');
+test('the winner of an election knows its cause, which a failed transfer does not hide', () => {
+  const changes = new LeaderChanges();
+  const win = (wallMs: number): string => {
+    changes.elected(2, wallMs);
+    const { cause } = changes.latest;
+    changes.elected(3, wallMs);
+    return cause;
+  };
+  assert.equal(win(10), 'started');
+  changes.disconnected(3);
+  changes.connected(3);
+  assert.equal(win(20), 'silent');
+  changes.transferOffered('shutdown', 25);
+  changes.disconnected(3);
+  assert.equal(win(30), 'shutdown');
+  changes.transferOffered('requested', 1_000);
+  changes.disconnected(3);
+  assert.equal(win(60_000), 'disconnected');
 });

@@ -2,7 +2,6 @@ import type { MemberId } from '@conclave/core';
 import {
   type Alarm,
   type ClusterStatus,
-  decodeStatsQuery,
   decodeStatsUpdate,
   encodeStatsUpdate,
   type MemberSample,
@@ -27,14 +26,16 @@ import type { Repairs } from '../repair/repairs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import { configuredCapacity, putShare } from '../replication/state-capacity.ts';
-import type { StatsService } from '../service/admin-requests.ts';
+import type { ClusterStatsQuery, StatsService } from '../service/admin-requests.ts';
 import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';
 import { AlarmMonitor } from './alarm-monitor.ts';
 import { describeCluster } from './cluster-status.ts';
+import { IncidentRecorder } from './incident-recorder.ts';
 import { Inspections } from './inspections.ts';
+import { LeaderChanges } from './leader-changes.ts';
+import { LockStats } from './locks/lock-stats.ts';
 import { type Gauges, Sampler } from './sampler.ts';
-import { TermHistory } from './term-history.ts';
 
 /** The components that statistics are collected from. */
 interface StatsSources {
@@ -64,8 +65,10 @@ const noSamples: ReadonlySamples = { minutes: [], hours: [], day: [] };
  * show the history of all others, including those that are down.
  */
 export class Stats implements Component, StatsService {
-  readonly terms: TermHistory = new TermHistory();
+  readonly leaderChanges: LeaderChanges = new LeaderChanges();
   readonly alarmMonitor: AlarmMonitor;
+  readonly incidents: IncidentRecorder;
+  readonly locks: LockStats;
   readonly #inspections: Inspections;
   readonly #context: MemberContext;
   readonly #sources: StatsSources;
@@ -85,14 +88,24 @@ export class Stats implements Component, StatsService {
   constructor(context: MemberContext, sources: StatsSources) {
     this.#context = context;
     this.#sources = sources;
-    this.alarmMonitor = new AlarmMonitor(context, { ...sources, terms: this.terms });
+    this.locks = new LockStats(context);
+    this.alarmMonitor = new AlarmMonitor(context, sources);
+    this.incidents = new IncidentRecorder(context, {
+      leaderRole: sources.leaderRole,
+      reports: sources.replication.reports,
+      proposer: sources.service.writes,
+      leaderChanges: this.leaderChanges,
+    });
     this.#inspections = new Inspections(context, sources, this.alarmMonitor);
     this.#sender = sources.admission.scheduler.background(() => this.#sendNext());
     const nowMs = context.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, context.meters, nowMs)]));
-    sources.peers.messenger.on('stats', (from, { update }) => this.#handleUpdate(from, update));
+    sources.peers.messenger.on('stats', (from, message) => {
+      this.incidents.outages.hear(from, message);
+      this.#handleUpdate(from, message.update);
+    });
     sources.peers.messenger.on('transferCause', (_, { cause }) =>
-      this.terms.transferOffered(cause, context.clock.wallMs()),
+      this.leaderChanges.transferOffered(cause, context.clock.wallMs()),
     );
   }
 
@@ -116,11 +129,11 @@ export class Stats implements Component, StatsService {
     this.#timer?.();
   }
 
-  leadershipChanged({ leaderId: leader, local, term }: Leadership): void {
+  leadershipChanged({ leaderId: leader, term }: Leadership): void {
     if (leader === this.#leaderId) return;
     this.#leaderId = leader;
     const { clock, log, raft } = this.#context;
-    this.terms.leaderChanged(leader, term, local !== null, clock.wallMs());
+    if (leader !== null) this.leaderChanges.elected(leader, clock.wallMs());
     log.info(
       { term, role: raft.status().role, leader },
       leader === null ? 'there is no leader' : `member ${leader} is the leader`,
@@ -185,9 +198,11 @@ export class Stats implements Component, StatsService {
     for (const sample of fresh.hours) this.alarmMonitor.observeSample(sample);
     this.alarmMonitor.check(memberIds);
     this.#record(id, fresh, this.alarmMonitor.alarms);
+    this.incidents.check(memberIds, this.alarms);
+    const { testimony } = this.incidents.outages;
     const memberStats = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
-    const update = encodeStatsUpdate({ members: [memberStats], terms: this.terms.latest });
-    for (const peer of memberIds) if (peer !== id) messenger.send(peer, { type: 'stats', update });
+    const update = encodeStatsUpdate({ members: [memberStats] });
+    for (const peer of memberIds) if (peer !== id) messenger.send(peer, { type: 'stats', update, ...testimony });
     for (const member of this.#samples.keys()) if (!memberIds.includes(member as MemberId)) this.#forget(member);
     this.#publish();
   }
@@ -210,7 +225,6 @@ export class Stats implements Component, StatsService {
       if (!(error instanceof ProtocolError)) throw error;
       return this.#context.log.warn({ peer: from, reason: error.message }, "cannot read a peer's alarms and samples");
     }
-    this.terms.learn(update.terms);
     const memberStats = update.members.find(({ member }) => member === from);
     if (memberStats === undefined) return;
     for (const { atMs } of memberStats.minutes)
@@ -232,8 +246,7 @@ export class Stats implements Component, StatsService {
     for (const table of [this.#samples, this.#unpublished, this.#alarms]) table.delete(member);
   }
 
-  async query(bytes: Uint8Array): Promise<StatsResult> {
-    const query = decodeStatsQuery(bytes);
+  async query(query: ClusterStatsQuery): Promise<StatsResult> {
     switch (query.about) {
       case 'samples': {
         const { member, span } = query;
@@ -242,7 +255,9 @@ export class Stats implements Component, StatsService {
       case 'member':
         return { about: 'member', details: await this.#inspections.inspect(query.member as MemberId | null) };
       case 'health':
-        return { about: 'health', health: { alarms: this.alarms, terms: this.terms.all } };
+        return { about: 'health', health: { alarms: this.alarms } };
+      case 'incidents':
+        return { about: 'incidents', incidents: this.incidents.list(query.sinceMs) };
       case 'snapshots':
         return { about: 'snapshots', deliveries: await this.#inspections.snapshots() };
     }
@@ -259,7 +274,7 @@ export class Stats implements Component, StatsService {
       const last = { minutes: samples.minutes.slice(-1), hours: samples.hours.slice(-1), day: samples.day.slice(-1) };
       return { member, ...last, alarms: this.#alarmsOf(member) };
     });
-    subscriber.notify({ type: 'statsUpdate', update: encodeStatsUpdate({ members, terms: this.terms.all }) });
+    subscriber.notify({ type: 'statsUpdate', update: encodeStatsUpdate({ members }) });
   }
 
   #publish(): void {
@@ -267,7 +282,7 @@ export class Stats implements Component, StatsService {
       const members = [...this.#samples.keys()].map((member) => {
         return { member, ...(this.#unpublished.get(member) ?? noSamples), alarms: this.#alarmsOf(member) };
       });
-      const update = encodeStatsUpdate({ members, terms: this.terms.all });
+      const update = encodeStatsUpdate({ members });
       this.#outgoing = { update, to: [...this.#subscribers] };
       this.#sender.wake();
     }

@@ -16,6 +16,8 @@ const operations: Partial<Record<Operation['type'], string>> = {
   memberSeed: 'list members',
   memberEnroll: 'enroll member',
   retentionApply: 'housekeeping',
+  lossExplain: 'explain lost lock',
+  incidentSet: 'housekeeping',
   historyTrim: 'housekeeping',
 };
 

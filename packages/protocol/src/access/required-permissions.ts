@@ -8,6 +8,7 @@ import type { LockKind, LockName } from '../operations/locks.ts';
 import type { ClientOperation } from '../operations/operation.ts';
 import type { Grant, Permission } from '../operations/rules.ts';
 import type { Compare, TxnOperation } from '../operations/txn.ts';
+import { decodeStatsQuery } from '../stats-codec.ts';
 import { anyChange, type Permissions } from './permissions.ts';
 
 /** The sender of a request. */
@@ -73,6 +74,10 @@ const operations: Table<ClientOperation> = {
       ? all(sender, lockPermissions[kind].read)
       : scoped(sender, lockPermissions[kind].read, prefix, endOfPrefix(prefix)),
   lockRequest: inspectSession,
+  // The member leaves out the locks that the sender may not read.
+  lostHolds: nothing,
+  // The state machine compares the owner in each record with the principal.
+  lossExplain: nothing,
 
   members: clusterRead,
   compact: clusterOperate,
@@ -116,7 +121,11 @@ const messages: Table<ClientMessage> = {
   progressRequest: nothing,
 
   statusRequest: clusterRead,
-  statsRequest: clusterRead,
+  statsRequest: (sender, { query }) => {
+    const { about } = decodeStatsQuery(query);
+    // The member leaves out the locks that the sender may not read.
+    return about === 'topLocks' || about === 'lockActivity' ? null : all(sender, 'cluster read');
+  },
   statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
   transferLeadership: clusterOperate,
   backupRead: (sender) => all(sender, 'backups read'),

@@ -113,7 +113,10 @@ export const StatsUpdateMessage = variant('statsUpdate', 91, { update: encodedSt
 
 /** Carries an encoded `StatsQuery`. */
 export interface StatsRequest extends Infer<typeof StatsRequest> {}
-export const StatsRequest = variant('statsRequest', 21, { id: requestId, query: bytes(1, wireLimits.maxNameBytes) });
+export const StatsRequest = variant('statsRequest', 21, {
+  id: requestId,
+  query: bytes(1, wireLimits.maxStatsQueryBytes),
+});
 
 /** Carries an encoded `StatsResult`. */
 export interface StatsResponse extends Infer<typeof StatsResponse> {}

@@ -6,6 +6,7 @@ import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { bytes, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { metadata } from '../session-metadata.ts';
+import { Incident } from '../stats.ts';
 import { MemberUrl } from './addresses.ts';
 import { DesiredRole, memberKey, memberName } from './cluster.ts';
 import { LeaseRemaining } from './leases.ts';
@@ -109,3 +110,7 @@ export const MemberRepair = variant('memberRepair', 61, {
 /** Internal. Closes the repair once its successor has caught up. */
 export interface MemberRepairClose extends Infer<typeof MemberRepairClose> {}
 export const MemberRepairClose = variant('memberRepairClose', 62, { successor: memberId });
+
+/** Internal. Records an incident, or replaces the one with the same kind, member and start. */
+export interface IncidentSet extends Infer<typeof IncidentSet> {}
+export const IncidentSet = variant('incidentSet', 52, { incident: Incident });

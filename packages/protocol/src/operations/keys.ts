@@ -197,7 +197,8 @@ export function electionsIn({ end, key }: KeyRange): KeyRange | null {
 export function endOfPrefix(prefix: Uint8Array): Uint8Array {
   let length = prefix.length;
   while (length > 0 && prefix[length - 1] === 0xff) length--;
-  const end = prefix.slice(0, length);
+  // The `slice` of a Buffer would not be a copy.
+  const end = new Uint8Array(prefix.subarray(0, length));
   if (length > 0) end[length - 1] = (end[length - 1] as number) + 1;
   return end;
 }

@@ -1,6 +1,6 @@
 // Leases and sessions. A session is a lease that also has a secret, metadata, locks and a response cache.
 
-import { author, count, LeaseId, leaseTtlMs, pageLimit, Revision, ttlMs } from '../fields.ts';
+import { author, count, explanation, LeaseId, leaseTtlMs, pageLimit, Revision, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, integer } from '../schema/primitives.ts';
@@ -27,7 +27,11 @@ export const LeaseRevoke = variant('leaseRevoke', 5, { lease: LeaseId });
  * session, this acts like `leaseRevoke`.
  */
 export interface SessionClose extends Infer<typeof SessionClose> {}
-export const SessionClose = variant('sessionClose', 6, { session: LeaseId });
+export const SessionClose = variant('sessionClose', 6, {
+  session: LeaseId,
+  /** Set if the session has passed the client's own deadline. Its holds are then recorded as lost. */
+  loss: nullable(explanation),
+});
 
 /** Result of both `leaseRevoke` and `sessionClose`. */
 export interface LeaseRevokeResult extends Infer<typeof LeaseRevokeResult> {}

@@ -4,6 +4,7 @@ import {
   author,
   count,
   delayMs,
+  explanation,
   Fence,
   LeaseId,
   pageLimit,
@@ -122,7 +123,11 @@ export const LockReleaseResult = variant('lockRelease', 8, {
 
 /** Cancels this session's `lockAcquire` with the given sequence. Releases the hold if it was already granted. */
 export interface LockCancel extends Infer<typeof LockCancel> {}
-export const LockCancel = variant('lockCancel', 9, { sequence });
+export const LockCancel = variant('lockCancel', 9, {
+  sequence,
+  /** Set if the hold has passed the client's own deadline. It is then recorded as lost. */
+  loss: nullable(explanation),
+});
 
 export interface LockCancelResult extends Infer<typeof LockCancelResult> {}
 export const LockCancelResult = variant('lockCancel', 9, {
@@ -244,21 +249,16 @@ export const LockHolder = struct({
   owner: author,
   /** As in `LockWaiter`, and `null` during a lock delay. */
   process,
+  /**
+   * Locks and semaphores that the session is queued for and that the sender may read, apart from those of jobs. Only
+   * the first 16 holders in a `LockDescription` have any.
+   */
+  waitsFor: list(LockName, limits.maxAwaitedLocks),
 });
 
 /** Why a hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
 export type HoldEnd = Infer<typeof HoldEnd>;
 export const HoldEnd = choice({ released: 0, revoked: 1, expired: 2, closed: 3, sessionRevoked: 4 });
-
-export interface PastHold extends Infer<typeof PastHold> {}
-export const PastHold = struct({
-  session: LeaseId,
-  sequence,
-  fence: Fence,
-  sinceWallMs: wallTimeMs,
-  endedWallMs: wallTimeMs,
-  end: HoldEnd,
-});
 
 export interface LockDescription extends Infer<typeof LockDescription> {}
 export const LockDescription = struct({
@@ -272,8 +272,6 @@ export const LockDescription = struct({
   waiting: count,
   /** The first waiters, in grant order. */
   queue: list(LockWaiter, limits.maxListEntries),
-  /** Recently ended holds, newest first. */
-  past: list(PastHold, limits.maxPastHolds),
 });
 
 export interface LockQuery extends Infer<typeof LockQuery> {}

@@ -9,6 +9,7 @@ import * as internal from './internal.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
+import * as lostHolds from './lost-holds.ts';
 import * as namespaces from './namespaces.ts';
 import * as quotas from './quotas.ts';
 import { RulesSet } from './rule-changes.ts';
@@ -30,6 +31,7 @@ const applicationMutations = [
   locks.LockConvert,
   locks.LockRevoke,
   locks.Proclaim,
+  lostHolds.LossExplain,
 ];
 
 /** Only `@conclave/client/admin` sends these. */
@@ -55,6 +57,7 @@ const queries = [
   locks.LockQuery,
   locks.LockList,
   locks.LockRequestQuery,
+  lostHolds.LostHoldList,
   history.HistoryQuery,
   cluster.MemberList,
   rules.RulesQuery,
@@ -75,6 +78,7 @@ const internalMutations = [
   internal.MemberEnroll,
   internal.MemberRepair,
   internal.MemberRepairClose,
+  internal.IncidentSet,
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */
@@ -99,6 +103,8 @@ const results = [
   locks.LockQueryResult,
   locks.LockListResult,
   locks.LockRequestResult,
+  lostHolds.LossExplainResult,
+  lostHolds.LostHoldListResult,
   history.CompactResult,
   history.RetentionSetResult,
   history.RetentionApplyResult,

@@ -116,7 +116,9 @@ const release = route({
     const session = await join(http, headers);
     checkSameLock(session, query.sequence, toLockName(name));
     const sender = sentBy(session.id, unnumbered, query.sequence);
-    return http.mutate({ type: 'lockCancel', sequence: query.sequence }, sender, ({ was }) => respond(200, { was }));
+    return http.mutate({ type: 'lockCancel', sequence: query.sequence, loss: null }, sender, ({ was }) =>
+      respond(200, { was }),
+    );
   },
 });
 

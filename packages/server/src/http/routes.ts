@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Member } from '@conclave/member';
-import { type ClusterStatus, ProtocolError } from '@conclave/protocol';
+import { type ClusterStatus, type Permissions, ProtocolError } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import { fenceKeys } from '../fence-signer.ts';
@@ -102,14 +102,14 @@ async function route(
   if (path === '/v1/fence-keys') return sendFenceKeys(member, response);
   if (path === '/v1/sign-in') return sendSignIn(member, response);
   if (file !== undefined) return sendFile(request, response, file);
-  await requireClusterRead(member, request, path);
-  if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render());
+  const permissions = await requireClusterRead(member, request, path);
+  if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render(permissions));
   send(response, 200, 'text/html; charset=utf-8', renderStatusPage(member.status, member.removed));
 }
 
-async function requireClusterRead(member: Member, request: IncomingMessage, path: string): Promise<void> {
+async function requireClusterRead(member: Member, request: IncomingMessage, path: string): Promise<Permissions> {
   const applicant = { credentials: bearerCredentials(request), address: request.socket.remoteAddress };
-  await member.authorize(applicant, 'cluster read', `GET ${path}`);
+  return member.authorize(applicant, 'cluster read', `GET ${path}`);
 }
 
 /** Reports one line per check. A member is ready if it knows a leader and can serve from its state. */

@@ -116,7 +116,9 @@ const close = route({
   responses: { 200: z.object({}).describe('The session has ended.') },
   async handle({ headers, http, respond }) {
     const { id } = await join(http, headers);
-    return http.mutate({ type: 'sessionClose', session: id }, sentBy(id, unnumbered, 1), () => respond(200, {}));
+    return http.mutate({ type: 'sessionClose', session: id, loss: null }, sentBy(id, unnumbered, 1), () =>
+      respond(200, {}),
+    );
   },
 });
 

@@ -1,5 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { JobCensus, type JobCounts } from '@conclave/config-server';
 import type { Histogram, Member } from '@conclave/member';
+import { endOfPrefix, type Permissions } from '@conclave/protocol';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
 import { version } from './host-process.ts';
@@ -8,18 +10,26 @@ import { standardError } from './line-writer.ts';
 interface Sample {
   readonly labels: Readonly<Record<string, string | number>>;
   readonly value: number;
+  /** The part of a histogram, such as `_sum`. */
+  readonly suffix?: string;
 }
 
 /** A single value, labeled values, or a histogram of durations. `null` omits the sample. */
 type Value = number | null | readonly Sample[] | Histogram;
 
+type JobsByNamespace = ReadonlyMap<string, JobCounts>;
+
 interface Definition {
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly help: string;
-  readonly read: (member: Member) => Value;
+  readonly read: (member: Member, jobs: JobsByNamespace) => Value;
 }
 
 const flag = (value: boolean): number => (value ? 1 : 0);
+
+function readJobs(count: keyof JobCounts): Definition['read'] {
+  return (_, jobs) => [...jobs].map(([namespace, counts]) => ({ labels: { namespace }, value: counts[count] }));
+}
 
 /**
  * The metrics served at `/metrics`, in addition to the standard Node.js ones.
@@ -53,7 +63,7 @@ const metrics: Readonly<Record<string, Definition>> = {
   conclave_leader_changes_total: {
     type: 'counter',
     help: 'Leader changes seen by this member.',
-    read: ({ stats }) => stats.terms.changes,
+    read: ({ stats }) => stats.leaderChanges.count,
   },
   conclave_raft_term: { type: 'gauge', help: 'Current Raft term.', read: ({ raft: { term } }) => term },
   conclave_raft_last_index: {
@@ -206,6 +216,26 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Current holds on locks, semaphores and elections.',
     read: ({ stats }) => stats.contents.holds,
   },
+  conclave_lock_wait_seconds: {
+    type: 'histogram',
+    help: 'Time until a lock request was granted or ended, by namespace. Excludes elections and jobs.',
+    read: (member) => lockDurations(member, 'waits'),
+  },
+  conclave_lock_hold_seconds: {
+    type: 'histogram',
+    help: 'Duration of ended holds, by namespace. Excludes elections and jobs.',
+    read: (member) => lockDurations(member, 'holds'),
+  },
+  conclave_lock_timeouts_total: {
+    type: 'counter',
+    help: 'Lock requests that gave up waiting, by namespace. Excludes elections and jobs.',
+    read: (member) => lockCounts(member, 'timeouts'),
+  },
+  conclave_lock_losses_total: {
+    type: 'counter',
+    help: 'Holds that expired or were revoked, by namespace.',
+    read: (member) => lockCounts(member, 'losses'),
+  },
   conclave_members: {
     type: 'gauge',
     help: 'Cluster members by membership state: voter, learner, joining or leaving.',
@@ -244,6 +274,21 @@ const metrics: Readonly<Record<string, Definition>> = {
     type: 'counter',
     help: 'Log lines lost because standard error failed or was not read.',
     read: () => standardError.droppedLines,
+  },
+  conclave_jobs_failed: {
+    type: 'gauge',
+    help: 'Jobs whose last run failed or whose record is invalid, by namespace.',
+    read: readJobs('failed'),
+  },
+  conclave_jobs_overdue: {
+    type: 'gauge',
+    help: 'Jobs that are late, hung, skipped, paused or without an instance, by namespace.',
+    read: readJobs('overdue'),
+  },
+  conclave_jobs_unchecked: {
+    type: 'gauge',
+    help: 'Jobs that are too many or too large for the member to check, by namespace.',
+    read: readJobs('unchecked'),
   },
   conclave_releases: {
     type: 'gauge',
@@ -287,6 +332,9 @@ const metrics: Readonly<Record<string, Definition>> = {
 /** Histogram buckets, from a fast fdatasync to a slow election. */
 const bucketSeconds: readonly number[] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
+/** Fewer buckets for locks, because each namespace has its own. */
+const lockBucketSeconds: readonly number[] = [0.001, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 15, 60, 300];
+
 /** prom-client gauges that are named like counters, which fails `promtool check metrics`. */
 const misnamed = ['nodejs_active_handles_total', 'nodejs_active_requests_total', 'nodejs_active_resources_total'];
 
@@ -294,18 +342,21 @@ const misnamed = ['nodejs_active_handles_total', 'nodejs_active_requests_total',
 export class MetricsPage {
   readonly contentType: string;
   readonly #registry: Registry;
+  readonly #census: JobCensus;
+  #jobs: JobsByNamespace = new Map();
   #renderedMs = Number.NEGATIVE_INFINITY;
   #next: Promise<Buffer> | null = null;
 
   constructor(member: Member) {
-    this.#registry = createRegistry(member);
+    this.#registry = createRegistry(member, () => this.#jobs);
+    this.#census = new JobCensus(member);
     this.contentType = this.#registry.contentType;
   }
 
-  /** Resolves to a page that is no older than this call. */
-  async render(): Promise<Buffer> {
+  /** Resolves to a page that is no older than this call, apart from the counts of jobs. */
+  async render(permissions: Permissions): Promise<Buffer> {
     this.#next ??= this.#render();
-    return this.#next;
+    return visiblePart(await this.#next, permissions);
   }
 
   async #render(): Promise<Buffer> {
@@ -313,16 +364,27 @@ export class MetricsPage {
     // Later requests need fresh values, so they wait for the next rendering.
     this.#next = null;
     this.#renderedMs = performance.now();
+    this.#jobs = await this.#census.count();
     return Buffer.from(await this.#registry.metrics());
   }
 }
 
-function createRegistry(member: Member): Registry {
+/** Leaves out the series of the namespaces whose locks the scraper may not read. */
+function visiblePart(page: Buffer, permissions: Permissions): Buffer {
+  if (permissions.allows('locks read')) return page;
+  const text = page.toString().replaceAll(/^\w+\{namespace="([^"]*)".*\n/gm, (line, namespace: string) => {
+    const key = Buffer.from(namespace);
+    return permissions.covers('locks read', key, endOfPrefix(key)) ? line : '';
+  });
+  return Buffer.from(text);
+}
+
+function createRegistry(member: Member, jobs: () => JobsByNamespace): Registry {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: bounds.loopSampleMs });
   for (const name of misnamed) registry.removeSingleMetric(name);
   for (const [name, { help, read, type }] of Object.entries(metrics)) {
-    const get = async (): Promise<object> => ({ name, help, type, values: toSamples(name, read(member)) });
+    const get = async (): Promise<object> => ({ name, help, type, values: toSamples(name, read(member, jobs())) });
     // Values are read from the member at scrape time. The registry needs only these four properties.
     registry.registerMetric({ name, help, type, get } as object as Metric);
   }
@@ -332,12 +394,28 @@ function createRegistry(member: Member): Registry {
 function toSamples(name: string, value: Value): readonly (Sample & { readonly metricName?: string })[] {
   if (value === null) return [];
   if (typeof value === 'number') return [{ labels: {}, value }];
-  if (!('sumMs' in value)) return value;
-  const { count, sumMs } = value;
+  const samples = 'sumMs' in value ? histogramSamples(value, bucketSeconds) : value;
+  return samples.map(({ suffix = '', ...sample }) => ({ ...sample, metricName: name + suffix }));
+}
+
+/** Includes zeros, because `increase()` misses the first value of a new series. */
+function lockCounts({ stats }: Member, name: 'timeouts' | 'losses'): Sample[] {
+  return [...stats.locks.meters()].map(([namespace, meters]) => ({ labels: { namespace }, value: meters[name] }));
+}
+
+/** Leaves out the namespaces that use no locks. */
+function lockDurations({ stats }: Member, name: 'waits' | 'holds'): Sample[] {
+  return [...stats.locks.meters()]
+    .filter(([namespace, { holds, waits }]) => namespace === '' || waits.count + holds.count > 0)
+    .flatMap(([namespace, meters]) => histogramSamples(meters[name], lockBucketSeconds, { namespace }));
+}
+
+function histogramSamples(histogram: Histogram, buckets: readonly number[], labels: Sample['labels'] = {}): Sample[] {
+  const { count, sumMs } = histogram;
   return [
-    ...bucketSeconds.map((le) => ({ labels: { le }, value: value.atMost(le * 1_000), metricName: `${name}_bucket` })),
-    { labels: { le: '+Inf' }, value: count, metricName: `${name}_bucket` },
-    { labels: {}, value: sumMs / 1_000, metricName: `${name}_sum` },
-    { labels: {}, value: count, metricName: `${name}_count` },
+    ...buckets.map((le) => ({ labels: { ...labels, le }, value: histogram.atMost(le * 1_000), suffix: '_bucket' })),
+    { labels: { ...labels, le: '+Inf' }, value: count, suffix: '_bucket' },
+    { labels, value: sumMs / 1_000, suffix: '_sum' },
+    { labels, value: count, suffix: '_count' },
   ];
 }

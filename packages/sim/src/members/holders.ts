@@ -265,7 +265,7 @@ export class Holders {
       const operation =
         releases || current.signal.aborted
           ? ({ type: 'lockRelease', sequence, fence: held.fence, successor: null } as const)
-          : ({ type: 'lockCancel', sequence } as const);
+          : ({ type: 'lockCancel', sequence, loss: null } as const);
       await perform(sdk, operation, operation.type === 'lockCancel' ? { ...options, signal: current.signal } : options);
       return { revision: null, wrote: false, items: null };
     });

@@ -262,7 +262,7 @@ export class RogueClient {
     const sent = this.#createMutation(this.#randomOperation());
     // Let a cancel overtake its acquire, as can happen across two connections.
     if ('claims' in sent.operation && random.chance(0.2))
-      this.#sendMutation(newest, this.#createMutation({ type: 'lockCancel', sequence: sent.sequence }));
+      this.#sendMutation(newest, this.#createMutation({ type: 'lockCancel', sequence: sent.sequence, loss: null }));
     this.#sendMutation(connection, sent);
     // Send the same request on two connections at once.
     if (connection !== newest && random.chance(0.5)) this.#sendMutation(newest, sent);
@@ -313,7 +313,7 @@ export class RogueClient {
     if (roll < 0.75) return this.#acquire();
     // The target may be finished, waiting, or still in flight.
     const sequence = Math.max(1, this.#sequence - random.integer(0, 12));
-    if (roll < 0.85 && sequence !== this.#sequence) return { type: 'lockCancel', sequence };
+    if (roll < 0.85 && sequence !== this.#sequence) return { type: 'lockCancel', sequence, loss: null };
     const hold = this.#holds.length === 0 ? null : random.pick(this.#holds);
     if (hold === null) return this.#put();
     return { type: 'lockRelease', sequence: hold.sequence, fence: hold.fence, successor: null };

@@ -156,9 +156,9 @@ test('a checkpoint encodes each changed record once and skips short-lived record
   }
   assert.equal(fence, 1_001);
   const { changes } = member.checkpoint();
-  // The counters, the lock's past holds, the session's ring, and the last two cached responses.
+  // The counters, the session's ring, and the last two cached responses.
   const found = changes.map(({ key }) => key[0]!).toSorted((a, b) => a - b);
-  assert.deepEqual(found, [0x01, 0x05, 0x06, 0x10, 0x10]);
+  assert.deepEqual(found, [0x01, 0x06, 0x10, 0x10]);
 });
 
 test('entries encode the records that they change in batches, and count them until the next checkpoint', () => {

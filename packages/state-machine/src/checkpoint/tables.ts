@@ -1,8 +1,9 @@
 import { rulesTable } from '../access/rules.ts';
 import { countersTable } from '../counters.ts';
+import { incidentsTable } from '../incidents.ts';
 import { retentionTable } from '../keys/retention.ts';
 import { levelTable } from '../level.ts';
-import { pastHoldsTable } from '../locks/past-holds.ts';
+import { lostHoldsTable } from '../locks/lost-holds.ts';
 import { requestsTable } from '../locks/requests-table.ts';
 import { clusterTable, membersTable } from '../members.ts';
 import { clusterQuotasTable } from '../quotas/cluster-quotas.ts';
@@ -20,7 +21,7 @@ export const tables: readonly Table<State>[] = [
   countersTable,
   leasesTable,
   requestsTable,
-  pastHoldsTable,
+  lostHoldsTable,
   ringsTable,
   idempotencyTable,
   clusterTable,
@@ -32,4 +33,5 @@ export const tables: readonly Table<State>[] = [
   clusterQuotasTable,
   repairTable,
   responsesTable,
+  incidentsTable,
 ];

@@ -33,6 +33,7 @@ export function lockAcquire(state: State, context: ApplyContext, operation: Lock
   registerRequest(state, session, request);
   if (!isImmediate) {
     addWaiter(state, session, request);
+    context.report(request, 'queued');
     for (const { lock } of request.claims) if (lock.queue.size === 1) notifyContended(context, lock, request);
     return acquireResult(context, requestState(request));
   }

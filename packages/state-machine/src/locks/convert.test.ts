@@ -56,8 +56,8 @@ test('a pending upgrade keeps its shared hold, and abandoning it unblocks the qu
   const ways: readonly ((member: MachineMember) => Applied)[] = [
     (member) => member.do(downgrade(1), session(1, 3)),
     (member) => member.do(release(1, 2), session(1, 3)),
-    (member) => member.do({ type: 'lockCancel', sequence: 1 }, session(1, 3)),
-    (member) => member.do({ type: 'sessionClose', session: 1 }),
+    (member) => member.do({ type: 'lockCancel', sequence: 1, loss: null }, session(1, 3)),
+    (member) => member.do({ type: 'sessionClose', session: 1, loss: null }),
     (member) => member.do(expire(1, member.term)),
     (member) => member.do({ type: 'lockRevoke', name: a, fence: 2, holder: null, now: true }),
     // The delayed hold blocks writers but not readers.
@@ -101,7 +101,7 @@ test('a closing session is not granted an upgrade that only its own hold blocked
   for (const sequence of [1, 2]) member.do(share(a), session(1, sequence));
   member.do(upgrade(2), session(1, 3));
   member.do(acquire(a), session(2, 1));
-  const closed = member.do({ type: 'sessionClose', session: 1 }, session(1, 4));
+  const closed = member.do({ type: 'sessionClose', session: 1, loss: null }, session(1, 4));
   assert.deepEqual(granted(closed), ['2:1 under 4']);
 });
 

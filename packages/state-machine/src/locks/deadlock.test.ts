@@ -49,7 +49,7 @@ test('a real deadlock over permits is left to timeouts', () => {
   for (const id of [1, 2]) {
     assert.equal(stateOf(member.do(permits(s, 1, 2, { heldLocks: [1] }), session(id, 2))).state, 'queued');
   }
-  member.do({ type: 'lockCancel', sequence: 2 }, session(2, 3));
+  member.do({ type: 'lockCancel', sequence: 2, loss: null }, session(2, 3));
   assert.deepEqual(granted(member.do(release(1, 3), session(2, 4))), ['1:2']);
 });
 
@@ -124,7 +124,7 @@ test('long searches share a budget that survives a restart and refills, and shor
     const code = codeOf(
       member.do(acquire(nth(1), { heldLocks: [length] }), { ...session(1, ++sequence), clusterTimeMs }),
     );
-    member.do({ type: 'lockCancel', sequence }, session(1, ++sequence));
+    member.do({ type: 'lockCancel', sequence, loss: null }, session(1, ++sequence));
     return code;
   };
 

@@ -20,7 +20,7 @@ import {
   requestName,
   vacate,
 } from './lock.ts';
-import { recordPastHold } from './past-holds.ts';
+import { recordLostHold } from './lost-holds.ts';
 import { releaseLockMemory, removeWaiter, setHeldLocks, takeLockMemory } from './quotas.ts';
 
 /** Returns whether a new request would be first in all its queues and is compatible with the holders. */
@@ -33,6 +33,7 @@ export function grant(state: State, context: ApplyContext, request: LockRequest)
   const session = sessionOf(request);
   invariant(request.claims.every(fits), 'grant conflicts with a holder');
   invariant(state.leases.get(session.id) === session, 'granted to a session that has ended');
+  context.report(request, request.order === context.index ? 'taken' : 'granted');
   occupy(request);
   unlinkHeldLocks(request);
   request.fence = context.revision;
@@ -130,7 +131,9 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
   invariant(lock.holders.has(request) && !request.isDelayed, 'request is not an active hold');
   const { isUpgrading } = request;
   if (isUpgrading) stopUpgrading(state, request);
-  recordPastHold(state, context, request, sessionOf(request).flow.client, options.end);
+  if (options.end !== 'released' && options.end !== 'closed')
+    recordLostHold(state, context, request, sessionOf(request), options.end);
+  context.report(request, options.end);
   // A retried acquire must report that the hold has ended.
   replaceResponse(state, request, { form: 'released', fence: request.fence });
   detachFromSession(state, request);

@@ -4,6 +4,7 @@ import {
   type Fence,
   type Flow,
   type FlowShare,
+  isJobLock,
   type LeaseId,
   type LockClaim,
   type LockKind,
@@ -135,7 +136,12 @@ export interface Requester {
 
 /** Returns the name of the process that a session says it belongs to, or `null`. */
 export function processOf({ session }: Requester): string | null {
-  const name = processName(decodeMetadata(fromLatin1(session.metadata)));
+  return processIn(session.metadata);
+}
+
+/** Like `processOf`, for a session's encoded labels. */
+export function processIn(metadata: string): string | null {
+  const name = processName(decodeMetadata(fromLatin1(metadata)));
   return name === null || name.length <= maxProcessCharacters
     ? name
     : Array.from(name).slice(0, maxProcessCharacters).join('');
@@ -221,6 +227,15 @@ export function parseLockKey(key: string): LockName | null {
     if (key.startsWith(kindPrefixes[kind])) return { kind, name: fromLatin1(key.slice(1)) };
   }
   return null;
+}
+
+export function isElection(key: string): boolean {
+  return key.startsWith(kindPrefixes.election);
+}
+
+/** Returns whether waiting for this lock is no contention, because its waiters are candidates or a job's instances. */
+export function isStandby(key: string): boolean {
+  return isElection(key) || isJobLock(key);
 }
 
 export function publishedKey(name: LockName): string {

@@ -51,7 +51,7 @@ test('a session that ends is not granted its own second request', () => {
   requestLock(member, 1, 1, a);
   requestLock(member, 1, 2, a);
   requestLock(member, 2, 1, a);
-  const { notifications } = member.do({ type: 'sessionClose', session: 1 }, session(1, 3));
+  const { notifications } = member.do({ type: 'sessionClose', session: 1, loss: null }, session(1, 3));
   assert.deepEqual(notifications, [
     { type: 'granted', session: 2, sequence: 1, fence: 3, contended: false },
     { type: 'sessionEnded', session: 1, cause: 'closed' },
@@ -120,7 +120,7 @@ test('closing a session from another session counts as a revocation', () => {
   const member = withSessions(2);
   requestLock(member, 1, 1, a);
   requestLock(member, 2, 1, a);
-  const { notifications } = member.do({ type: 'sessionClose', session: 1 }, session(2, 2));
+  const { notifications } = member.do({ type: 'sessionClose', session: 1, loss: null }, session(2, 2));
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
 });
 
@@ -146,7 +146,7 @@ test('lockDelayMs applies when a session expires but not when it closes', () => 
   for (const orderly of [true, false]) {
     const member = withSessions(1);
     member.do(acquire(a, { lockDelayMs: 700 }), session(1, 1));
-    if (orderly) member.do({ type: 'sessionClose', session: 1 }, session(1, 2));
+    if (orderly) member.do({ type: 'sessionClose', session: 1, loss: null }, session(1, 2));
     else member.do(expire(1, member.term));
     member.do(sessionOpen(9));
     const state = requestLock(member, 2, 1, a);
@@ -156,7 +156,7 @@ test('lockDelayMs applies when a session expires but not when it closes', () => 
 
 test('a cancel that overtakes its acquire prevents it', () => {
   const member = withSessions(1);
-  const cancelled = member.do({ type: 'lockCancel', sequence: 1 }, session(1, 2));
+  const cancelled = member.do({ type: 'lockCancel', sequence: 1, loss: null }, session(1, 2));
   assert.deepEqual(cancelled.response, { type: 'lockCancel', revision: 1, was: 'ended' });
   assert.deepEqual(requestLock(member, 1, 1, a), { state: 'cancelled' });
   assert.equal(member.machine.revision, 1);
@@ -180,7 +180,7 @@ test('a guarded transaction succeeds only while its fence is held', () => {
     return response?.type === 'txn' && response.succeeded;
   };
   assert.equal(succeeded(), true);
-  member.do({ type: 'sessionClose', session: 1 });
+  member.do({ type: 'sessionClose', session: 1, loss: null });
   requestLock(member, 2, 1, a);
   assert.equal(succeeded(), false);
 });
@@ -266,7 +266,7 @@ test('a session cannot have more holds and keys than one entry can remove', () =
   // A release frees capacity.
   assert.deepEqual(member.do(release(1, 2), next()).response?.type, 'lockRelease');
   assert.equal(stateOf(member.do(acquire(lock('again')), next()).response).state, 'held');
-  assert.equal(member.do({ type: 'sessionClose', session: 1 }).notifications.length, 1);
+  assert.equal(member.do({ type: 'sessionClose', session: 1, loss: null }).notifications.length, 1);
 });
 
 test("a lease's keys are limited by the size of their delete events, including keys that move to it", () => {
@@ -293,7 +293,7 @@ test('an unnumbered cancel is not deduplicated, and an unnumbered acquire is rej
   const member = withSessions(1);
   for (const sequence of [1, 2]) {
     assert.equal(stateOf(member.do(acquire(a), session(1, sequence)).response).state, 'held');
-    const { response } = member.do({ type: 'lockCancel', sequence }, session(1, unnumbered));
+    const { response } = member.do({ type: 'lockCancel', sequence, loss: null }, session(1, unnumbered));
     assert.equal(response?.type === 'lockCancel' && response.was, 'held');
   }
   const { response } = member.do(acquire(a), session(1, unnumbered));

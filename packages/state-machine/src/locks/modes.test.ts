@@ -1,4 +1,4 @@
-// Shared locks, semaphores, multi-lock requests, successors and past holds.
+// Shared locks, semaphores, multi-lock requests and successors.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type LockClaim, type LockName } from '@conclave/protocol';
@@ -15,12 +15,10 @@ import {
   release,
   semaphore,
   session,
-  sessionOpen,
   share,
   txn,
 } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
-import { maxPastLocks } from '../bounds.ts';
 import { LockRequest } from './lock.ts';
 import { WaitQueue } from './queue.ts';
 
@@ -78,8 +76,8 @@ test('adjacent readers are granted in one revision, up to the next writer', () =
 
 test('a writer that leaves the queue unblocks the readers behind it', () => {
   for (const leaves of [
-    (member: MachineMember) => member.do({ type: 'lockCancel', sequence: 1 }, session(2, 2)),
-    (member: MachineMember) => member.do({ type: 'sessionClose', session: 2 }),
+    (member: MachineMember) => member.do({ type: 'lockCancel', sequence: 1, loss: null }, session(2, 2)),
+    (member: MachineMember) => member.do({ type: 'sessionClose', session: 2, loss: null }),
     (member: MachineMember) => member.do(expire(2, member.term)),
   ]) {
     const member = withSessions(3);
@@ -182,7 +180,7 @@ test('a canceled multi-lock request leaves all its queues', () => {
   member.do(acquire(b), session(1, 1));
   member.do(both(), session(2, 1));
   member.do(acquire(a), session(3, 1));
-  assert.deepEqual(granted(member.do({ type: 'lockCancel', sequence: 1 }, session(2, 2))), ['3:1']);
+  assert.deepEqual(granted(member.do({ type: 'lockCancel', sequence: 1, loss: null }, session(2, 2))), ['3:1']);
   assert.equal(describeLock(member, b).waiting, 0);
 });
 
@@ -234,48 +232,6 @@ test('the first waiter triggers a contended notification, and a grant reports re
   assert.deepEqual(member.do(acquire(a), session(3, 1)).notifications, []);
   const next = member.do(release(1, 2), session(1, 2)).notifications;
   assert.deepEqual(next[0], { type: 'granted', session: 2, sequence: 1, fence: 3, contended: true });
-});
-
-test('past holds survive a restart', () => {
-  const member = withSessions(3);
-  member.do(acquire(a), session(1, 1));
-  member.do(release(1, 2), session(1, 2));
-  member.do(acquire(a), session(2, 1));
-  member.do(expire(2, member.term));
-  member.do(acquire(a), session(3, 1));
-  member.do({ type: 'lockRevoke', name: a, fence: 4, holder: null, now: true });
-  member.checkpoint();
-  member.restart();
-  assert.deepEqual(
-    describeLock(member, a).past.map(({ end, fence, session: id }) => [id, fence, end]),
-    [
-      [3, 4, 'revoked'],
-      [2, 3, 'expired'],
-      [1, 2, 'released'],
-    ],
-  );
-});
-
-test('a client that uses many locks evicts only its own past holds', () => {
-  const member = withSessions(1);
-  member.do(sessionOpen(9), { flow: { client: '10.0.0.2', connection: 1 } });
-  for (const id of [1, 2]) {
-    const { revision } = member.do(acquire(lock(`of ${id}`)), session(id, 1));
-    member.do(release(1, revision), session(id, 2));
-  }
-  let sequence = 1;
-  for (let i = 0; i < maxPastLocks; i++) {
-    sequence += 2;
-    const { revision } = member.do(acquire(lock(`${i}`)), session(1, sequence, sequence - 1));
-    member.do(release(sequence, revision), session(1, sequence + 1, sequence - 1));
-    if (i % 500 !== 0) continue;
-    member.checkpoint();
-    member.restart();
-  }
-  const pastOf = (name: string): number => describeLock(member, lock(name)).past.length;
-  assert.deepEqual([pastOf('of 1'), pastOf('0'), pastOf('of 2')], [0, 0, 1]);
-  assert.equal(pastOf(`${maxPastLocks - 1}`), 1);
-  assert.equal(pastOf(`${maxPastLocks - 1_000}`), 1);
 });
 
 test('invalid claims are rejected', () => {

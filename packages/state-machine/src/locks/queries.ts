@@ -15,26 +15,34 @@ import {
   type LockWaiter,
   limits,
 } from '@conclave/protocol';
+import { maxExplainedHolders } from '../bounds.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import { byGrantOrder, inGrantOrder, kindPrefixes, type Lock, type LockRequest, lockKey, processOf } from './lock.ts';
+import {
+  byGrantOrder,
+  inGrantOrder,
+  isStandby,
+  kindPrefixes,
+  type Lock,
+  type LockRequest,
+  lockKey,
+  processOf,
+} from './lock.ts';
 
 export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
   const key = lockKey(name);
   const lock = state.locks.get(key);
-  const past = state.past.get(key)?.holds ?? [];
   const description: LockDescription =
     lock === undefined
-      ? { name, limit: null, holding: 0, holders: [], waiting: 0, queue: [], past }
+      ? { name, limit: null, holding: 0, holders: [], waiting: 0, queue: [] }
       : {
           name,
           limit: name.kind === 'semaphore' ? lock.limit : null,
           holding: countActiveHolders(lock),
-          holders: truncateList(inGrantOrder(lock.holders)).map((request) => describeHolder(lock, request)),
+          holders: describeHolders(lock),
           waiting: countWaiters(lock),
           queue: describeQueue(lock),
-          past,
         };
   return { type: 'lock', lock: description };
 }
@@ -119,9 +127,27 @@ function describeClaim(
   return { session: owner, sequence, mode, count, sinceWallMs, owner: session?.owner ?? null, process };
 }
 
-function describeHolder(lock: Lock, request: LockRequest): LockHolder {
+function describeHolders(lock: Lock): LockHolder[] {
+  return truncateList(inGrantOrder(lock.holders)).map((hold, i) =>
+    describeHolder(lock, hold, i < maxExplainedHolders ? awaitedLocks(hold) : []),
+  );
+}
+
+/** Returns the locks that the session of a hold waits to acquire or upgrade. */
+function awaitedLocks({ session: requester }: LockRequest): LockName[] {
+  if (requester === null || requester.session.waiting === 0) return [];
+  const names = new Set<LockName>();
+  for (const { claims, isUpgrading, isWaiting } of requester.session.requests.values()) {
+    if (!isWaiting && !isUpgrading) continue;
+    for (const { lock } of claims) if (!isStandby(lock.key)) names.add(lock.name);
+    if (names.size >= limits.maxAwaitedLocks) break;
+  }
+  return [...names].slice(0, limits.maxAwaitedLocks);
+}
+
+function describeHolder(lock: Lock, request: LockRequest, waitsFor: readonly LockName[] = []): LockHolder {
   const { delayMs, fence, isDelayed } = request;
-  return { ...describeClaim(lock, request), fence, delayMs: isDelayed ? delayMs : null };
+  return { ...describeClaim(lock, request), fence, delayMs: isDelayed ? delayMs : null, waitsFor };
 }
 
 /** Returns a waiting or granted request. */

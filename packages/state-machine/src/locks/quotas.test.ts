@@ -67,7 +67,7 @@ test('one session cannot use up the share of its client, and the error names the
   waiters.member.checkpoint();
   waiters.member.restart();
   assert.equal(waiters.wait(id, 1), 0);
-  waiters.send(id, { type: 'lockCancel', sequence: 7 });
+  waiters.send(id, { type: 'lockCancel', sequence: 7, loss: null });
   assert.equal(waiters.wait(id, 2), 1);
 });
 

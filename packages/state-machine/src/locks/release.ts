@@ -78,10 +78,15 @@ export function lockCancel(state: State, context: ApplyContext, operation: LockC
     return { type: 'lockCancel', revision: context.currentRevision, was: 'ended' };
   }
   if (!request.isWaiting) {
-    endHold(state, context, request, { end: 'released', cause: 'release', delayMs: 0, successor: null });
+    // A client that knows of its hold cancels it only after a loss or during a conversion.
+    if (operation.loss === null && !request.isUpgrading) context.report(request, 'declined');
+    context.loss = operation.loss;
+    const end = operation.loss === null ? 'released' : 'expired';
+    endHold(state, context, request, { end, cause: 'release', delayMs: 0, successor: null });
     notifyReleased(context, request);
     return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };
   }
+  context.report(request, 'gave-up');
   cancelWaiting(state, request);
   replaceResponse(state, request, { form: 'cancelled' });
   context.notify({ type: 'cancelled', session: lease.id, sequence });

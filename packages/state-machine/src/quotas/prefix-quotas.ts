@@ -136,6 +136,13 @@ export class PrefixQuotas implements StoredRecord {
     return this.quotas.filter((quota): quota is Namespace => quota.rolePrefix !== null);
   }
 
+  /** Returns the namespace of a key or lock name, which is empty for the root. */
+  namespaceOf(name: string): string {
+    for (const { prefix, rolePrefix } of this.#covering(name))
+      if (rolePrefix !== null && name.startsWith(prefix)) return prefix;
+    return '';
+  }
+
   /** Makes the prefix a namespace. It keeps any limits that it has. */
   addNamespace(prefix: string, rolePrefix: string): void {
     const quota = this.quotas.find((other) => other.prefix === prefix) ?? new PrefixQuota(prefix);

@@ -92,7 +92,7 @@ test('operator commands use a reserved quota when the client has used up its sha
   for (let i = 0; isAccepted(member.do(write, withKey(`${i}`, { flow }))); i++);
   const commands: readonly Operation[] = [
     { type: 'leaseRevoke', lease: 1 },
-    { type: 'sessionClose', session: 1 },
+    { type: 'sessionClose', session: 1, loss: null },
     { type: 'compact', revision: 1, keepExtended: false },
     { type: 'clusterSet', leaseReads: true },
     { type: 'memberRole', member: 1, role: 'removed' },

@@ -25,8 +25,10 @@ export function sessionClose(state: State, context: ApplyContext, operation: Ses
   const lease = state.leases.get(operation.session);
   const existed = isSession(lease);
   // A close from outside the session counts as a revocation, because the holder does not know about it.
-  if (existed && lease === context.session) endLease(state, context, lease, 'closed');
-  else if (existed) revoke(state, context, lease);
+  if (existed && lease === context.session) {
+    context.loss = operation.loss;
+    endLease(state, context, lease, 'closed');
+  } else if (existed) revoke(state, context, lease);
   return { type: 'leaseRevoke', revision: context.currentRevision, existed };
 }
 
@@ -69,6 +71,9 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
 function releaseLocks(state: State, context: ApplyContext, { session, ttlMs }: SessionLease, end: SessionEnd): void {
   const requests = [...session.requests.values()];
   const waiting = requests.filter(({ isWaiting }) => isWaiting);
+  const cause = context.loss === null ? end : 'expired';
+  const requestEnd = cause === 'revoked' ? 'sessionRevoked' : cause;
+  for (const request of waiting) context.report(request, requestEnd);
   for (const request of waiting) cancelWaiting(state, request);
   const upgrading = requests.filter(({ isUpgrading }) => isUpgrading);
   for (const request of upgrading) stopUpgrading(state, request);
@@ -77,7 +82,7 @@ function releaseLocks(state: State, context: ApplyContext, { session, ttlMs }: S
   const holds = requests.filter(({ isWaiting }) => !isWaiting).toSorted(byGrantOrder);
   for (const hold of holds) {
     endHold(state, context, hold, {
-      end: end === 'revoked' ? 'sessionRevoked' : end,
+      end: requestEnd,
       cause: 'lease',
       delayMs: chooseLockDelayMs(hold, ttlMs, end),
       successor: null,

@@ -22,7 +22,7 @@ import { prepareForSession } from './cached-response.ts';
 
 test('a command from an ended or unknown session is not applied', () => {
   const member = withSession();
-  member.do({ type: 'sessionClose', session: 1 });
+  member.do({ type: 'sessionClose', session: 1, loss: null });
   for (const id of [1, 77]) {
     const { response } = member.do(put('a', '1'), session(id, 1));
     assert.ok(response?.type === 'error');
@@ -78,7 +78,7 @@ test('resuming requires a live session, its secret, and a higher epoch', () => {
   member.restart();
   assert.deepEqual(claim(2), [[null], []], 'the epoch survives a restart');
   assert.deepEqual(claim(7), [[10_000], [7]]);
-  member.do({ type: 'sessionClose', session: 1 });
+  member.do({ type: 'sessionClose', session: 1, loss: null });
   assert.deepEqual(claim(8), [[null], []]);
 });
 
@@ -219,7 +219,7 @@ test('cluster time never goes back', () => {
 
 test('the response to closing a session is not cached', () => {
   const member = withSession();
-  const close = { type: 'sessionClose', session: 1 } as const;
+  const close = { type: 'sessionClose', session: 1, loss: null } as const;
   assert.equal(member.do(close, session(1, 1)).response?.type, 'leaseRevoke');
   assert.equal(codeOf(member.do(close, session(1, 1)).response), 'SESSION_EXPIRED');
 });
@@ -234,7 +234,7 @@ test('a duplicate sessionOpen returns the same session until it ends', () => {
   member.checkpoint();
   member.restart();
   assert.equal(again(), 1);
-  member.do({ type: 'sessionClose', session: 1 });
+  member.do({ type: 'sessionClose', session: 1, loss: null });
   assert.equal(again(), 2);
 });
 

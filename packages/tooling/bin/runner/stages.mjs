@@ -52,6 +52,6 @@ const longStories = /^packages\/e2e\/src\/(dashboard|platforms)\//;
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && diskSweeps.test(path)) return 5 * 3_600;
-  if (longStories.test(path)) return 10 * 60;
+  if (longStories.test(path)) return (process.env.CONCLAVE_TEST_SOAK ? 20 : 10) * 60;
   return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }

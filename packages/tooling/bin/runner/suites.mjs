@@ -114,6 +114,7 @@ export const suites = [
       'packages/dashboard/',
       'packages/cli/src/commands/login/',
       'docs/examples/page/',
+      'docs/examples/shop/',
       ...sources('sign-in'),
       ...docs('operations/proxies', 'operations/sign-in'),
     ],

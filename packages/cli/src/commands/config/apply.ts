@@ -1,6 +1,15 @@
+import { basename } from 'node:path';
 import { unwrap } from '@conclave/client/internal';
 import { type DocumentChange, inspectRelease, type ReleaseStatus } from '@conclave/config';
-import { applyConfigs, isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
+import {
+  applyConfigs,
+  isAt,
+  isOpen,
+  policyKey,
+  recordsUnchanged,
+  releaseKey,
+  toRelease,
+} from '@conclave/config/internal';
 import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
@@ -36,7 +45,7 @@ export const apply: Command = command({
     'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
     'values. It deletes nothing, and is safe to run again after an interruption.',
     'It refuses a file that would undo a rollback, a forced change or a kill switch. It never ends an open release,',
-    'but exits with 1 if an earlier `apply` has proposed a value that the file no longer has, as after a revert.',
+    'but exits with 1 if an earlier `apply` has proposed a value that DIR no longer has, as after a revert.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
   arguments: ['DIR'],
@@ -56,12 +65,13 @@ export const apply: Command = command({
       const { changes, names } = await makePlan(connection, directory, flags.reapply);
       if (changes[0] !== undefined) await warnOfShortHistory(flags, connection, changes[0].name);
       const missing = await findMissing(flags, connection, directory, names);
+      const source = basename(directory);
+      const reverted = await findReverted(flags, connection, source, { changes, names });
       if (!flags.json) printPlan(flags, changes, missing);
-      const proposals = flags.dryRun ? [] : await carryOut(connection, changes);
+      const proposals = flags.dryRun ? [] : await carryOut(connection, source, changes);
       if (!flags.json) printLine(summarize(changes, flags.dryRun));
-      const reverted = changes.filter(({ stored, value }) => value?.action === 'keep' && stored.release?.applied);
-      for (const { name } of reverted) {
-        const problem = 'an earlier apply has proposed a value that the file does not have, and that release goes on';
+      for (const name of reverted) {
+        const problem = 'an earlier apply has proposed a value that the files do not have, and that release goes on';
         printError(`${name}: ${problem}. To stop it: ${formatCommand(flags, 'rollback', name)}`);
       }
       // Waiting would delay the failure until the reverted value is live.
@@ -83,7 +93,11 @@ interface Proposal {
   readonly revision: number;
 }
 
-async function carryOut({ client, write }: WriteConnection, changes: readonly Change[]): Promise<Proposal[]> {
+async function carryOut(
+  { client, write }: WriteConnection,
+  source: string,
+  changes: readonly Change[],
+): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
   const last: DocumentChange[] = [];
   for (const { name, policy, stored, value } of changes) {
@@ -98,7 +112,7 @@ async function carryOut({ client, write }: WriteConnection, changes: readonly Ch
     if (!(await unwrap(client).root.txn(request, write)).ok) throw outdated(name);
   }
   if (last.length === 0) return proposals;
-  const result = await applyConfigs(client, last, write);
+  const result = await applyConfigs(client, last, source, write);
   if (!result.ok) throw outdated('a document');
   return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
 }
@@ -126,6 +140,32 @@ async function showReleases(
   );
   if (!flags.json) for (const status of ended) printRelease(status);
   return ended;
+}
+
+/**
+ * Returns the documents for which an earlier `apply` has proposed a value that the directory named `source` lacks. A
+ * document without a file may belong to a directory with another name, and then gets only a warning.
+ */
+async function findReverted(
+  flags: DocumentFlags,
+  connection: Connection,
+  source: string,
+  { changes, names }: Plan,
+): Promise<string[]> {
+  const reverted = changes
+    .filter(({ stored, value }) => value?.action === 'keep' && stored.release?.applied !== undefined)
+    .map(({ name }) => name);
+  const { root } = unwrap(connection.client);
+  const prefix = releaseKey(documentsPrefix(flags));
+  if (!(await mayRead(connection, [{ prefix }]))) return reverted;
+  for await (const { key } of root.list(prefix, { ...connection.call, keysOnly: true })) {
+    const name = key.slice(prefix.length);
+    const release = names.documents.has(name) ? null : toRelease(await root.get(key, connection.call));
+    if (release?.applied === undefined || !isOpen(release)) continue;
+    if (release.applied === source) reverted.push(name);
+    else printError(`${name}: it has no file here, and its release from the directory ${release.applied} goes on`);
+  }
+  return reverted;
 }
 
 /** Returns the files that an export would add, as far as the principal may list them. */

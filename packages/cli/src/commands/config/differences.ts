@@ -1,5 +1,5 @@
 import type { Difference } from '@conclave/config';
-import { abbreviateSecrets, describeChanges, isEncrypted } from '@conclave/config/internal';
+import { abbreviateSecrets, describeChanges, isEncrypted, reveal } from '@conclave/config/internal';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -24,11 +24,15 @@ function printLines(lines: readonly string[], indent: string): void {
   for (const line of lines.length > 0 ? lines : ['no changes in content']) printLine(indent + line);
 }
 
+const noFlags = '{"flags":{}}';
 const marks = { added: '+', removed: '-', same: ' ' } as const;
 
 /** Returns the lines that describe each changed flag in words, and every other change by its path. */
 export function formatChanges(before: string | null, after: string | null): string[] {
   const { flags, others } = describeChanges(before, after);
+  // A new or deleted document is a single difference, which would repeat all its flags as JSON.
+  if (flags.length > 0 && (before === null || after === null))
+    return formatChanges(before ?? noFlags, after ?? noFlags);
   const described = flags.flatMap(({ action, lines, name }) => [
     `flag ${name} ${action}`,
     ...lines.map(({ kind, line }) => `  ${marks[kind]} ${abbreviateSecrets(line)}`),
@@ -61,7 +65,9 @@ function formatTextChange(path: string, previous: string, value: string): string
   while (head < shorter && before[head] === after[head]) head++;
   let tail = 0;
   while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
+  // A terminal shows indentation as it is.
+  const quote = (line: string): string => JSON.stringify(line).replace(/[^ ]+/g, reveal);
   const changed = (sign: string, lines: readonly string[]): string[] =>
-    lines.slice(head, lines.length - tail).map((line) => `  ${sign} ${JSON.stringify(line)}`);
+    lines.slice(head, lines.length - tail).map((line) => `  ${sign} ${quote(line)}`);
   return [`~ ${path}  at line ${head + 1}`, ...changed('-', before), ...changed('+', after)];
 }

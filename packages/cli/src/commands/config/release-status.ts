@@ -1,7 +1,15 @@
 // Showing and following a release. Instances choose their IDs and reasons, so all text goes through `output.ts`.
 import { unwrap } from '@conclave/client/internal';
 import { inspectRelease, type ReleaseStatus } from '@conclave/config';
-import { describeApprover, differences, isOpen, keyOf, releaseKey } from '@conclave/config/internal';
+import {
+  describeApprover,
+  differences,
+  isOpen,
+  keyOf,
+  readChanges,
+  releaseKey,
+  supersededBy,
+} from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
@@ -20,11 +28,22 @@ const maxListedInstances = 10;
  * delivers every change of the record, so a newer release cannot hide that end.
  */
 export async function followRelease({ client }: Connection, name: string, revision: number): Promise<ReleaseStatus> {
+  const [{ root }, record] = [unwrap(client), releaseKey(keyOf(client, name))];
   let printed = '';
+  let last: ReleaseStatus | undefined;
   const check = async (at: number): Promise<ReleaseStatus | null> => {
     // Like the watch, a read outlasts any outage.
     const status = await inspectRelease(client, name, { revision: at, timeoutMs: Infinity });
     if (status === null) throw new NegativeResult(`${name} had no release at revision ${at}`);
+    if (last !== undefined && last.revision !== status.revision) {
+      const { value: change } = await readChanges(root, record, { before: at + 1, timeoutMs: Infinity }).next();
+      const superseded = change ? supersededBy(change) : null;
+      if (superseded !== null) {
+        const { text: _, ...release } = superseded;
+        return { ...last, release, revision: status.revision, waitingFor: null };
+      }
+    }
+    last = status;
     if (!isOpen(status.release)) return status;
     const line = `${name}: ${formatState(status)}, waiting for ${status.waitingFor}`;
     if (line !== printed) printError(line);
@@ -35,7 +54,7 @@ export async function followRelease({ client }: Connection, name: string, revisi
   if (ended !== null) return ended;
   const options = { from: revision + 1, keysOnly: true, progressMs } as const;
   let nextReadMs = 0;
-  for await (const batch of await unwrap(client).root.watch(releaseKey(keyOf(client, name)), options)) {
+  for await (const batch of await root.watch(record, options)) {
     const startedMs = performance.now();
     if (batch.type === 'progress' && startedMs < nextReadMs) continue;
     const status = await check(batch.revision);

@@ -20,7 +20,7 @@ export const rollback: Command = command({
   json: [
     '{name,revision,changed,proposed,documents,restored,keptOff,ended,previous}',
     'restored is the revision of the restored value, and previous is the state of the undone release. One is null.',
-    'ended has the documents whose open release had to end first.',
+    'ended has the documents whose open release had to end.',
   ].join('\n'),
   arguments: ['NAME'],
   flags: { to: integer('N', 'restore the value of revision N', 1), force, reason, ...documentFlags },

@@ -4,8 +4,9 @@ import { useRef } from 'preact/hooks';
 import { user } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
-import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { Callout, Failure } from '../../design/feedback.tsx';
 import { navigate, route } from '../../router.ts';
 import { AuditTrail } from './audit-trail.tsx';
 import { Issuers } from './issuers.tsx';
@@ -42,7 +43,7 @@ export function AccessPage(): JSX.Element {
         </Callout>
       )}
       <Failure error={error} />
-      {rules === undefined ? <Empty title="Loading…" /> : <View rules={rules} />}
+      {rules === undefined ? <Loading /> : <View rules={rules} />}
     </>
   );
 }

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { DateTime } from '../../design/time.tsx';
@@ -34,7 +35,11 @@ export function AuditTrail(): JSX.Element {
       </header>
       <Failure error={error} />
       {shown.length === 0 ? (
-        <Empty title={records === undefined ? 'Loading…' : 'No actions to show'} />
+        records === undefined ? (
+          <Loading />
+        ) : (
+          <Empty title="No actions to show" />
+        )
       ) : (
         <ol class="audit">
           {shown.map(({ details, principal, reason, revision, subject, time }) => (

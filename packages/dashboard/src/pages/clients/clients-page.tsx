@@ -6,9 +6,11 @@ import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { formatLabels, sessionText } from '../../cluster/sessions.tsx';
 import { status } from '../../cluster/status.ts';
+import { Loading } from '../../connection-status.tsx';
 import { SearchBox, Segments } from '../../design/controls.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatBytes, formatCount } from '../../design/format.ts';
+import { formatBytes, formatCount, formatCountOf } from '../../design/format.ts';
+import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
 
@@ -58,7 +60,7 @@ export function ClientsPage(): JSX.Element {
         {!may.value.readSessions ? (
           <Empty title="You don’t have access to the clients">Listing them needs the permission sessions read.</Empty>
         ) : details === undefined || details.length === 0 ? (
-          <Empty title="Loading…" />
+          <Loading />
         ) : shown.length === 0 ? (
           <Empty title={mode === 'behind' ? 'No slow clients' : 'No matching clients'} />
         ) : (
@@ -66,7 +68,7 @@ export function ClientsPage(): JSX.Element {
         )}
         {total === 0 ? null : (
           <footer class="list-footer muted">
-            {formatCount(total)} connections
+            {formatCountOf(total, 'connection')}
             {total > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
           </footer>
         )}
@@ -92,24 +94,35 @@ function isSlow({ bufferedBytes, watchesBehind }: ClientDetails): boolean {
 }
 
 function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[] }): JSX.Element {
+  const sort = useSort(clients, {
+    Client: ({ author, process }) => `${author ?? ''} ${process}`.trim(),
+    Address: ({ address }) => address,
+    Member: ({ member }) => `${member}`,
+    'Connected for': ({ sinceMs }) => -sinceMs,
+    Sessions: ({ sessions }) => sessions,
+    Watches: ({ watches }) => watches,
+    'Watch lag': ({ revisionsBehind }) => revisionsBehind,
+    'Send buffer': ({ bufferedBytes }) => bufferedBytes,
+    'In flight': ({ pending }) => pending,
+  });
   return (
     <div class="scroll-x">
       <table class="table">
         <thead>
           <tr>
-            <th>Client</th>
-            <th class="wide-only">Address</th>
-            <th class="wide-only">Member</th>
-            <th class="number wide-only">Connected for</th>
-            <th class="number wide-only">Sessions</th>
-            <th class="number wide-only">Watches</th>
-            <th class="number">Watch lag</th>
-            <th class="number">Send buffer</th>
-            <th class="number wide-only">In flight</th>
+            <SortHeader sort={sort} by="Client" />
+            <SortHeader sort={sort} by="Address" class="wide-only" />
+            <SortHeader sort={sort} by="Member" class="wide-only" />
+            <SortHeader sort={sort} by="Connected for" class="number wide-only" />
+            <SortHeader sort={sort} by="Sessions" class="number wide-only" />
+            <SortHeader sort={sort} by="Watches" class="number wide-only" />
+            <SortHeader sort={sort} by="Watch lag" class="number" />
+            <SortHeader sort={sort} by="Send buffer" class="number" />
+            <SortHeader sort={sort} by="In flight" class="number wide-only" />
           </tr>
         </thead>
         <tbody>
-          {clients.map((connection) => (
+          {sort.rows.map((connection) => (
             <tr key={`${connection.member} ${connection.address ?? ''} ${connection.sinceMs}`}>
               <td class="long-name">
                 <strong>{connection.author}</strong>
@@ -130,7 +143,7 @@ function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[]
                 {connection.watchesBehind === 0 ? (
                   <span class="muted">–</span>
                 ) : (
-                  <span class="badge warn">{formatCount(connection.revisionsBehind)} revisions</span>
+                  <span class="badge warn">{formatCountOf(connection.revisionsBehind, 'revision')}</span>
                 )}
               </td>
               <td class="number">

@@ -1,21 +1,25 @@
-import { assessUpgrade, type TermCause, type TermRecord } from '@conclave/client/internal';
+import { assessUpgrade } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { latestSamples, termHistory } from '../../cluster/stats.ts';
+import { latestSamples } from '../../cluster/stats.ts';
 import { type ClusterStatus, problems, status } from '../../cluster/status.ts';
-import { Empty } from '../../design/feedback.tsx';
+import { Empty, Failure } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { Clock, nowMs, Since } from '../../design/time.tsx';
-import { MemberLabel, memberColor } from '../../member-label.tsx';
-import { summarizeSamples } from './health.ts';
+import { Since } from '../../design/time.tsx';
+import { MemberLabel } from '../../member-label.tsx';
+import { hrefTo } from '../../router.ts';
+import { Entries } from '../timeline/entries.tsx';
+import { type LiveTimeline, useClusterTimeline } from '../timeline/queries.ts';
+import { assessVoters, summarizeSamples } from './health.ts';
 import { AddMember } from './member-dialogs.tsx';
 import { Members } from './members.tsx';
 import { Problems } from './problems.tsx';
 
 export function ClusterPage(): JSX.Element {
   const cluster = status.value;
+  const timeline = useClusterTimeline();
   const [isAdding, setAdding] = useState(false);
   return (
     <>
@@ -34,10 +38,10 @@ export function ClusterPage(): JSX.Element {
         <>
           <Problems cluster={cluster} />
           <div class={`cluster-state ${problems.value === null ? 'stale' : ''}`}>
-            <Summary cluster={cluster} />
+            <Summary cluster={cluster} timeline={timeline} />
             <Upgrade cluster={cluster} />
             <Members cluster={cluster} />
-            <Terms />
+            <RecentHistory {...timeline} />
           </div>
         </>
       )}
@@ -46,13 +50,19 @@ export function ClusterPage(): JSX.Element {
   );
 }
 
-function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
-  const { leader, members, term } = cluster;
-  const electedMs = termHistory.value.find((record) => record.term === term)?.sinceMs;
+function Summary({
+  cluster,
+  timeline,
+}: {
+  readonly cluster: ClusterStatus;
+  readonly timeline: LiveTimeline;
+}): JSX.Element {
+  const { leader } = cluster;
+  const election = timeline.value?.entries.find(({ kind }) => kind === 'election');
+  const electedMs =
+    election?.target?.type === 'member' && election.target.id === leader ? election.at.getTime() : undefined;
   const { connections, fullestDisk } = summarizeSamples(cluster, latestSamples.value);
-  const voters = members.filter(({ membership }) => membership === 'voter');
-  const reachable = voters.filter(({ role }) => role !== 'unreachable').length;
-  const needed = Math.floor(voters.length / 2) + 1;
+  const voters = assessVoters(cluster);
   return (
     <dl class="summary panel">
       <div>
@@ -68,9 +78,9 @@ function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
       </div>
       <div>
         <dt>Voters online</dt>
-        <dd class={reachable < needed ? 'bad' : reachable < voters.length ? 'warn' : ''}>
-          {reachable} of {voters.length}
-          <small>{reachable < needed ? `${needed} needed` : `${reachable - needed} can fail`}</small>
+        <dd class={voters.tone}>
+          {voters.online}
+          <small>{voters.margin}</small>
         </dd>
       </div>
       <div>
@@ -102,65 +112,22 @@ function Upgrade({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
   );
 }
 
-const causes: Readonly<Record<TermCause, string>> = {
-  started: 'Elected after startup.',
-  requested: 'An operator requested a transfer.',
-  shutdown: 'The previous leader shut down.',
-  leaving: 'The previous leader was removed from the voters.',
-  diskLow: "The previous leader's disk was nearly full.",
-  diskStalled: "The previous leader's disk stalled.",
-  disconnected: 'The previous leader disconnected.',
-  silent: 'The previous leader went silent.',
-  unknown: 'Cause unknown.',
-};
+const maxEntries = 10;
 
-const maxTerms = 8;
-
-function Terms(): JSX.Element | null {
-  const terms = termHistory.value;
-  if (terms.length === 0) return null;
-  const newestFirst = terms.toReversed().slice(0, maxTerms);
+function RecentHistory({ error, value }: LiveTimeline): JSX.Element {
   return (
-    <section class="panel" aria-labelledby="terms">
+    <section class="panel" aria-labelledby="history">
       <header>
-        <h2 id="terms">Leadership history</h2>
+        <h2 id="history">Recent history</h2>
+        <a class="side" href={hrefTo('timeline', { show: 'week' })}>
+          See all that happened
+        </a>
       </header>
-      <div class="body stack">
-        <Timeline terms={newestFirst.toReversed()} />
-        <ol class="rows terms">
-          {newestFirst.map(({ cause, leader, sinceMs, term }, index) => (
-            <li key={term}>
-              <Clock timeMs={sinceMs} />
-              <MemberLabel id={leader} />
-              <p>
-                {causes[cause]} <span class="muted">Term {formatCount(term)}</span>
-              </p>
-              <span class="muted side">{index === 0 ? [<Since key="since" timeMs={sinceMs} />, ' so far'] : null}</span>
-            </li>
-          ))}
-        </ol>
-      </div>
+      <Failure error={error} />
+      <Entries
+        folds={value?.entries.slice(0, maxEntries).map((entry) => [entry])}
+        empty="No entries in the last week"
+      />
     </section>
-  );
-}
-
-/** Keeps very short terms visible. */
-const minShare = 0.015;
-
-function Timeline({ terms }: { readonly terms: readonly TermRecord[] }): JSX.Element {
-  const lengths = terms.map(({ sinceMs }, index) => Math.max(1, (terms[index + 1]?.sinceMs ?? nowMs.value) - sinceMs));
-  const total = lengths.reduce((sum, length) => sum + length, 0);
-  return (
-    <div class="timeline" aria-hidden="true">
-      {terms.map(({ leader, term }, index) => (
-        <span
-          key={term}
-          style={{
-            flexGrow: Math.max(minShare, (lengths[index] ?? 0) / total),
-            background: `var(${memberColor(leader)})`,
-          }}
-        />
-      ))}
-    </div>
   );
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AlarmKind, alarmSeverities, type Problem } from '@conclave/client/internal';
 import type { MemberStatus } from '../../cluster/status.ts';
-import { assessCluster, assessHealth, computeLag, summarizeSamples } from './health.ts';
+import { assessCluster, assessHealth, computeLag, describeLag, summarizeSamples } from './health.ts';
 
 const leader: MemberStatus = {
   id: 1,
@@ -84,4 +84,8 @@ test('the summary leaves out the old samples of unreachable and removed members'
     fullestDisk: { member: follower, freeBytes: 98 },
   });
   assert.deepEqual(summarizeSamples({ members }, new Map()), { connections: null, fullestDisk: null });
+});
+
+test('a member is not called behind for the few entries that are in flight', () => {
+  assert.deepEqual([null, 3, 1_200].map(describeLag), ['', 'up to date', '1,200 behind']);
 });

@@ -1,5 +1,6 @@
 import { describeAlarm, type MemberSample, type Problem } from '@conclave/client/internal';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
+import { formatCount } from '../../design/format.ts';
 
 export interface Health {
   readonly tone: 'good' | 'warn' | 'bad' | 'accent' | 'muted';
@@ -18,6 +19,20 @@ export function assessCluster({ leader }: Pick<ClusterStatus, 'leader'>, problem
   if (leader === null) return { tone: 'bad', text: 'The cluster is unavailable' };
   if (problems.some(({ kind }) => kind === 'writesRefused')) return { tone: 'bad', text: 'The cluster rejects writes' };
   return { tone: toneOf(worst), text: 'The cluster is available, but needs attention' };
+}
+
+/** Says how many voters are online, and how many more can fail or are needed. */
+export function assessVoters({ members }: Pick<ClusterStatus, 'members'>): {
+  readonly tone: 'bad' | 'warn' | '';
+  readonly online: string;
+  readonly margin: string;
+} {
+  const voters = members.filter(({ membership }) => membership === 'voter');
+  const reachable = voters.filter(({ role }) => role !== 'unreachable').length;
+  const needed = Math.floor(voters.length / 2) + 1;
+  const online = `${reachable} of ${voters.length}`;
+  if (reachable < needed) return { tone: 'bad', online, margin: `${needed} needed` };
+  return { tone: reachable < voters.length ? 'warn' : '', online, margin: `${reachable - needed} can fail` };
 }
 
 export interface SampleSummary {
@@ -56,6 +71,12 @@ export function computeLag(
   if (applied === null) return null;
   const committed = Math.max(...members.map(({ commit }) => commit ?? 0));
   return Math.max(0, committed - applied);
+}
+
+/** Describes a member's lag. Members report at different moments, so a small one means nothing. */
+export function describeLag(lag: number | null): string {
+  if (lag === null) return '';
+  return lag > maxHealthyLag ? `${formatCount(lag)} behind` : 'up to date';
 }
 
 /** Includes learners that will be promoted once they catch up. */

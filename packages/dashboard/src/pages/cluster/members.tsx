@@ -12,11 +12,14 @@ import { client, connection } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import { type ClusterStatus, type MemberStatus, problems } from '../../cluster/status.ts';
+import { useOutage } from '../../connection-status.tsx';
 import { RowAction } from '../../design/controls.tsx';
 import { formatBytes, formatCount, formatLatency } from '../../design/format.ts';
+import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
-import { assessHealth, computeLag } from './health.ts';
+import { route } from '../../router.ts';
+import { assessHealth, computeLag, describeLag } from './health.ts';
 import { type MemberAction, MemberDialog } from './member-dialogs.tsx';
 
 interface Selection {
@@ -28,6 +31,14 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
   const { value: desired } = useQuery('members', (signal) => listMembers(client, { signal }));
   const { value: deliveries } = useQuery('snapshots', (signal) => snapshotDeliveries(client, { signal }));
   const [selected, setSelected] = useState<Selection | null>(null);
+  const sort = useSort(cluster.members, {
+    Member: ({ name }) => name,
+    State: formatRole,
+    Applied: ({ applied }) => applied,
+    Durable: ({ durable }) => durable,
+    Disk: ({ id }) => latestSamples.value.get(id)?.syncs.p99Us ?? null,
+    Process: ({ release }) => release,
+  });
   return (
     <section class="panel" aria-labelledby="members">
       <header>
@@ -36,19 +47,19 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
       <table class="table members">
         <thead>
           <tr>
-            <th>Member</th>
-            <th>State</th>
-            <th class="number">Applied</th>
-            <th class="number">Durable</th>
-            <th class="number">Disk</th>
-            <th>Process</th>
+            <SortHeader sort={sort} by="Member" />
+            <SortHeader sort={sort} by="State" />
+            <SortHeader sort={sort} by="Applied" class="number" />
+            <SortHeader sort={sort} by="Durable" class="number" />
+            <SortHeader sort={sort} by="Disk" class="number" />
+            <SortHeader sort={sort} by="Process" />
             <th>
               <span class="visually-hidden">Actions</span>
             </th>
           </tr>
         </thead>
         <tbody>
-          {cluster.members.map((member) => (
+          {sort.rows.map((member) => (
             <MemberRow
               key={member.id}
               cluster={cluster}
@@ -78,13 +89,13 @@ interface RowProps {
 function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProps): JSX.Element {
   const { applied, clientUrl, commit, durable, id, role } = member;
   const health = assessHealth(member, cluster, problems.value, desiredRole);
-  const lag = computeLag(member, cluster) ?? 0;
+  const outage = useOutage();
   const isReachable = role !== 'unreachable';
   const sample = isReachable ? latestSamples.value.get(id) : undefined;
   const syncP99Us = sample?.syncs.p99Us ?? null;
   const freeBytes = sample?.freeBytes ?? null;
   return (
-    <tr data-member={id}>
+    <tr data-member={id} class={route.value.query['member'] === `${id}` ? 'selected' : ''}>
       <th scope="row">
         <MemberLabel id={id} />
         <small>
@@ -108,9 +119,7 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
       </td>
       <td class="number" data-name="Applied">
         {formatIndex(applied)}
-        <small class={health.text === 'Lagging' ? 'warn' : ''}>
-          {applied === null ? '' : lag === 0 ? 'up to date' : `${formatCount(lag)} behind`}
-        </small>
+        <small class={health.text === 'Lagging' ? 'warn' : ''}>{describeLag(computeLag(member, cluster))}</small>
       </td>
       <td class="number" data-name="Durable">
         {formatIndex(durable)}
@@ -122,7 +131,7 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
       </td>
       <td data-name="Process">{isReachable ? <Process {...member} /> : '–'}</td>
       <td class="actions">
-        <Actions member={member} desiredRole={desiredRole} onAction={onAction} />
+        {outage === null ? <Actions member={member} desiredRole={desiredRole} onAction={onAction} /> : null}
       </td>
     </tr>
   );

@@ -8,7 +8,7 @@ import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
 import { assessCluster, toneOf } from './health.ts';
 
-/** Leaves out the pages that belong to no alarm, because every byte counts toward the first load. */
+/** Leaves out the pages that belong to no alarm. */
 const runbooks = import.meta.glob<{ readonly html: string }>(
   ['../../../../../docs/operations/runbooks/*.md', '!**/{README,backup-old,quota}.md'],
   { eager: true },

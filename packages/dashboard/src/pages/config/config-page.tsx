@@ -3,8 +3,9 @@ import { useState } from 'preact/hooks';
 import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { maxMatches, useScan } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Empty, Failure } from '../../design/feedback.tsx';
+import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { chosenNamespace, hrefTo, route } from '../../router.ts';
@@ -58,7 +59,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
           Create one with “New document” or <code>conclave config set</code>.
         </NoneFound>
       ) : (
-        <Empty title="Loading…" />
+        <Loading />
       )}
       {found.length < maxMatches ? null : (
         <footer class="list-footer muted">

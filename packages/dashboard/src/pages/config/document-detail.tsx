@@ -3,6 +3,7 @@ import { describeApprover, isOpen, type ReleaseRecord } from '@conclave/config/i
 import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
+import { Loading } from '../../connection-status.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatDuration } from '../../design/format.ts';
@@ -37,7 +38,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
   const content = (): JSX.Element => {
     const missing = missingGrant(document, section, policy);
     if (missing !== undefined) return <NoPermission needs={`keys read ${missing}`} />;
-    if (value === undefined) return <p class="muted">Loading…</p>;
+    if (value === undefined) return <Loading />;
     if (section === 'history')
       return <KeyHistory name={key} entry={entry} releaseRevision={releaseRecord?.entry?.modRevision ?? 0} />;
     if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
@@ -123,7 +124,7 @@ const examplePolicy = `{
 
 /** A policy is edited as the JSON that `conclave config export` writes. */
 function PolicyView({ live, name }: { readonly name: string; readonly live: LiveEntry | undefined }): JSX.Element {
-  if (live === undefined) return <p class="muted">Loading…</p>;
+  if (live === undefined) return <Loading />;
   const { entry } = live;
   if (drafts.value.has(name)) {
     return (

@@ -7,6 +7,7 @@ import { may, user } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { author, client, clientIn } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { Callout, Empty, Failure, notify } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
 import { Ago } from '../../design/time.tsx';
@@ -44,7 +45,7 @@ export interface LatestReleaseProps {
 
 export function LatestRelease({ document, entry, record }: LatestReleaseProps): JSX.Element {
   const { error, value: status } = useReleaseStatus(document);
-  if (status === undefined) return error === null ? <p class="muted">Loading…</p> : <Failure error={error} />;
+  if (status === undefined) return error === null ? <Loading /> : <Failure error={error} />;
   if (status === null) return <Empty title="No releases">A policy with approval or steps makes each change one.</Empty>;
   const { documents, policy, release, waitingFor } = status;
   const needsApproval = isOpen(release) && policy?.approval !== undefined && release.approver === undefined;

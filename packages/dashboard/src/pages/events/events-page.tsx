@@ -5,13 +5,16 @@ import { MissingGrant, NoneFound } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
+import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { Callout, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
+import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
+import { jobFolderOf } from '../keys/job-keys.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
 
@@ -70,11 +73,12 @@ export function EventsPage(): JSX.Element {
             placeholder="Filter by key, author, reason or type"
             onSearch={setSearchText}
           />
+          <JobInternalsToggle noun="keys" />
         </header>
         {may.value.readableRanges(prefix).length === 0 ? (
           <MissingGrant needs={`keys read ${prefix}`} />
         ) : !live.isLoaded ? (
-          <Empty title="Loading…" />
+          <Loading />
         ) : shown.length === 0 ? (
           <NoneFound title="No recent changes">New changes appear here as they happen.</NoneFound>
         ) : (
@@ -162,6 +166,9 @@ const renderIntervalMs = 200;
  */
 function useFeed(prefix: string, generation: number): Feed {
   const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, isLoaded: false, error: null });
+  const hidesJobs = hidesJobKeys(prefix);
+  // Hidden changes never enter the buffer, where a frequent job would push out all others.
+  const isShown = ({ key }: Change): boolean => !hidesJobs || jobFolderOf(key) === null;
   useEffect(() => {
     let failure: unknown = null;
     let changes: readonly Change[] = [];
@@ -176,7 +183,8 @@ function useFeed(prefix: string, generation: number): Feed {
     const handleBatch = (batch: WatchBatch): void => {
       revision = batch.revision;
       isLoaded = true;
-      if (batch.type === 'events') changes = mergeChanges(changes, toChanges(batch)).slice(0, maxChanges);
+      if (batch.type === 'events')
+        changes = mergeChanges(changes, toChanges(batch).filter(isShown)).slice(0, maxChanges);
       timer ??= setTimeout(show, renderIntervalMs);
     };
     const follow = async (range: Selector, backfill: boolean): Promise<void> => {
@@ -200,6 +208,6 @@ function useFeed(prefix: string, generation: number): Feed {
       abort.abort();
       if (timer !== null) clearTimeout(timer);
     };
-  }, [prefix, generation]);
+  }, [prefix, generation, hidesJobs]);
   return feed;
 }

@@ -8,12 +8,13 @@ import { author, client } from '../../cluster/connection.ts';
 import { chosenNamespace, hrefTo } from '../../router.ts';
 import { type Document, documentAt } from '../config/document.ts';
 import { badgeOf } from '../config/state-badge.tsx';
-import { summarize } from '../keys/changed-fields.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
 /** Each record can take more than a megabyte. */
 const maxRecords = 200;
+/** Comparing a megabyte of flag rules takes seconds, and any editor can propose that much. */
+const maxChangeBytes = 65_536;
 
 /** Finds the releases that the user may approve, that have failed, or that the user has proposed. */
 export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
@@ -77,8 +78,8 @@ async function readItem(record: KeyEntry, user: AccessInfo, signal: AbortSignal)
   const { documents, outcome, reason, text } = release;
   const section = await chooseSection(document, release, user, signal);
   if (section === null) return null;
-  const stable = await client.get(parseKey(document.key), { signal });
-  const summary = summarize(stable?.value, new TextEncoder().encode(text));
+  const before = (await client.get(parseKey(document.key), { signal }))?.value;
+  const after = new TextEncoder().encode(text);
   const item: Item = {
     section,
     revision: latest.revision,
@@ -86,9 +87,10 @@ async function readItem(record: KeyEntry, user: AccessInfo, signal: AbortSignal)
     title: documents.length === 1 ? document.key : `${document.key} and ${documents.length - 1} more`,
     href: hrefTo('config', { key: document.key, show: 'release' }),
     badge: badgeOf(release),
-    lines: [`${release.author ?? 'unknown'}${reason === null ? '' : `: ${reason}`}`, summary, outcome].filter(
+    lines: [`${release.author ?? 'unknown'}${reason === null ? '' : `: ${reason}`}`, outcome].filter(
       (line) => typeof line === 'string',
     ),
+    ...(before && before.length + after.length <= maxChangeBytes && { change: { before, after } }),
   };
   return { record, group: `${latest.revision} ${documents[0]}`, item };
 }

@@ -16,6 +16,8 @@ export interface Item {
   readonly href: string;
   readonly badge: { readonly tone: string; readonly text: string };
   readonly lines: readonly string[];
+  /** The values of a release, if they are small. A scan never parses them, because it runs beside the kill switch. */
+  readonly change?: { readonly before: Uint8Array; readonly after: Uint8Array };
 }
 
 export interface Findings {

@@ -1,15 +1,20 @@
-import { assessJob, type Job } from '@conclave/client/internal';
+import { assessJob, describeRerun, type Job, rerunJob, rerunsPrefix } from '@conclave/client/internal';
 import type { CronRun, JobOutcome } from '@conclave/client/jobs';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { SessionLink, sessionText } from '../../cluster/sessions.tsx';
+import { may } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
+import { clientIn } from '../../cluster/connection.ts';
+import { sessionText } from '../../cluster/sessions.tsx';
+import { Loading } from '../../connection-status.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
-import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { Callout, Empty, Failure, notify } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { DateTime, nowMs, Since, Until } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
-import { type JobId } from './job.ts';
+import { Requester } from '../locks/labels.tsx';
+import { type JobId, jobKey } from './job.ts';
 import { useJob } from './queries.ts';
 
 const maxRuns = 100;
@@ -29,12 +34,13 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
           {id.name}
         </h2>
         {job && <StatusBadge job={job} />}
+        {job && <RunAgain id={id} job={job} />}
         <a class="button quiet icon-only side wide-only" href={back} aria-label="Close">
           <Icon name="close" />
         </a>
       </header>
       <Failure error={error} />
-      {job === undefined && error === null ? <Empty title="Loading…" /> : null}
+      {job === undefined && error === null ? <Loading /> : null}
       {job === null ? <Empty title="Job not found" /> : null}
       {job && (
         <div class="body stack">
@@ -43,6 +49,36 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
         </div>
       )}
     </section>
+  );
+}
+
+function RunAgain({ id, job }: { readonly id: JobId; readonly job: Job }): JSX.Element | null {
+  const [isOpen, setOpen] = useState(false);
+  if (!may.value.writeUnder(id.namespace + rerunsPrefix)) return null;
+  const hasFailed = job.runs.find(({ state }) => state !== 'skipped')?.state === 'failed';
+  const request = async (options: { readonly reason?: string }): Promise<void> => {
+    await rerunJob(clientIn(id.namespace), id, options);
+    notify(`Requested another run of ${id.name}.`);
+  };
+  return (
+    <>
+      {hasFailed ? (
+        <button type="button" class="button" onClick={() => setOpen(true)}>
+          Run again
+        </button>
+      ) : null}
+      {isOpen ? (
+        <ChangeDialog
+          target={jobKey(id)}
+          title={`Run ${id.name} again?`}
+          action="Run again"
+          change={request}
+          onClose={() => setOpen(false)}
+        >
+          <p>{describeRerun(job)}</p>
+        </ChangeDialog>
+      ) : null}
+    </>
   );
 }
 
@@ -103,9 +139,9 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
           <>
             <dt>Instances</dt>
             <dd>
-              {[...new Set(instances.sessions.slice(0, maxInstances))].map((session, index) => (
-                <p key={session}>
-                  <SessionLink id={session} />{' '}
+              {instances.sessions.slice(0, maxInstances).map(({ owner, process, session }, index) => (
+                <p key={index}>
+                  <Requester of={{ owner, process, session }} />{' '}
                   {index === 0 && running === null ? <span class="badge">runs next</span> : null}
                 </p>
               ))}
@@ -182,7 +218,7 @@ function Run({ run }: { readonly run: JobOutcome }): JSX.Element {
         {run.state === 'failed' ? <pre class="bad">{run.error}</pre> : null}
         {result === '' ? null : <pre class="muted">{result}</pre>}
       </div>
-      <span class="muted number">{tookMs < 1_000 ? `${tookMs} ms` : formatDuration(tookMs)}</span>
+      <span class="muted number">{formatDuration(tookMs)}</span>
     </li>
   );
 }

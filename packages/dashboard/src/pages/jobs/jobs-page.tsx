@@ -1,10 +1,14 @@
-import { type Job } from '@conclave/client/internal';
+import { assessJob, type Job } from '@conclave/client/internal';
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
+import { maxMatches } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
-import { Empty, Failure } from '../../design/feedback.tsx';
+import { Callout, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
+import { useSort } from '../../design/sortable.tsx';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
@@ -12,7 +16,7 @@ import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type JobId, type JobKind, jobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
-import { useJob, useJobIds, useJobNamespaces } from './queries.ts';
+import { type ListedJob, useAllJobs, useJob, useJobIds, useJobNamespaces } from './queries.ts';
 
 export function JobsPage(): JSX.Element {
   const { job = null, prefix = chosenNamespace.value, show } = route.value.query;
@@ -67,11 +71,19 @@ function withSeparator(prefix: string): string {
 
 interface JobColumn extends Column {
   readonly cell: (job: Job) => JSX.Element | string;
+  readonly sortValue: (job: Job) => string | number | null;
 }
 
 const recentRuns = 12;
 
-const status: JobColumn = { name: 'Status', width: '122px', cell: (job) => <StatusBadge job={job} /> };
+const tonesByUrgency = ['', 'good', 'accent', 'warn', 'bad'];
+
+const status: JobColumn = {
+  name: 'Status',
+  width: '122px',
+  cell: (job) => <StatusBadge job={job} />,
+  sortValue: (job) => tonesByUrgency.indexOf(assessJob(job, Date.now()).tone),
+};
 const lastRun: JobColumn = {
   name: 'Last run',
   width: '132px',
@@ -79,6 +91,7 @@ const lastRun: JobColumn = {
     const run = latestRun({ running, runs });
     return run === undefined ? '–' : <Ago timeMs={run.startedAt.getTime()} />;
   },
+  sortValue: (job) => latestRun(job)?.startedAt.getTime() ?? null,
 };
 
 /** The columns after the name. The `wide-only` ones are also hidden next to the detail panel. */
@@ -89,15 +102,29 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
       name: 'Schedule',
       class: 'wide-only',
       cell: ({ cron }) => <code title={cron?.timezone}>{cron?.schedule}</code>,
+      sortValue: ({ cron }) => cron?.schedule ?? null,
     },
-    { name: 'Recent runs', width: '124px', class: 'wide-only', cell: ({ runs }) => <RunStrip runs={runs} /> },
+    {
+      name: 'Recent runs',
+      width: '124px',
+      class: 'wide-only',
+      cell: ({ runs }) => <RunStrip runs={runs} />,
+      sortValue: countFailures,
+    },
     { ...lastRun, class: 'wide-only' },
-    { name: 'Next run', width: '120px', cell: (job) => <NextRun job={job} /> },
+    {
+      name: 'Next run',
+      width: '120px',
+      class: 'job-time',
+      cell: (job) => <NextRun job={job} />,
+      sortValue: ({ cron }) => cron?.next?.toISOString() ?? null,
+    },
     {
       name: 'Instances',
-      width: '88px',
+      width: '100px',
       class: 'number wide-only',
       cell: ({ instances }) => (instances === null ? '–' : formatCount(instances.count)),
+      sortValue: ({ instances }) => instances?.count ?? null,
     },
   ],
   once: [
@@ -106,8 +133,9 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
       name: 'Run by',
       class: 'wide-only',
       cell: (job) => <Instance by={latestRun(job)?.by ?? ''} />,
+      sortValue: (job) => latestRun(job)?.by ?? null,
     },
-    { ...lastRun, name: 'Started' },
+    { ...lastRun, name: 'Started', class: 'job-time' },
   ],
 };
 
@@ -121,7 +149,19 @@ interface JobListProps {
 
 function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX.Element {
   const list = useJobIds(namespaces, kind);
-  const columns = columnsByKind[kind].filter((column) => selected === null || column.class === undefined);
+  const columns = columnsByKind[kind].filter((column) => selected === null || !column.class?.includes('wide-only'));
+  const [isSorted, setSorted] = useState(false);
+  const all = useAllJobs(namespaces, kind, recentRuns, isSorted);
+  const sort = useSort<ListedJob, string>(all.found, {
+    Job: ({ id }) => id.namespace + id.name,
+    ...Object.fromEntries(
+      columnsByKind[kind].map(({ name, sortValue }) => [name, ({ job }: ListedJob) => job && sortValue(job)]),
+    ),
+  });
+  const choose = (by: string): void => {
+    setSorted(true);
+    sort.choose(by);
+  };
   const row = (id: JobId, index: number): JSX.Element => (
     <JobRow
       key={jobKey(id)}
@@ -142,12 +182,17 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
   );
   return (
     <section class="panel choices jobs" aria-label="Job list">
-      <ListView list={list} search={null} empty={isSearching ? <Empty title="Loading…" /> : empty}>
+      <Failure error={all.error} />
+      {all.found.length < maxMatches ? null : (
+        <Callout tone="plain">A sorted list has only the first {formatCount(maxMatches)} jobs by name.</Callout>
+      )}
+      <ListView list={list} search={null} empty={isSearching ? <Loading /> : empty}>
         {(ids, onViewportChange) => (
           <VirtualTable
             label="Jobs"
             columns={[{ name: 'Job' }, ...columns]}
-            items={ids}
+            sort={{ ...sort, choose }}
+            items={all.isDone ? sort.rows.map(({ id }) => id) : ids}
             row={row}
             onViewportChange={onViewportChange}
           />
@@ -169,10 +214,10 @@ function JobRow({ columns, id, index, isSelected }: JobRowProps): JSX.Element {
   const query = { show: id.kind, prefix: id.namespace, job: id.name };
   return (
     <tr aria-rowindex={index + 2} class={isSelected ? 'selected' : ''} onClick={() => navigate('jobs', query)}>
-      <td class="mono">
-        <a class="row-link" href={hrefTo('jobs', query)} title={id.namespace + id.name}>
+      <td class="mono" aria-label={id.namespace + id.name}>
+        <a class="row-link job-name" href={hrefTo('jobs', query)} title={id.namespace + id.name}>
           <span class="muted">{id.namespace}</span>
-          {id.name}
+          <span>{id.name}</span>
         </a>
       </td>
       {columns.map((column) => (
@@ -188,9 +233,13 @@ function latestRun({ running, runs }: Pick<Job, 'running' | 'runs'>): NonNullabl
   return running ?? runs.find(({ state }) => state !== 'skipped');
 }
 
+function countFailures({ runs }: Pick<Job, 'runs'>): number {
+  return runs.filter(({ state }) => state === 'failed').length;
+}
+
 /** Draws one bar per run, oldest first. Failures are taller, so they stand out without color. */
 function RunStrip({ runs }: Pick<Job, 'runs'>): JSX.Element {
-  const label = `${runs.filter(({ state }) => state === 'failed').length} of the last ${runs.length} runs failed`;
+  const label = `${countFailures({ runs })} of the last ${runs.length} runs failed`;
   return (
     <span class="run-strip" title={label}>
       <span class="visually-hidden">{label}</span>

@@ -1,31 +1,70 @@
+import { ConclaveError } from '@conclave/client';
 import { type Job, readJobInstances, readJobRecord } from '@conclave/client/internal';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
-import { type QueryResult, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
+import { maxMatches, type QueryResult, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
 import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { readEach } from '../inbox/scan.ts';
 import { findPlainPrefixes } from '../keys/queries.ts';
 import { useLocksWhere } from '../locks/queries.ts';
 import { type JobId, type JobKind, jobKey, parseJobKey } from './job.ts';
 
-/** Lists the jobs of all `namespaces`, which must not change between renders. */
-export function useJobIds(namespaces: readonly string[], kind: JobKind): LivePagedList<JobId> {
-  async function* listAfter(after: JobId | null): AsyncGenerator<JobId, void, void> {
-    for (const namespace of namespaces.slice(after === null ? 0 : namespaces.indexOf(after.namespace))) {
-      const folder = `${namespace}jobs/${kind}`;
-      // `0` is the character after `/`.
-      const range = { from: namespace === after?.namespace ? `${jobKey(after)}\0` : `${folder}/`, to: `${folder}0` };
-      for await (const { key } of client.list(range, { keysOnly: true })) {
-        const id = parseJobKey(key);
-        if (id?.namespace === namespace) yield id;
-      }
+async function* listJobIds(
+  namespaces: readonly string[],
+  kind: JobKind,
+  after: JobId | null,
+): AsyncGenerator<JobId, void, void> {
+  for (const namespace of namespaces.slice(after === null ? 0 : namespaces.indexOf(after.namespace))) {
+    const folder = `${namespace}jobs/${kind}`;
+    // `0` is the character after `/`.
+    const range = { from: namespace === after?.namespace ? `${jobKey(after)}\0` : `${folder}/`, to: `${folder}0` };
+    for await (const { key } of client.list(range, { keysOnly: true })) {
+      const id = parseJobKey(key);
+      if (id?.namespace === namespace) yield id;
     }
   }
+}
+
+/** Lists the jobs of all `namespaces`, which must not change between renders. */
+export function useJobIds(namespaces: readonly string[], kind: JobKind): LivePagedList<JobId> {
   const compare = (a: JobId, b: JobId): number =>
     namespaces.indexOf(a.namespace) - namespaces.indexOf(b.namespace) ||
     Number(jobKey(a) > jobKey(b)) - Number(jobKey(a) < jobKey(b));
-  return usePagedList(listAfter, compare);
+  return usePagedList((after) => listJobIds(namespaces, kind, after), compare);
+}
+
+export interface ListedJob {
+  readonly id: JobId;
+  /** `null` if its record is invalid. */
+  readonly job: Job | null;
+}
+
+/** Reads the jobs with their last `maxRuns` runs while `isEnabled`. Sorting needs more than the visible rows. */
+export function useAllJobs(
+  namespaces: readonly string[],
+  kind: JobKind,
+  maxRuns: number,
+  isEnabled: boolean,
+): Scan<ListedJob> {
+  async function* listJobs(signal: AbortSignal): AsyncGenerator<ListedJob, void, void> {
+    const ids: JobId[] = [];
+    for await (const id of listJobIds(namespaces, kind, null)) if (ids.push(id) === maxMatches) break;
+    yield* await readEach(ids, async (id) => {
+      try {
+        const record = await readJobRecord(clientIn(id.namespace), id, maxRuns, { signal });
+        if (record === null) return null;
+        // A result can take 64 KiB.
+        const runs = record.runs.map((run) => (run.state === 'done' ? { ...run, result: null } : run));
+        return { id, job: { ...record, runs, instances: await fetchInstances(id, signal) } };
+      } catch (error) {
+        if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
+        return { id, job: null };
+      }
+    });
+  }
+  return useScan(isEnabled ? 'jobs' : null, listJobs, () => true);
 }
 
 /**

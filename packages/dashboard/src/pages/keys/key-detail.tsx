@@ -5,6 +5,7 @@ import { may } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
+import { Loading } from '../../connection-status.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
 import { Empty, notify } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
@@ -86,7 +87,7 @@ export function ValueText({ revision, text }: { readonly revision: number; reado
 
 function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
   const [selected, setSelected] = useState<View | null>(null);
-  if (live === undefined) return <p class="muted">Loading…</p>;
+  if (live === undefined) return <Loading />;
   const { author, entry, reason, time } = live;
   if (entry === null) {
     return <Empty title="Key not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;

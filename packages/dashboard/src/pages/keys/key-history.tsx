@@ -10,6 +10,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
+import { Loading } from '../../connection-status.tsx';
 import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
@@ -55,7 +56,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
     return () => abort.abort();
   }, [name, newest, releaseRevision]);
   if (failure !== null) return <Failure error={failure} />;
-  if (loaded === null) return <p class="muted">Loading…</p>;
+  if (loaded === null) return <Loading />;
   const written = loaded.revisions.filter((item) => 'entry' in item);
   const valueBefore = (item: { readonly revision: number }): Uint8Array | undefined =>
     written.find(({ revision }) => revision < item.revision)?.entry?.value;
@@ -184,7 +185,7 @@ interface ChangeProps {
 
 /** Compares a value with the one before `revision`, which may not be on a page that has been loaded. */
 function Change({ after, name, revision }: ChangeProps): JSX.Element {
-  const [view, setView] = useState(<p class="muted">Loading…</p>);
+  const [view, setView] = useState(<Loading />);
   useEffect(() => {
     listKeyHistory(client, parseKey(name), { before: revision, limit: 1 }).then(
       ({ revisions: [previous] }) => setView(<Diff before={previous?.entry?.value ?? null} after={after} />),

@@ -4,11 +4,13 @@ import { MissingGrant, NoneFound, NoPermission } from '../../auth/no-permission.
 import { may } from '../../auth/user.ts';
 import { TargetDialog } from '../../change-dialog.tsx';
 import { useQuery } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { SearchBox, TextField } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
+import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart, isCovered } from '../../namespaces/coverage.ts';
 import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
 import type { Item } from './folder-listing.ts';
@@ -28,6 +30,7 @@ export function KeysPage(): JSX.Element {
       <div class="page-head">
         <h1>Keys</h1>
         <div class="toolbar side">
+          <JobInternalsToggle noun="keys" />
           <a class="button" href={hrefTo('events', { prefix })}>
             <Icon name="events" />
             Watch live
@@ -42,7 +45,7 @@ export function KeysPage(): JSX.Element {
       </div>
       <UnknownPrefix prefix={prefix} mayBeNew />
       <div class={`split ${key === null ? '' : 'has-selection'}`}>
-        <KeyList key={prefix} prefix={prefix} selected={key} />
+        <KeyList key={`${hidesJobKeys(prefix)} ${prefix}`} prefix={prefix} selected={key} />
         {key === null ? (
           <section class="panel wide-only">
             <Empty title="Select a key">Its value and history appear here.</Empty>
@@ -139,6 +142,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
             ? 'Counting…'
             : `${formatCount(listing.keys)} ${listing.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` under ${prefix}`}`}
         {may.value.readPrefix(prefix) ? null : ' · showing only the keys that you may read'}
+        {hidesJobKeys(prefix) ? ' · counts include the keys of jobs' : null}
       </footer>
     </section>
   );
@@ -157,7 +161,7 @@ interface NoKeysProps {
 
 function NoKeys({ isLoaded, isSearch, prefix }: NoKeysProps): JSX.Element {
   if (may.value.readableRanges(prefix).length === 0) return <MissingGrant needs={`keys read ${prefix}`} />;
-  if (!isLoaded) return <Empty title="Loading…" />;
+  if (!isLoaded) return <Loading />;
   const seesAll = may.value.readPrefix(prefix);
   if (isSearch) return <NoneFound title="No matching keys" seesAll={seesAll} />;
   if (!may.value.writeUnder(prefix)) return <NoneFound title="No keys to show" seesAll={seesAll} />;

@@ -5,9 +5,11 @@ import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
+import { hidesJobKeys } from '../../job-internals.tsx';
 import { isCovered, namespaces } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { compareKeys, FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
+import { jobFolderOf, withoutJobKeys } from './job-keys.ts';
 import { formatKey, parseKey } from './key-name.ts';
 
 export interface LiveEntry {
@@ -116,7 +118,10 @@ export interface LiveFolderListing extends LivePagedList<Item> {
 
 /** Keeps a `FolderListing` up to date while the component is mounted. `prefix` must not change between renders. */
 export function useFolderListing(prefix: string): LiveFolderListing {
-  const [listing] = useState(() => new FolderListing(parseKey(prefix), readableKeys(prefix)));
+  const read = readableKeys(prefix);
+  const [listing] = useState(
+    () => new FolderListing(parseKey(prefix), hidesJobKeys(prefix) ? withoutJobKeys(read) : read),
+  );
   const [keys, setKeys] = useState<number | null>(null);
   /** The revision and viewport of the last successful refresh. */
   const refreshed = useRef('');
@@ -139,6 +144,9 @@ export function useSearch(prefix: string, searchText: string): Scan<Item> {
     }
   }
   const needle = searchText.toLowerCase();
-  const isMatch = ({ start }: Item): boolean => formatKey(start).toLowerCase().includes(needle);
+  const isMatch = ({ start }: Item): boolean => {
+    const key = formatKey(start);
+    return key.toLowerCase().includes(needle) && (!hidesJobKeys(prefix) || jobFolderOf(key) === null);
+  };
   return useScan(needle === '' ? null : `${prefix} ${needle}`, listKeys, isMatch, { once: true });
 }

@@ -1,18 +1,17 @@
-import type { TermRecord } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import { isDark } from '../../design/theme.ts';
 import { formatTime } from '../../design/time.tsx';
 import { memberColor } from '../../member-label.tsx';
-import type { Plot } from './samples.ts';
+import type { LeaderChange, Plot } from './samples.ts';
 
 export interface ChartProps {
   readonly plot: Plot;
   /** One member per plot row. An optional second set of rows holds the medians, in the same order. */
   readonly members: readonly number[];
   readonly format: (value: number) => string;
-  readonly terms: readonly TermRecord[];
+  readonly leaderChanges: readonly LeaderChange[];
   /** Width of the time window. */
   readonly seconds: number;
 }
@@ -21,11 +20,11 @@ const height = 148;
 const minWindowSeconds = 60;
 
 /** A time series chart. It is hidden from screen readers, which can use the table view instead. */
-export function Chart({ members, plot, seconds, format, terms }: ChartProps): JSX.Element {
+export function Chart({ members, plot, seconds, format, leaderChanges }: ChartProps): JSX.Element {
   const element = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot | null>(null);
-  const latest = useRef({ terms, seconds });
-  latest.current = { terms, seconds };
+  const latest = useRef({ leaderChanges, seconds });
+  latest.current = { leaderChanges, seconds };
   const rows = plot.rows.length;
   const isPaintedDark = isDark.value;
   useLayoutEffect(() => {
@@ -34,13 +33,13 @@ export function Chart({ members, plot, seconds, format, terms }: ChartProps): JS
     const [line, muted] = [color('--line'), color('--muted')];
     const font = `11px ${getComputedStyle(parent).fontFamily}`;
     const axis = { stroke: muted, font, ticks: { show: false }, grid: { stroke: line, width: 1 } };
-    const drawTerms = (self: uPlot): void => {
+    const drawLeaderChanges = (self: uPlot): void => {
       const { ctx } = self;
       const { height: length, left, top, width } = self.bbox;
       ctx.save();
       ctx.setLineDash([3 * devicePixelRatio, 3 * devicePixelRatio]);
       ctx.lineWidth = devicePixelRatio;
-      for (const { leader, sinceMs } of latest.current.terms) {
+      for (const { leader, sinceMs } of latest.current.leaderChanges) {
         const x = self.valToPos(sinceMs / 1_000, 'x', true);
         if (x < left || x > left + width) continue;
         ctx.strokeStyle = color(memberColor(leader));
@@ -91,7 +90,7 @@ export function Chart({ members, plot, seconds, format, terms }: ChartProps): JS
             };
           }),
         ],
-        hooks: { drawAxes: [drawTerms] },
+        hooks: { drawAxes: [drawLeaderChanges] },
       },
       [[], ...Array.from({ length: rows }, () => [])],
       parent,

@@ -2,16 +2,17 @@ import { memberStats, type StatsSpan, statsSpans } from '@conclave/client/intern
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { client, connection } from '../../cluster/connection.ts';
-import { freshSamples, termHistory } from '../../cluster/stats.ts';
+import { freshSamples } from '../../cluster/stats.ts';
 import { status } from '../../cluster/status.ts';
 import { Segments } from '../../design/controls.tsx';
 import { Empty } from '../../design/feedback.tsx';
+import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { formatTime } from '../../design/time.tsx';
 import { MemberLabel, memberColor } from '../../member-label.tsx';
 import { navigate, route } from '../../router.ts';
 import { Chart } from './chart.tsx';
 import { type Measure, measures } from './measures.ts';
-import { buildPlot, mergeSamples, type PlotRow, type Samples, toTableRows } from './samples.ts';
+import { buildPlot, findLeaderChanges, mergeSamples, type PlotRow, type Samples, toTableRows } from './samples.ts';
 
 const spans: Readonly<Record<StatsSpan, string>> = { minutes: '5 minutes', hours: '6 hours', day: '24 hours' };
 type View = 'chart' | 'table';
@@ -119,13 +120,19 @@ function Figure({ isTable, measure, members, samples, span }: FigureProps): JSX.
         </ul>
       </figcaption>
       {isTable ? (
-        <SampleTable rows={toTableRows(plot, periodMs / 1_000)} members={members} format={format} title={title} />
+        <SampleTable
+          key={ids}
+          rows={toTableRows(plot, periodMs / 1_000)}
+          members={members}
+          format={format}
+          title={title}
+        />
       ) : (
         <Chart
           plot={drawn}
           members={members}
           format={format}
-          terms={termHistory.value}
+          leaderChanges={findLeaderChanges(samples)}
           seconds={(periodMs * count) / 1_000}
         />
       )}
@@ -142,21 +149,23 @@ interface SampleTableProps extends Pick<FigureProps, 'members'> {
 const maxRows = 120;
 
 function SampleTable({ members, rows, format, title }: SampleTableProps): JSX.Element {
+  const byMember = members.map((id, index) => [id, ({ values }: PlotRow) => values[index] ?? null] as const);
+  const sort = useSort<PlotRow, string>(rows, { Time: ({ time }) => time, ...Object.fromEntries(byMember) }, 'Time');
   return (
     <section class="numbers" tabIndex={0} aria-label={`${title} table`}>
       <table class="table">
         <thead>
           <tr>
-            <th>Time</th>
+            <SortHeader sort={sort} by="Time" />
             {members.map((id) => (
-              <th key={id} class="number">
+              <SortHeader key={id} sort={sort} by={`${id}`} class="number">
                 <MemberLabel id={id} />
-              </th>
+              </SortHeader>
             ))}
           </tr>
         </thead>
         <tbody>
-          {rows.slice(0, maxRows).map(({ time, values }) => (
+          {sort.rows.slice(0, maxRows).map(({ time, values }) => (
             <tr key={time}>
               <td class="mono">{formatTime(time * 1_000)}</td>
               {values.map((value, index) => (

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberSample } from '@conclave/client/internal';
-import { buildPlot, mergeSamples, toTableRows } from './samples.ts';
+import { buildPlot, findLeaderChanges, mergeSamples, toTableRows } from './samples.ts';
 
 function sample(atMs: number, events = 0): MemberSample {
   return { atMs, periodMs: 1_000, events } as MemberSample;
@@ -53,4 +53,9 @@ test('the table groups samples from the same period into one row', () => {
     { time: 2, values: [2, undefined] },
     { time: 1, values: [1, 10] },
   ]);
+});
+
+test('a leader change is marked where a member starts to lead, and not where its samples start', () => {
+  const samples = [true, false, true, true].map((isLeader, atMs) => ({ atMs, isLeader }));
+  assert.deepEqual(findLeaderChanges(new Map([[3, samples]])), [{ leader: 3, sinceMs: 2 }]);
 });

@@ -83,3 +83,19 @@ export function toTableRows({ rows, times }: Plot, periodSeconds: number): PlotR
   }
   return [...valuesByPeriod].map(([time, values]) => ({ time, values })).toReversed();
 }
+
+export interface LeaderChange {
+  readonly leader: number;
+  readonly sinceMs: number;
+}
+
+/** Returns the samples in which a member has become the leader. */
+export function findLeaderChanges(
+  samples: ReadonlyMap<number, readonly Pick<MemberSample, 'atMs' | 'isLeader'>[]>,
+): LeaderChange[] {
+  return [...samples].flatMap(([leader, own]) =>
+    own
+      .filter(({ isLeader }, index) => isLeader && own[index - 1]?.isLeader === false)
+      .map(({ atMs }) => ({ leader, sinceMs: atMs })),
+  );
+}

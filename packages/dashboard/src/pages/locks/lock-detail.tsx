@@ -1,165 +1,163 @@
-import type { WriteOptions } from '@conclave/client';
-import { inspectLock, type LockHolderInfo, type LockInfo, revokeLock } from '@conclave/client/admin';
+import { inspectLock } from '@conclave/client/admin';
+import { inspectLockActivity, type LockFigures } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import { may } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
+import { useEffect } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
-import { SessionLink } from '../../cluster/sessions.tsx';
-import { BackLink } from '../../design/controls.tsx';
-import { Empty, Failure, notify } from '../../design/feedback.tsx';
-import { formatCount, formatDuration } from '../../design/format.ts';
+import { Loading } from '../../connection-status.tsx';
+import { Failure } from '../../design/feedback.tsx';
+import { formatCount, formatCountOf, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { Ago, Since } from '../../design/time.tsx';
+import { Clock } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
 import { parseKey } from '../keys/key-name.ts';
-import { kinds } from './queries.ts';
+import { formatAverage } from './contention.tsx';
+import { useFirstRows } from './first-rows.tsx';
+import { EndingBadge, isStandby, kinds, type LockId, Requester } from './labels.tsx';
+import { LockState } from './lock-state.tsx';
+import { LockTimeline } from './lock-timeline.tsx';
+import { LossesOf } from './lost-locks.tsx';
+import { CountedSince, chosenSpan, SpanPicker } from './span.tsx';
+import { type EndedRequest, toBars } from './timeline-layout.ts';
 
-interface LockDetailProps {
-  readonly kind: keyof typeof kinds;
-  readonly name: string;
-}
+const firstRows = 5;
 
-/** Shows the holders, waiters and past holders of a lock. */
-export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
-  const { error, value: lock } = useQuery(`${kind} ${name}`, (signal) =>
-    inspectLock(client, parseKey(name), { kind, signal }),
+/** The page of one lock, election or semaphore. */
+export function LockDetail({ kind, name }: LockId): JSX.Element {
+  const span = chosenSpan.value;
+  // These are separate queries because only the first needs a quorum.
+  const current = useQuery(`${kind} ${name}`, async (signal) => ({
+    ...(await inspectLock(client, parseKey(name), { kind, signal })),
+    readMs: Date.now(),
+  }));
+  const activity = useQuery(`activity ${span} ${kind} ${name}`, (signal) =>
+    inspectLockActivity(client, parseKey(name), { kind, span, signal }),
   );
-  const [revoking, setRevoking] = useState<LockHolderInfo | null>(null);
+  useEffect(() => {
+    scrollTo(0, 0);
+  }, []);
+  const { figures = null, requests = [], since } = activity.value ?? {};
+  const isElection = kind === 'election';
   return (
-    <section class="panel" aria-labelledby="lock">
-      <header>
-        <BackLink href={hrefTo('locks')} />
-        <h2 id="lock" class="mono key-title">
-          {name}
-        </h2>
-        <span class="badge">{kinds[kind]}</span>
-        <a class="button quiet icon-only side wide-only" href={hrefTo('locks')} aria-label="Close">
-          <Icon name="close" />
+    <section class="lock-page" aria-labelledby="lock">
+      <div class="page-head">
+        <a class="button icon-only" href={hrefTo('locks')} aria-label="Back to the list">
+          <Icon name="back" />
         </a>
-      </header>
-      <Failure error={error} />
-      {lock === undefined ? (
-        <Empty title="Loading…" />
-      ) : (
-        <LockState lock={lock} onRelease={may.value.revokeLock(kind, name) ? setRevoking : null} />
-      )}
-      {revoking === null ? null : (
-        <RevokeHold kind={kind} name={name} holder={revoking} onClose={() => setRevoking(null)} />
-      )}
+        <h1 id="lock">{name}</h1>
+        <span class="badge">{kinds[kind]}</span>
+        <div class="toolbar side">
+          <CountedSince span={span} since={since} />
+          {isElection ? null : <SpanPicker />}
+        </div>
+      </div>
+      <Failure error={activity.error} />
+      {figures === null || isElection ? null : <Figures figures={figures} />}
+      <LossesOf kind={kind} name={name} />
+      <LockTimeline
+        bars={toBars(requests, current.value, current.value?.readMs ?? 0)}
+        isStandby={isStandby({ kind, name })}
+      />
+      <div class="split">
+        <section class="panel" aria-labelledby="lock-now">
+          <header>
+            <h2 id="lock-now">Now</h2>
+          </header>
+          <Failure error={current.error} />
+          {current.value === undefined ? <Loading /> : <LockState kind={kind} name={name} lock={current.value} />}
+        </section>
+        <div class="stack">
+          {isElection ? null : <LongestHolders holders={figures?.holders ?? []} />}
+          <EarlierHolders isElection={isElection} requests={requests} />
+        </div>
+      </div>
     </section>
   );
 }
 
-interface LockStateProps {
-  readonly lock: LockInfo;
-  /** `null` if the user may not force a release. */
-  readonly onRelease: ((holder: LockHolderInfo) => void) | null;
-}
-
-function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
-  const { holders, holding, past, permits, queue, waiting } = lock;
+function Figures({ figures }: { readonly figures: LockFigures }): JSX.Element {
+  const { grants, holdMs, holds, losses, maxHoldMs, maxWaitMs, timeouts, waitMs, waits } = figures;
+  const facts = [
+    ['Time waited', formatDuration(waitMs), `in ${formatCountOf(waits, 'wait')}`],
+    ['Timeouts', formatCount(timeouts), ''],
+    ['Average wait', formatAverage(waitMs, waits), waits === 0 ? '' : `max ${formatDuration(maxWaitMs)}`],
+    ['Average hold', formatAverage(holdMs, holds), holds === 0 ? '' : `max ${formatDuration(maxHoldMs)}`],
+    ['Grants', formatCount(grants), ''],
+    ['Losses', formatCount(losses), ''],
+  ];
   return (
-    <div class="body stack">
-      <h3>{permits === null ? 'Holders' : `${formatCount(holding)} holders (${formatCount(permits)} permits)`}</h3>
-      {holders.length === 0 ? <p class="muted">None</p> : null}
-      <ul class="rows">
-        {holders.map((holder) => (
-          <li key={`${holder.session} ${holder.sequence}`}>
-            <div>
-              <SessionLink id={holder.session} owner={holder.owner} process={holder.process} />
-              <p class="muted">
-                {holder.delayMs === null ? null : 'release delayed · '}
-                {formatMode(holder)}
-                fence {formatCount(holder.fence)} · <Since timeMs={holder.since.getTime()} />
-              </p>
-            </div>
-            {holder.delayMs === null && onRelease !== null ? (
-              <button type="button" class="button" onClick={() => onRelease(holder)}>
-                Revoke hold
-              </button>
-            ) : null}
-          </li>
-        ))}
-      </ul>
-      <h3>{waiting === 0 ? 'No waiters' : `Queue (${formatCount(waiting)})`}</h3>
-      {queue.length === 0 ? null : (
-        <ol class="rows">
-          {queue.map((waiter, index) => (
-            <li key={`${waiter.session} ${waiter.sequence}`}>
-              <span class="muted mono">{index + 1}</span>
-              <div>
-                <SessionLink id={waiter.session} owner={waiter.owner} process={waiter.process} />
-                <p class="muted">
-                  {formatMode(waiter)}
-                  <Since timeMs={waiter.since.getTime()} />
-                </p>
-              </div>
-            </li>
-          ))}
-        </ol>
-      )}
-      {past.length === 0 ? null : (
-        <>
-          <h3>Past holders</h3>
-          <ul class="rows">
-            {past.map((hold) => (
-              <li key={`${hold.session} ${hold.sequence}`}>
-                <div>
-                  <SessionLink id={hold.session} />
-                  <p class="muted">
-                    fence {formatCount(hold.fence)} · for {formatDuration(hold.until.getTime() - hold.since.getTime())}{' '}
-                    · {hold.end === 'sessionRevoked' ? 'session revoked' : hold.end}{' '}
-                    <Ago timeMs={hold.until.getTime()} />
-                  </p>
-                </div>
-              </li>
-            ))}
-          </ul>
-        </>
-      )}
-    </div>
+    <dl class="panel summary">
+      {facts.map(([term, value, note]) => (
+        <div key={term}>
+          <dt>{term}</dt>
+          <dd>
+            {value} <small>{note}</small>
+          </dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 
-function formatMode({ count, mode }: Pick<LockHolderInfo, 'count' | 'mode'>): string {
-  if (mode === 'permits') return `${formatCount(count)} ${count === 1 ? 'permit' : 'permits'} · `;
-  return mode === 'shared' ? 'shared · ' : '';
-}
-
-interface RevokeHoldProps extends LockDetailProps {
-  readonly holder: LockHolderInfo;
-  readonly onClose: () => void;
-}
-
-function RevokeHold({ holder, kind, name, onClose }: RevokeHoldProps): JSX.Element {
-  const [isNow, setNow] = useState(false);
-  const { fence, sequence, session } = holder;
-  const revoke = async (options: WriteOptions): Promise<void> => {
-    const request = { ...options, kind, fence, holder: { session, sequence }, now: isNow };
-    const { revoked, delayMs } = await revokeLock(client, parseKey(name), request);
-    if (!revoked) throw new Error('This holder has already released the lock.');
-    notify(delayMs === 0 ? `Revoked ${name}.` : `Revoked ${name}. It becomes available in ${formatDuration(delayMs)}.`);
-  };
+function LongestHolders({ holders }: Pick<LockFigures, 'holders'>): JSX.Element | null {
+  if (holders.length === 0) return null;
   return (
-    <ChangeDialog
-      target={name}
-      title={`Revoke the hold of session ${session} on ${name}?`}
-      action="Revoke hold"
-      danger
-      needsReason
-      onClose={onClose}
-      change={revoke}
-    >
-      <p>
-        Held by <SessionLink id={session} owner={holder.owner} process={holder.process} />
-      </p>
-      <p>The holder is notified. The next grant waits for one TTL, so even a disconnected holder has time to stop.</p>
-      <label class="check">
-        <input type="checkbox" checked={isNow} onChange={({ currentTarget }) => setNow(currentTarget.checked)} />
-        <span>Skip the delay. This is safe only if the protected resource rejects stale fences.</span>
-      </label>
-    </ChangeDialog>
+    <section class="panel" aria-labelledby="longest">
+      <header>
+        <h2 id="longest">Held longest by</h2>
+      </header>
+      <ol class="rows holds">
+        {holders.map((holder) => (
+          <li key={`${holder.owner} ${holder.process}`}>
+            <strong class="elapsed">{formatDuration(holder.maxHoldMs)}</strong>
+            <div>
+              <Requester of={holder} />
+            </div>
+            <span class="muted">
+              {formatCountOf(holder.holds, 'hold')} · avg {formatAverage(holder.holdMs, holder.holds)}
+            </span>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+interface EarlierHoldersProps {
+  readonly isElection: boolean;
+  readonly requests: readonly EndedRequest[];
+}
+
+function EarlierHolders({ isElection, requests }: EarlierHoldersProps): JSX.Element | null {
+  const holds = requests.flatMap(({ grantedAt, ...request }) =>
+    grantedAt === null ? [] : { ...request, heldMs: request.endedAt.getTime() - grantedAt.getTime() },
+  );
+  const [shown, more] = useFirstRows(holds, firstRows);
+  if (holds.length === 0) return null;
+  return (
+    <section class="panel" aria-labelledby="earlier">
+      <header>
+        <h2 id="earlier">{isElection ? 'Earlier leaders' : 'Earlier holders'}</h2>
+      </header>
+      <ol class="rows holds">
+        {shown.map((hold) => (
+          <li key={`${hold.session} ${hold.fence}`}>
+            <strong class="elapsed">{formatDuration(hold.heldMs)}</strong>
+            <div>
+              <Requester of={hold} />
+            </div>
+            <span class="muted">
+              {isElection && hold.end === 'released' ? (
+                <span class="badge">Resigned</span>
+              ) : (
+                <EndingBadge end={hold.end} />
+              )}{' '}
+              <Clock timeMs={hold.endedAt.getTime()} />
+            </span>
+          </li>
+        ))}
+      </ol>
+      {more}
+    </section>
   );
 }

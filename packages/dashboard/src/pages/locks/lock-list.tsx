@@ -1,49 +1,45 @@
 import type { LockListing } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
-import { may } from '../../auth/user.ts';
-import { SessionLink } from '../../cluster/sessions.tsx';
+import { NoneFound } from '../../auth/no-permission.tsx';
 import { SearchBox } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
+import { type SortColumns, useSortOrder } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
-import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
+import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { hrefTo, navigate, route } from '../../router.ts';
-import { LockDetail } from './lock-detail.tsx';
-import { LockLookup } from './lock-lookup.tsx';
-import { kinds, listsAllLocks, listsAnyLocks, useLocks, useLocksWhere } from './queries.ts';
+import { navigate } from '../../router.ts';
+import { isStandby, LockLink, Requester } from './labels.tsx';
+import { listsAllLocks, useLockSearch, useLocks } from './queries.ts';
 
-/** Lists the locks, elections and semaphores in use, next to the details of the selected one. */
+/** A narrow list drops columns, so that names stay readable. See locks.css. */
+const columns: readonly Column[] = [
+  { name: 'Name' },
+  { name: 'Waiting', width: '100px', class: 'number' },
+  { name: 'Held for', width: '120px', class: 'number wide-only' },
+  { name: 'Holder', class: 'wide-only' },
+  { name: 'Fence', width: '110px', class: 'number widest-only' },
+];
+
+const sortValues: SortColumns<LockListing, string> = {
+  Name: ({ name }) => name,
+  Waiting: (lock) => (isStandby(lock) ? 0 : lock.waiting),
+  'Held for': ({ holder }) => (holder === null ? null : -holder.since.getTime()),
+  Holder: ({ holder }) => holder?.process ?? holder?.owner ?? null,
+  Fence: ({ holder }) => holder?.fence ?? null,
+};
+
+/** Lists the locks, elections and semaphores in use. */
 export function LockList(): JSX.Element {
-  const { kind: kindName = '', lock = null } = route.value.query;
-  const kind = Object.hasOwn(kinds, kindName) ? (kindName as keyof typeof kinds) : 'lock';
-  const { unlistedLockKinds } = may.value;
-  return (
-    <div class={lock === null ? 'stack' : 'split has-selection'}>
-      <div class="stack choices">
-        {unlistedLockKinds.length === 0 ? null : <LockLookup />}
-        {listsAnyLocks() ? <LocksInUse kind={kind} lock={lock} /> : null}
-      </div>
-      {lock === null ? null : may.value.readLock(kind, lock) ? (
-        <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} />
-      ) : (
-        <NoPermission needs={`${kind}s read ${lock}`} />
-      )}
-    </div>
-  );
-}
-
-function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: string | null }): JSX.Element {
   const list = useLocks();
   const [searchText, setSearchText] = useState('');
-  const needle = searchText.toLowerCase();
+  const sort = useSortOrder((by) => by === 'Name' || by === 'Holder');
+  const search = useLockSearch(searchText, sortValues, sort);
   const isSearch = searchText !== '';
-  const search = useLocksWhere(isSearch ? needle : null, ({ name }) => name.toLowerCase().includes(needle));
   const seesAll = listsAllLocks();
   const empty = isSearch ? (
     <NoneFound title="No matching locks" seesAll={seesAll}>
-      Press Enter to see the past holders of a lock with this exact name.
+      Press Enter to see the history of a lock with this exact name.
     </NoneFound>
   ) : (
     <NoneFound title="No locks in use" seesAll={seesAll}>
@@ -52,21 +48,25 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
   );
   const open = (event: Event): void => {
     event.preventDefault();
-    const [first] = search.found;
+    const first = search?.found[0];
     if (isSearch) navigate('locks', { kind: first?.kind ?? 'lock', lock: first?.name ?? searchText });
   };
   return (
-    <section class="panel lock-list" aria-label="Locks, elections and semaphores">
+    <section class={`panel lock-panel ${search === null ? '' : 'searching'}`} aria-labelledby="in-use">
       <header>
-        <form class="search" onSubmit={open}>
+        <h2 id="in-use">In use</h2>
+        <form class="side lock-search" onSubmit={open}>
           <SearchBox label="Search locks" onSearch={setSearchText} />
         </form>
       </header>
-      <ListView list={list} search={isSearch ? search : null} empty={empty}>
+      <ListView list={list} search={search} empty={empty}>
         {(locks, onViewportChange) => (
-          <LockTable
-            locks={locks}
-            isSelected={(item) => item.name === lock && item.kind === kind}
+          <VirtualTable
+            label="In use"
+            columns={columns}
+            sort={sort}
+            items={locks}
+            row={lockRow}
             onViewportChange={onViewportChange}
           />
         )}
@@ -75,52 +75,29 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
   );
 }
 
-interface LockTableProps {
-  readonly locks: readonly LockListing[];
-  readonly isSelected: (lock: LockListing) => boolean;
-  readonly onViewportChange: OnViewportChange | undefined;
-}
-
-/** A narrow list drops columns, so that names stay readable. See locks.css. */
-const columns: readonly Column[] = [
-  { name: 'Name' },
-  { name: 'Kind', width: '100px', class: 'wide-only' },
-  { name: 'Holder', class: 'wide-only' },
-  { name: 'Held for', width: '110px', class: 'widest-only' },
-  { name: 'Fence', width: '110px', class: 'number widest-only' },
-  { name: 'Waiting', width: '78px', class: 'number' },
-];
-
-function LockTable({ isSelected, locks, onViewportChange }: LockTableProps): JSX.Element {
-  const row = (lock: LockListing, index: number): JSX.Element => {
-    const { delayed, holder, holding, kind, name, waiting } = lock;
-    return (
-      <tr
-        key={`${kind} ${name}`}
-        aria-rowindex={index + 2}
-        class={isSelected(lock) ? 'selected' : ''}
-        onClick={() => navigate('locks', { kind, lock: name })}
-      >
-        <td class="mono">
-          <a class="row-link" href={hrefTo('locks', { kind, lock: name })} title={name}>
-            {name}
-          </a>
-        </td>
-        <td class="muted wide-only">{kinds[kind]}</td>
-        <td class="wide-only">
-          {delayed ? <span class="badge warn">release delayed</span> : null}
-          {holder === null ? (
-            <span class="muted">none</span>
-          ) : (
-            <SessionLink id={holder.session} owner={holder.owner} process={holder.process} />
-          )}
-          {holding > 1 ? <span class="muted"> and {formatCount(holding - 1)} more</span> : null}
-        </td>
-        <td class="widest-only">{holder === null ? '–' : <Since timeMs={holder.since.getTime()} />}</td>
-        <td class="number mono widest-only">{holder === null ? '–' : formatCount(holder.fence)}</td>
-        <td class="number">{waiting === 0 ? <span class="muted">0</span> : formatCount(waiting)}</td>
-      </tr>
-    );
-  };
-  return <VirtualTable label="In use" columns={columns} items={locks} row={row} onViewportChange={onViewportChange} />;
+function lockRow(lock: LockListing, index: number): JSX.Element {
+  const { delayed, holder, holding, kind, name, waiting } = lock;
+  return (
+    <tr key={`${kind} ${name}`} aria-rowindex={index + 2} onClick={() => navigate('locks', { kind, lock: name })}>
+      <td>
+        <LockLink kind={kind} name={name} />
+      </td>
+      <td class="number">
+        {waiting === 0 ? (
+          <span class="muted">0</span>
+        ) : isStandby(lock) ? (
+          <span class="muted">{formatCount(waiting)} standby</span>
+        ) : (
+          <strong>{formatCount(waiting)}</strong>
+        )}
+      </td>
+      <td class="number wide-only">{holder === null ? '–' : <Since timeMs={holder.since.getTime()} />}</td>
+      <td class="muted wide-only">
+        {delayed ? <span class="badge warn">release delayed</span> : null}{' '}
+        {holder === null ? 'none' : <Requester of={holder} />}
+        {holding > 1 ? ` and ${formatCount(holding - 1)} more` : null}
+      </td>
+      <td class="muted number mono widest-only">{holder === null ? '–' : formatCount(holder.fence)}</td>
+    </tr>
+  );
 }

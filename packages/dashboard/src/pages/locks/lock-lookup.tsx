@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { Segments } from '../../design/controls.tsx';
 import { navigate } from '../../router.ts';
-import { kinds } from './queries.ts';
+import { kinds } from './labels.tsx';
 
 /** Opens a lock by name, for a user whose grants name single locks. Listing requires `read` on a prefix. */
 export function LockLookup(): JSX.Element {

@@ -2,21 +2,34 @@ import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { Segments } from '../../design/controls.tsx';
+import { JobInternalsToggle, showsJobInternals } from '../../job-internals.tsx';
 import { navigate, route } from '../../router.ts';
+import { Contention } from './contention.tsx';
+import { kinds } from './labels.tsx';
+import { LockDetail } from './lock-detail.tsx';
 import { LockList } from './lock-list.tsx';
+import { LockLookup } from './lock-lookup.tsx';
+import { RecentlyLost } from './lost-locks.tsx';
+import { listsAnyLocks } from './queries.ts';
 import { SessionList } from './session-list.tsx';
-import { WaitView } from './wait-view.tsx';
 
-const views = { locks: LockList, sessions: SessionList, waits: WaitView } as const;
+const views = { locks: AllLocks, sessions: SessionList } as const;
 type ViewName = keyof typeof views;
 
 export function LocksPage(): JSX.Element {
+  const { kind: kindName = '', lock } = route.value.query;
+  if (lock === undefined) return <Lists />;
+  const kind = Object.hasOwn(kinds, kindName) ? (kindName as keyof typeof kinds) : 'lock';
+  if (!may.value.readLock(kind, lock)) return <NoPermission needs={`${kind}s read ${lock}`} />;
+  return <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} />;
+}
+
+function Lists(): JSX.Element {
   const { show = '' } = route.value.query;
-  const { listedLockKinds, readSessions, readsAnyLocks } = may.value;
+  const { readSessions, readsAnyLocks } = may.value;
   const options: Readonly<Record<string, string>> = {
-    ...(readsAnyLocks && { locks: 'In use' }),
+    ...(readsAnyLocks && { locks: 'Locks' }),
     ...(readSessions && { sessions: 'Sessions' }),
-    ...(listedLockKinds.length > 0 && { waits: 'Wait graph' }),
   };
   const offered = Object.keys(options);
   const name = (Object.hasOwn(views, show) ? show : (offered[0] ?? 'locks')) as ViewName;
@@ -33,12 +46,28 @@ export function LocksPage(): JSX.Element {
             onChange={(next) => navigate('locks', { show: next })}
           />
         )}
+        {name === 'locks' ? (
+          <div class="side">
+            <JobInternalsToggle noun="locks" />
+          </div>
+        ) : null}
       </div>
       {offered.includes(name) ? (
         <View />
       ) : (
         <NoPermission needs={name === 'sessions' ? 'sessions read' : 'locks read'} />
       )}
+    </>
+  );
+}
+
+function AllLocks(): JSX.Element {
+  return (
+    <>
+      <Contention />
+      <RecentlyLost />
+      {may.value.unlistedLockKinds.length === 0 ? null : <LockLookup />}
+      {listsAnyLocks() ? <LockList key={showsJobInternals.value} /> : null}
     </>
   );
 }

@@ -3,13 +3,13 @@ import { leaseTimesLeft } from '@conclave/client/internal';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { type Scan, useQuery, useScan } from '../../cluster/polling.ts';
+import { maxMatches, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
+import { type Sort, type SortColumns, sortRows } from '../../design/sortable.tsx';
+import { isLockShown } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { compareKeys } from '../keys/folder-listing.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
-
-export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore' } as const;
 
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
 const kindOrder = ['election', 'semaphore', 'lock'] as const;
@@ -38,8 +38,34 @@ function compareLocks(a: LockListing, b: LockListing): number {
   return compareKeys(a.nameBytes, b.nameBytes);
 }
 
+async function* listShownLocks(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
+  for await (const lock of listLocksAfter(after)) if (isLockShown(lock)) yield lock;
+}
+
 export function useLocks(): LivePagedList<LockListing> {
-  return usePagedList(listLocksAfter, compareLocks);
+  return usePagedList(listShownLocks, compareLocks);
+}
+
+/** Searches and sorts all locks, also those that `useLocks` has not loaded. Returns `null` if neither is asked for. */
+export function useLockSearch<K extends string>(
+  searchText: string,
+  columns: SortColumns<LockListing, K>,
+  sort: Sort<K>,
+): Scan<LockListing> | null {
+  const needle = searchText.toLowerCase();
+  const isMatch = ({ name }: LockListing): boolean => name.toLowerCase().includes(needle);
+  async function* listSorted(signal: AbortSignal): AsyncGenerator<LockListing, void, void> {
+    let first: LockListing[] = [];
+    for await (const lock of listShownLocks(null)) {
+      signal.throwIfAborted();
+      if (isMatch(lock)) first.push(lock);
+      if (first.length === 2 * maxMatches) first = sortRows(first, columns, sort).slice(0, maxMatches);
+    }
+    yield* sortRows(first, columns, sort);
+  }
+  const queryKey = needle === '' && sort.by === null ? null : `${sort.by} ${sort.direction} ${needle}`;
+  const scan = useScan(queryKey, sort.by === null ? () => listShownLocks(null) : listSorted, isMatch);
+  return queryKey === null ? null : scan;
 }
 
 /** Scans all locks for those that match. See `useScan`. */

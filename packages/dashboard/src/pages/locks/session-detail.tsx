@@ -8,6 +8,7 @@ import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { aboutSessions, sanitizeLabel } from '../../cluster/sessions.tsx';
+import { Loading } from '../../connection-status.tsx';
 import { BackLink } from '../../design/controls.tsx';
 import { Empty, Failure, notify } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
@@ -54,7 +55,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
       </header>
       <Failure error={error} />
       {data === undefined ? (
-        <Empty title="Loading…" />
+        <Loading />
       ) : info === null ? (
         <Empty title="No such session">It has ended or never existed, so it holds no locks or keys.</Empty>
       ) : (

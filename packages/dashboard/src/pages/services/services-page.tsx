@@ -3,9 +3,11 @@ import { useState } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';
 import { maxMatches, useScan } from '../../cluster/polling.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
+import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Callout, Empty, Failure } from '../../design/feedback.tsx';
-import { formatCount } from '../../design/format.ts';
+import { Callout, Failure } from '../../design/feedback.tsx';
+import { formatCount, formatCountOf } from '../../design/format.ts';
+import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { KeyLink } from '../keys/key-link.tsx';
 import { useTimesLeft } from '../locks/queries.ts';
 import { TimeLeft } from '../locks/session-detail.tsx';
@@ -48,7 +50,7 @@ export function ServicesPage(): JSX.Element {
               A process appears here after it calls <code>client.announce('services/api/host-1', address)</code>.
             </NoneFound>
           ) : (
-            <Empty title="Loading…" />
+            <Loading />
           )}
         </section>
       )}
@@ -64,25 +66,29 @@ interface ServiceProps {
 
 function Service({ instances, prefix, timesLeft }: ServiceProps): JSX.Element {
   const name = prefix === '' ? 'top level' : prefix;
+  const sort = useSort(instances, {
+    Instance: ({ key }) => key,
+    Value: ({ preview }) => preview,
+    Session: ({ session }) => session.id,
+    'Time left': ({ session }) => timesLeft.get(session.id) ?? null,
+  });
   return (
     <section class="panel" aria-label={name}>
       <header>
         <h2 class="mono truncate">{name}</h2>
-        <span class="badge good">
-          {formatCount(instances.length)} {instances.length === 1 ? 'instance' : 'instances'}
-        </span>
+        <span class="badge good">{formatCountOf(instances.length, 'instance')}</span>
       </header>
       <table class="table instances">
         <thead>
           <tr>
-            <th>Instance</th>
-            <th>Value</th>
-            <th class="wide-only">Session</th>
-            <th class="wide-only">Time left</th>
+            <SortHeader sort={sort} by="Instance" />
+            <SortHeader sort={sort} by="Value" />
+            <SortHeader sort={sort} by="Session" class="wide-only" />
+            <SortHeader sort={sort} by="Time left" class="wide-only" />
           </tr>
         </thead>
         <tbody>
-          {instances.map(({ key, preview, session }) => {
+          {sort.rows.map(({ key, preview, session }) => {
             const leftMs = timesLeft.get(session.id);
             return (
               <tr key={session.id}>

@@ -11,7 +11,7 @@ import {
 } from '@conclave/protocol';
 import type { Response, StateMachine } from '@conclave/state-machine';
 import type { MemberQuotas } from '../../access/member-quotas.ts';
-import { visiblePart } from '../../access/visibility.ts';
+import { restrictQuery, visiblePart } from '../../access/visibility.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
 import { copyViews } from '../../copy-views.ts';
@@ -67,8 +67,9 @@ export class ReadJob implements Job {
     if (this.#steps === null) {
       const { clock, machine, staleness } = this.#services;
       if (this.consistency === 'local') this.#began = { atMs: clock.nowMs(), stalenessMs: staleness.boundMs() };
-      if (this.request.outputBytes <= admissionLimits.smallBytes) return this.#complete(machine.query(this.#decoded));
-      this.#steps = machine.queryInSteps(this.#decoded);
+      const query = restrictQuery(this.request.client.caller, this.#decoded);
+      if (this.request.outputBytes <= admissionLimits.smallBytes) return this.#complete(machine.query(query));
+      this.#steps = machine.queryInSteps(query);
     }
     const { done, value } = this.#steps.next();
     return done === true ? this.#complete(value) : true;

@@ -151,6 +151,6 @@ test('a keepalive reports a lost hold once the revocation is acknowledged, even 
     const lost = await call(101, [...refs, { ...b, sequence: 99 }, { ...b, session: 999 }]);
     assert.deepEqual(lost, [1, 3, 4]);
     resume?.();
-    await holder.call({ type: 'sessionClose', session }, { session, sequence: 4 });
+    await holder.call({ type: 'sessionClose', session, loss: null }, { session, sequence: 4 });
   }
 });

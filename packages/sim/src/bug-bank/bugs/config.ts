@@ -164,11 +164,11 @@ const planted: readonly Bug[] = [
     what: 'a kill switch leaves the candidate of a waiting proposal alone, which then switches the flag on again',
     seenIn: 'review rule R8',
     edits: [
-      { file: 'config/src/kill-switch.ts', find: 'text: amendment ?? candidate,', replace: 'text: candidate,' },
+      { file: 'config/src/kill-switch.ts', find: 'text: amendment ?? candidate', replace: 'text: candidate' },
       {
         file: 'config-server/src/kill-switch.ts',
-        find: 'isOpen(release.before))',
-        replace: 'isOpen(release.before) && release.before.text !== release.after.text)',
+        find: 'isOpen(release.after))',
+        replace: 'isOpen(release.after) && release.before.text !== release.after.text)',
       },
     ],
   },

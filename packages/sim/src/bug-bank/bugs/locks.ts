@@ -58,7 +58,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/release.ts',
-        find: "    endHold(state, context, request, { end: 'released', cause: 'release', delayMs: 0, successor: null });\n    notifyReleased(context, request);\n    return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };",
+        find: "    endHold(state, context, request, { end, cause: 'release', delayMs: 0, successor: null });\n    notifyReleased(context, request);\n    return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };",
         replace: "    return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };",
       },
     ],

@@ -142,6 +142,7 @@ const needs: { readonly [Type in Operation['type']]?: (operation: Extract<Operat
   lockRevoke: ({ name }) => [toUseLock('revoke', name)],
   lockRelease: () => [],
   lockCancel: () => [],
+  lossExplain: () => [],
   // An upgrade does not name its lock. `AuthorizedWrites` looks it up.
   lockConvert: () => [],
 };

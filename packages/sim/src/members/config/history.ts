@@ -192,6 +192,10 @@ export class ConfigHistory implements MemberObserver {
     if (record.emergency === 'kill-switch') return;
     // This undoes an earlier release than the latest.
     if (before?.state === 'rolled-back' && record.state === 'rolled-back') return;
+    if (latest !== undefined && isUndo(before, record) && isOpen(before)) {
+      latest.record = { ...latest.record, state: 'rolled-back' };
+      return;
+    }
     if (latest !== undefined && (isOpen(before) || !isOpen(record))) {
       latest.record = record;
       return;
@@ -200,4 +204,9 @@ export class ConfigHistory implements MemberObserver {
     this.#latest.set(name, candidate);
     this.#candidates.set(record.text, candidate);
   }
+}
+
+/** Returns whether a write of a record undoes a completed release, which may supersede an open one. */
+export function isUndo(before: ReleaseRecord | null, after: ReleaseRecord | null): boolean {
+  return after?.state === 'rolled-back' && (!isOpen(before) || after.id !== before?.id);
 }

@@ -213,11 +213,9 @@ export class People implements MemberObserver {
   async #rollBack({ name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;
     const state = history.document(name).record?.state;
-    if (state === 'rolled-back') {
+    if (state === 'rolled-back' || (state !== 'completed' && random.chance(0.1))) {
       const revision = history.get(documentKey(name))?.revision ?? 0;
-      // Without the call's reason, because ending a release that has just been proposed takes a second write.
-      await undoLiveRelease(sdk, name, revision, { timeoutMs: 3_000 });
-      return false;
+      return (await undoLiveRelease(sdk, name, revision, options)).ok;
     }
     if (state !== 'completed' && random.chance(0.8)) return false;
     // `rollbackConfig` could propose an earlier value again, but the invariants identify a candidate by its text.

@@ -1,5 +1,5 @@
 import { assertInvariant } from '../../../violation.ts';
-import { type ConfigHistory, isOpen, type LoggedRevision, namesOf, type Texts } from '../history.ts';
+import { type ConfigHistory, isOpen, isUndo, type LoggedRevision, namesOf, type Texts } from '../history.ts';
 import { type ConfigObserver, formatTexts, type Witness } from '../observer.ts';
 
 /** A release changes all its documents at one revision, and no `Config` shows part of a release. */
@@ -15,13 +15,14 @@ export class AtomicReleases implements ConfigObserver {
     for (const { after, before, name, writes } of documents) {
       const { record } = after;
       if (!writes.record || record === null) continue;
-      const isSwap = record.state === 'completed' || (record.state === 'rolled-back' && !isOpen(before.record));
-      for (const other of namesOf(record)) {
+      const isSwap = record.state === 'completed' || isUndo(before.record, record);
+      const superseded = before.record !== null && isOpen(before.record) ? namesOf(before.record) : [];
+      for (const other of new Set([...namesOf(record), ...superseded])) {
         const sibling = documents.find((change) => change.name === other);
         assertInvariant(
           sibling?.writes.record === true &&
             sibling.after.record?.state === record.state &&
-            (sibling.writes.text || !isSwap),
+            (sibling.writes.text || !isSwap || !namesOf(record).includes(other)),
           this.name,
           () => `the release of ${name} became ${record.state} at ${revision} without ${other}`,
         );

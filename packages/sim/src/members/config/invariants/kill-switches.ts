@@ -1,5 +1,12 @@
 import { assertInvariant } from '../../../violation.ts';
-import { type ConfigHistory, type DocumentChange, isOpen, type LoggedRevision, type Texts } from '../history.ts';
+import {
+  type ConfigHistory,
+  type DocumentChange,
+  isOpen,
+  isUndo,
+  type LoggedRevision,
+  type Texts,
+} from '../history.ts';
 import type { ConfigObserver, Witness } from '../observer.ts';
 import { switchedOff } from '../values.ts';
 
@@ -45,7 +52,7 @@ export class KillSwitches implements ConfigObserver {
 
   #checkLasts({ after, before, name, writes }: DocumentChange, revision: number): void {
     const to = writes.record ? after.record?.state : undefined;
-    const isSwap = to === 'completed' || (to === 'rolled-back' && !isOpen(before.record));
+    const isSwap = to === 'completed' || (writes.record && isUndo(before.record, after.record));
     if (!isSwap && (writes.text || (to === 'proposed' && !isOpen(before.record)))) this.#off.delete(name);
     if (!isSwap && to !== 'rolling') return;
     const text = (isSwap ? after.text : after.record?.text) ?? '';

@@ -1,5 +1,5 @@
 import { assertInvariant } from '../../../violation.ts';
-import { type DocumentChange, isOpen, type LoggedRevision } from '../history.ts';
+import { type DocumentChange, isOpen, isUndo, type LoggedRevision } from '../history.ts';
 import type { ConfigObserver } from '../observer.ts';
 
 /**
@@ -32,7 +32,6 @@ export class RequiredReleases implements ConfigObserver {
   }
 
   #isUndo({ after, before, name }: DocumentChange): boolean {
-    const isRolledBack = !isOpen(before.record) && after.record?.state === 'rolled-back';
-    return isRolledBack && after.text === this.#replaced.get(name);
+    return isUndo(before.record, after.record) && after.text === this.#replaced.get(name);
   }
 }

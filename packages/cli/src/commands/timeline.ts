@@ -1,0 +1,42 @@
+import { readTimeline, type TimelineEntry } from '@conclave/config/internal';
+import { clientFlags, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { duration, withDefault } from '../command-line/flag.ts';
+import { namespace } from '../namespace.ts';
+import { type Cell, report, warnOnce } from '../output.ts';
+
+const maxEntries = 1_000;
+const hourMs = 3_600_000;
+
+export const timeline: Command = command({
+  summary: 'List outages, changes of leader, alarms, lost locks, failed jobs and releases.',
+  details: [
+    'Shows what you may see, newest first. The entries about the cluster itself need the permission cluster read.',
+  ],
+  json: '{entries:[{kind,tone,at,until,isOngoing,namespace,title,detail,target}],more}',
+  flags: {
+    sinceMs: withDefault(duration('how far to look back', 1_000, 365 * 24 * hourMs), 24 * hourMs),
+    namespace,
+    ...clientFlags,
+  },
+  async run(flags) {
+    const since = new Date(Date.now() - flags.sinceMs);
+    const { entries, more } = await withClient(flags, async ({ call, client }) =>
+      readTimeline(client, { since, namespace: flags.namespace, limit: maxEntries, ...call }),
+    );
+    const table = [['TIME', 'LASTED', 'NAMESPACE', 'EVENT'], ...entries.map(toRow)];
+    report(flags, { entries, more }, entries.length > 0 ? table : `No entries since ${since.toISOString()}.`);
+    if (more) warnOnce('some entries are left out: narrow the timeline with --since or --namespace');
+  },
+});
+
+function toRow(entry: TimelineEntry): Cell[] {
+  const { at, detail, isOngoing, title, until } = entry;
+  const lasted = until && formatLength(Math.ceil((until.getTime() - at.getTime()) / 1_000));
+  return [at.toISOString(), isOngoing ? 'ongoing' : lasted, entry.namespace || null, `${title}. ${detail}`];
+}
+
+function formatLength(seconds: number): string {
+  if (seconds < 120) return `${seconds}s`;
+  return seconds < 7_200 ? `${Math.round(seconds / 60)}m` : `${Math.round(seconds / 3_600)}h`;
+}

@@ -1,0 +1,170 @@
+// Counts the jobs for which `conclave jobs check` would fail, from one member's own state.
+import {
+  assessJob,
+  ConclaveError,
+  type Job,
+  type JobName,
+  parseJobRecord,
+  rangeOperation,
+} from '@conclave/client/internal';
+import type { Member } from '@conclave/member';
+import {
+  endOfPrefix,
+  type KeyValue,
+  type LockListResult,
+  type NamespaceListResult,
+  noConnection,
+  ProtocolError,
+  type RangeResult,
+} from '@conclave/protocol';
+
+export interface JobCounts {
+  failed: number;
+  overdue: number;
+  /** Jobs that the limits left out. */
+  unchecked: number;
+}
+
+export const censusLimits = {
+  jobsPerNamespace: 2_000,
+  bytesPerNamespace: 16_777_216,
+  /** Twice the largest result of a job. Parsing a larger record would block the event loop. */
+  recordBytes: 131_072,
+  minCacheMs: 10_000,
+  /** A count is also kept for this many times its duration, which bounds its share of the member's time. */
+  cacheFactor: 20,
+  /** After this long, a scrape gets the previous counts of the namespaces that have not finished. */
+  waitMs: 1_000,
+} as const;
+
+interface Cached {
+  counts: JobCounts | null;
+  /** Monotonic time. Infinite while a count is in progress. */
+  expiresMs: number;
+}
+
+/** All namespaces take turns within the share of one client. */
+const flow = { client: 'job census', connection: noConnection };
+/** The output of `encodeURIComponent`. Any other key belongs to no job. */
+const escapedName = /^[\w.!~*'()%-]+$/;
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** Works only when asked. Each namespace has its own limits and cache, so that none can hide another's jobs. */
+export class JobCensus {
+  readonly #member: Member;
+  #cache = new Map<string, Cached>();
+
+  constructor(member: Member) {
+    this.#member = member;
+  }
+
+  /** Returns the counts by namespace, with `''` for the root. A member whose state may be stale returns none. */
+  async count(): Promise<ReadonlyMap<string, JobCounts>> {
+    const { clock, raft, timers, unready } = this.#member;
+    if (raft.leader === null || unready !== null) return new Map();
+    const { namespaces } = this.#member.queryLocally({ type: 'namespaces' }) as NamespaceListResult;
+    const prefixes = ['', ...namespaces.map(({ prefix }) => decoder.decode(prefix))];
+    const all = prefixes.map(
+      (prefix) => [prefix, this.#cache.get(prefix) ?? { counts: null, expiresMs: clock.nowMs() }] as const,
+    );
+    this.#cache = new Map(all);
+    const expired = all.filter(([, { expiresMs }]) => expiresMs <= clock.nowMs());
+    await new Promise((resolve, reject) => {
+      const cancel = timers.after(censusLimits.waitMs, () => resolve(null));
+      Promise.all(expired.map(async (each) => this.#refresh(...each)))
+        .finally(cancel)
+        .then(resolve, reject);
+    });
+    return new Map(all.flatMap(([prefix, { counts }]) => (counts === null ? [] : [[prefix, counts]])));
+  }
+
+  async #refresh(namespace: string, cached: Cached): Promise<void> {
+    const { admission, clock } = this.#member;
+    const { cacheFactor, minCacheMs, recordBytes } = censusLimits;
+    const startedMs = clock.nowMs();
+    cached.expiresMs = Number.POSITIVE_INFINITY;
+    try {
+      const scan = new Scan(this.#member, namespace);
+      while (!scan.isDone) await admission.scheduler.inTurn(flow, recordBytes, () => scan.step());
+      cached.counts = scan.counts;
+    } catch (error) {
+      cached.counts = null;
+      // The member refuses reads once it stops, or installs a snapshot.
+      if (!(error instanceof ProtocolError)) throw error;
+    } finally {
+      cached.expiresMs = clock.nowMs() + Math.max(minCacheMs, cacheFactor * (clock.nowMs() - startedMs));
+    }
+  }
+}
+
+/** One pass over the jobs of a namespace. Each step reads one job, and keeps none of its values. */
+class Scan {
+  readonly counts: JobCounts = { failed: 0, overdue: 0, unchecked: 0 };
+  readonly #member: Member;
+  readonly #namespace: string;
+  /** The kinds that are left. Scheduled jobs go first, because one-time jobs accumulate. */
+  readonly #kinds: JobName['kind'][] = ['cron', 'once'];
+  #from: Uint8Array | null = null;
+  #jobs = 0;
+  #bytes = 0;
+
+  constructor(member: Member, namespace: string) {
+    this.#member = member;
+    this.#namespace = namespace;
+  }
+
+  get isDone(): boolean {
+    return this.#kinds.length === 0;
+  }
+
+  step(): void {
+    const [kind = 'once'] = this.#kinds;
+    const folder = encoder.encode(`${this.#namespace}jobs/${kind}/`);
+    const countOnly = this.#jobs >= censusLimits.jobsPerNamespace || this.#bytes >= censusLimits.bytesPerNamespace;
+    const { count, entries } = this.#readOne({ key: this.#from ?? folder, end: endOfPrefix(folder) }, { countOnly });
+    const [stored] = entries;
+    if (stored === undefined) {
+      this.counts.unchecked += count;
+      this.#kinds.shift();
+      this.#from = null;
+      return;
+    }
+    this.#from = Uint8Array.of(...stored.key, 0);
+    this.#jobs++;
+    const path = decoder.decode(stored.key.subarray(folder.length));
+    if (!escapedName.test(path)) return;
+    const runs = kind === 'cron' ? this.#readLastRun(path) : [];
+    if ([stored, ...runs].some(({ value }) => (value?.length ?? 0) > censusLimits.recordBytes)) this.counts.unchecked++;
+    else this.#assess(kind, stored, runs);
+  }
+
+  #assess(kind: JobName['kind'], stored: KeyValue, runs: readonly KeyValue[]): void {
+    try {
+      const job = { ...parseJobRecord(kind, stored, runs), instances: this.#readInstances(stored.key) };
+      if (job.runs[0]?.state === 'failed') this.counts.failed++;
+      if (assessJob(job, this.#member.clock.wallMs()).advice !== undefined) this.counts.overdue++;
+    } catch (error) {
+      if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
+      this.counts.failed++;
+    }
+  }
+
+  #readLastRun(path: string): readonly KeyValue[] {
+    const key = encoder.encode(`${this.#namespace}jobs/runs/${path}/`);
+    return this.#readOne({ key, end: endOfPrefix(key) }, { order: 'descending' }).entries;
+  }
+
+  #readOne(...[range, options]: Parameters<typeof rangeOperation>): RangeResult {
+    const result = this.#member.queryLocally(rangeOperation(range, { ...options, limit: 1 })) as RangeResult;
+    this.#bytes += result.entries[0]?.value?.length ?? 0;
+    return result;
+  }
+
+  /** Uses a listing, because the query for one lock describes every waiter. */
+  #readInstances(name: Uint8Array): Job['instances'] {
+    const query = { type: 'locks', kind: 'lock', prefix: name, after: null, limit: 1 } as const;
+    const [lock] = (this.#member.queryLocally(query) as LockListResult).locks;
+    return { count: lock?.name.name.length === name.length ? lock.holding + lock.waiting : 0, sessions: [] };
+  }
+}

@@ -1,0 +1,78 @@
+import type { LockListing } from '@conclave/client/admin';
+import { isJobLock } from '@conclave/client/internal';
+import type { JSX } from 'preact';
+import { may } from '../../auth/user.ts';
+import { sanitizeLabel } from '../../cluster/sessions.tsx';
+import { hrefTo } from '../../router.ts';
+import type { Ending } from './timeline-layout.ts';
+
+export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore' } as const;
+
+/** Identifies a lock. `name` is in the form that `formatKey` returns. */
+export type LockId = Pick<LockListing, 'kind' | 'name'>;
+
+/** Returns whether waiting is the normal state, as it is for a candidate or an idle instance of a job. */
+export function isStandby({ kind, name }: LockId): boolean {
+  return kind === 'election' || (kind === 'lock' && isJobLock(name));
+}
+
+export function LockLink({ kind, name }: LockId): JSX.Element {
+  return (
+    <>
+      <a class="row-link mono" href={hrefTo('locks', { kind, lock: name })} title={name}>
+        {name}
+      </a>
+      <KindBadge kind={kind} />
+    </>
+  );
+}
+
+/** Marks the kinds that are rare in a list. */
+export function KindBadge({ kind }: Pick<LockId, 'kind'>): JSX.Element | null {
+  return kind === 'lock' ? null : <span class="badge lock-kind">{kinds[kind]}</span>;
+}
+
+interface Identity {
+  readonly owner: string | null;
+  readonly process: string | null;
+  readonly session?: number;
+}
+
+/** Names the process behind a request. The verified principal is a badge, which no process name can imitate. */
+export function Requester({ of: { owner, process, session } }: { readonly of: Identity }): JSX.Element {
+  const unnamed = session !== undefined ? `session ${session}` : owner === null ? 'unnamed process' : '';
+  const name = sanitizeLabel(process ?? unnamed);
+  return (
+    <span class="requester">
+      <bdi title={name}>{name}</bdi>{' '}
+      {owner === null ? null : (
+        <span class="badge" title="Verified principal">
+          {owner}
+        </span>
+      )}
+    </span>
+  );
+}
+
+/** Names a live session, with a link if the user may inspect it. */
+export function SessionId({ id }: { readonly id: number }): JSX.Element {
+  const link = may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
+  return (
+    <a class="session-id" {...link}>
+      session {id}
+    </a>
+  );
+}
+
+export const endings: Readonly<Record<Ending, { readonly text: string; readonly tone: '' | 'warn' | 'bad' }>> = {
+  released: { text: 'Released', tone: '' },
+  closed: { text: 'Session closed', tone: '' },
+  'gave-up': { text: 'Gave up', tone: 'warn' },
+  expired: { text: 'Session expired', tone: 'bad' },
+  revoked: { text: 'Revoked', tone: 'bad' },
+  sessionRevoked: { text: 'Session revoked', tone: 'bad' },
+};
+
+export function EndingBadge({ end }: { readonly end: Ending }): JSX.Element {
+  return <span class={`badge ${endings[end].tone}`}>{endings[end].text}</span>;
+}

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { TimelineEntry } from '@conclave/config/internal';
+import { type Fold, foldIncidents, foldSimilar } from './folding.ts';
+
+function lost(name: string, timeMs: number): TimelineEntry {
+  const target = { type: 'lock', kind: 'lock', name } as const;
+  const time = { at: new Date(timeMs), until: null, isOngoing: false };
+  return { ...time, kind: 'lost-lock', tone: 'warn', namespace: '', title: name, detail: '', target };
+}
+
+const titles = (folds: readonly Fold[]): string[] => folds.map((fold) => fold.map(({ title }) => title).join(' '));
+
+test('locks under one prefix fold while they are close in time', () => {
+  const entries = [lost('a/1', 100), lost('b/1', 95), lost('a/2', 90), lost('a/3', 80), lost('a/4', 69)];
+  assert.deepEqual(titles(foldSimilar(entries, 10)), ['a/1 a/2 a/3', 'b/1', 'a/4']);
+});
+
+test('incidents leave out routine entries, and start with those that still last', () => {
+  const entries: TimelineEntry[] = [
+    { ...lost('release', 4), kind: 'release', tone: '' },
+    lost('a/1', 3),
+    { ...lost('disk', 2), kind: 'alarm', isOngoing: true },
+    lost('a/2', 1),
+  ];
+  assert.deepEqual(titles(foldIncidents(entries)), ['disk', 'a/1 a/2']);
+});

@@ -1,0 +1,6 @@
+const jobLock = /jobs\/(?:cron|once)\/[^/]+$/;
+
+/** Returns whether `cron` or `once` uses a lock of this name, in any namespace. */
+export function isJobLock(name: string): boolean {
+  return jobLock.test(name);
+}

@@ -1,0 +1,102 @@
+// Statistics about locks. They are not replicated state: each member derives them from the entries that it applies.
+
+import { author, count, Fence, LeaseId, wallTimeMs } from './fields.ts';
+import { limits } from './limits.ts';
+import { LockName } from './operations/locks.ts';
+import { list, nullable, struct, variantBy } from './schema/composites.ts';
+import { bytes, choice, integer, string } from './schema/primitives.ts';
+import type { Infer } from './schema/schema.ts';
+import { maxProcessCharacters } from './session-metadata.ts';
+
+/** With these lengths of its lists, a result fits in `wireLimits.maxStatsBytes`. */
+export const lockStatsLimits = { maxRanked: 100, maxHolders: 4, maxRequests: 50 } as const;
+
+const process = nullable(string(4 * maxProcessCharacters));
+
+/** The last five minutes, hour or day. */
+export type LockSpan = Infer<typeof LockSpan>;
+export const LockSpan = choice({ '5m': 0, '1h': 1, '1d': 2 });
+
+/** The holds of one process. `owner` and `process` are as in `LockWaiter`. */
+export interface HolderFigures extends Infer<typeof HolderFigures> {}
+export const HolderFigures = struct({ owner: author, process, holds: count, holdMs: count, maxHoldMs: count });
+
+/**
+ * Totals and maxima over a span. A wait or hold counts in full if it ended in the span. Current waits count too, and so
+ * do the oldest holds that block them.
+ */
+export interface LockFigures extends Infer<typeof LockFigures> {}
+export const LockFigures = struct({
+  grants: count,
+  /** Requests that had to queue. */
+  waits: count,
+  /** Requests that their client gave up. */
+  timeouts: count,
+  /** Holds that expired or were revoked. */
+  losses: count,
+  waitMs: count,
+  maxWaitMs: count,
+  holds: count,
+  holdMs: count,
+  maxHoldMs: count,
+  /** The processes with the longest single holds, longest first. */
+  holders: list<HolderFigures>(HolderFigures, lockStatsLimits.maxHolders),
+});
+
+/** The figures of a lock, or of a prefix of names. */
+export interface RankedLock extends Infer<typeof RankedLock> {}
+export const RankedLock = struct({ name: LockName, figures: LockFigures });
+
+/** Why a request ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
+export type LockRequestEnd = Infer<typeof LockRequestEnd>;
+export const LockRequestEnd = choice({
+  released: 0,
+  revoked: 1,
+  expired: 2,
+  closed: 3,
+  sessionRevoked: 4,
+  'gave-up': 5,
+});
+
+/** A request that has ended. Its times are from the leader's wall clock. */
+export interface EndedLockRequest extends Infer<typeof EndedLockRequest> {}
+export const EndedLockRequest = struct({
+  session: LeaseId,
+  owner: author,
+  process,
+  /** `null` if the request was never granted. */
+  fence: nullable(Fence),
+  queuedMs: wallTimeMs,
+  grantedMs: nullable(wallTimeMs),
+  endedMs: wallTimeMs,
+  end: LockRequestEnd,
+});
+
+/** Ranks the locks and prefixes that had waiters, and that the sender may read, by `waitMs`. */
+export interface TopLocksQuery extends Infer<typeof TopLocksQuery> {}
+export const TopLocksQuery = variantBy('about', 'topLocks', 4, {
+  span: LockSpan,
+  prefix: bytes(0, limits.maxLockNameBytes),
+  limit: integer(1, lockStatsLimits.maxRanked),
+});
+
+export interface TopLocksResult extends Infer<typeof TopLocksResult> {}
+export const TopLocksResult = variantBy('about', 'topLocks', 4, {
+  /** Start of the figures. */
+  sinceMs: wallTimeMs,
+  locks: list<RankedLock>(RankedLock, lockStatsLimits.maxRanked),
+  prefixes: list<RankedLock>(RankedLock, lockStatsLimits.maxRanked),
+});
+
+/** Asks for the recent use of one lock. A lock that the sender may not read looks unused. */
+export interface LockActivityQuery extends Infer<typeof LockActivityQuery> {}
+export const LockActivityQuery = variantBy('about', 'lockActivity', 5, { span: LockSpan, name: LockName });
+
+export interface LockActivityResult extends Infer<typeof LockActivityResult> {}
+export const LockActivityResult = variantBy('about', 'lockActivity', 5, {
+  /** Start of the figures. */
+  sinceMs: wallTimeMs,
+  figures: nullable(LockFigures),
+  /** Newest first. */
+  requests: list<EndedLockRequest>(EndedLockRequest, lockStatsLimits.maxRequests),
+});

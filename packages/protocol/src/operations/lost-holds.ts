@@ -1,0 +1,48 @@
+// The records of holds that have expired or were revoked.
+
+import { author, explanation, Fence, LeaseId, pageLimit, reason, wallTimeMs } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { boolean, bytes, choice, string } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { maxProcessCharacters } from '../session-metadata.ts';
+import { LockName } from './locks.ts';
+
+export interface LostHold extends Infer<typeof LostHold> {}
+export const LostHold = struct({
+  /** The locks of the hold that the sender may read. */
+  locks: list(LockName, limits.maxLockClaims),
+  fence: Fence,
+  session: LeaseId,
+  owner: author,
+  /** As in `LockWaiter`. A sender who may not see it gets neither `by` nor `reason`. */
+  process: nullable(string(4 * maxProcessCharacters)),
+  sinceWallMs: wallTimeMs,
+  lostWallMs: wallTimeMs,
+  /** `expired` includes a hold that its client gave up at its own deadline. */
+  cause: choice({ expired: 0, revoked: 1, sessionRevoked: 2 }),
+  /** The author of a revocation. */
+  by: author,
+  reason,
+  /** The client's own account of an expiry. The cluster does not verify it. */
+  explanation: nullable(explanation),
+});
+
+/** Lists the lost holds of the locks that the sender may read, newest first. */
+export interface LostHoldList extends Infer<typeof LostHoldList> {}
+export const LostHoldList = variant('lostHolds', 44, {
+  prefix: bytes(0, limits.maxLockNameBytes),
+  /** Selects a single lock. */
+  name: nullable(LockName),
+  limit: pageLimit,
+});
+
+export interface LostHoldListResult extends Infer<typeof LostHoldListResult> {}
+export const LostHoldListResult = variant('lostHolds', 44, { holds: list<LostHold>(LostHold, limits.maxListEntries) });
+
+/** Explains the expired holds of a session that have no explanation yet. Ignored if another principal owned it. */
+export interface LossExplain extends Infer<typeof LossExplain> {}
+export const LossExplain = variant('lossExplain', 24, { session: LeaseId, explanation });
+
+export interface LossExplainResult extends Infer<typeof LossExplainResult> {}
+export const LossExplainResult = variant('lossExplain', 24, { changed: boolean });

@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { initialRevision, limits } from '@conclave/protocol';
+import { MachineMember } from '../testing/member.ts';
+
+test('a flapping alarm pushes out neither an outage nor an open alarm, and takes no revision', () => {
+  const member = new MachineMember();
+  const set = (kind: string, sinceMs: number, untilMs: number | null): unknown =>
+    member.do({ type: 'incidentSet', incident: { kind, severity: 'note', member: 1, sinceMs, untilMs, detail: '' } });
+  set('outage', 0, 1);
+  set('diskSlow', 0, null);
+  for (let i = 1; i < 200; i++) for (const untilMs of [null, i]) set('diskSlow', i, untilMs);
+  member.checkpoint();
+  member.restart();
+  const { incidents, revision } = member.machine;
+  assert.deepEqual([incidents.length, revision], [limits.maxIncidentsPerKind + 1, initialRevision]);
+  assert.equal(incidents.filter(({ sinceMs }) => sinceMs === 0).length, 2);
+});

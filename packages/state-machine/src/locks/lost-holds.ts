@@ -1,0 +1,206 @@
+// The holds that have expired or were revoked, kept to explain incidents. A clean release never touches this table.
+
+import {
+  compareBytes,
+  type LeaseId,
+  type LockName,
+  type LossExplain,
+  type LossExplainResult,
+  type LostHold,
+  type LostHoldList,
+  type LostHoldListResult,
+  limits,
+} from '@conclave/protocol';
+import type { ApplyContext } from '../apply-context.ts';
+import { lostHoldBounds } from '../bounds.ts';
+import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import type { Counters } from '../counters.ts';
+import { bytes, latin1, list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
+import { toLatin1 } from '../encoding/key-bytes.ts';
+import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
+import { type LockRequest, processOf, type Requester } from './lock.ts';
+
+interface LostHoldRecord extends StoredRecord {
+  readonly table: 'lostHolds';
+  /** Grows with each record. */
+  readonly id: number;
+  /** The namespace that the first lock was in, or an empty string for the root. */
+  readonly namespace: string;
+  /** In cluster time. */
+  readonly expiresAtMs: number;
+  hold: LostHold;
+}
+
+/** The records of one namespace. */
+class Group {
+  /** Oldest first. */
+  readonly records: LostHoldRecord[] = [];
+  readonly bytesBySession = new Map<LeaseId, number>();
+  bytes = 0;
+
+  /** The next record to evict: the oldest of any session that exceeds its share, or else the oldest of all. */
+  get victim(): LostHoldRecord {
+    const { bytesBySession, records } = this;
+    return records.find(({ hold }) => bytesBySession.get(hold.session)! > lostHoldBounds.sessionBytes) ?? records[0]!;
+  }
+
+  charge(session: LeaseId, added: number): void {
+    const total = (this.bytesBySession.get(session) ?? 0) + added;
+    if (total === 0) this.bytesBySession.delete(session);
+    else this.bytesBySession.set(session, total);
+    this.bytes += added;
+  }
+}
+
+export class LostHolds {
+  /** Oldest first. */
+  readonly records: LostHoldRecord[] = [];
+  bytes = 0;
+  readonly #groups = new Map<string, Group>();
+
+  add(record: LostHoldRecord): LostHoldRecord {
+    const group = this.#groups.get(record.namespace) ?? new Group();
+    this.#groups.set(record.namespace, group);
+    for (const { records } of [this, group]) records.push(record);
+    group.charge(record.hold.session, sizeOf(record));
+    this.bytes += sizeOf(record);
+    return record;
+  }
+
+  /** Removes and returns one record that exceeds a bound now that `namespace` has grown, or returns `null`. */
+  evict(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
+    const record = this.#findExcess(namespace, clusterTimeMs);
+    if (record === null) return null;
+    const group = this.#groups.get(record.namespace)!;
+    for (const { records } of [this, group]) records.splice(records.indexOf(record), 1);
+    group.charge(record.hold.session, -sizeOf(record));
+    this.bytes -= sizeOf(record);
+    if (group.bytes === 0) this.#groups.delete(record.namespace);
+    return record;
+  }
+
+  #findExcess(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
+    const [oldest] = this.records;
+    if (oldest !== undefined && oldest.expiresAtMs <= clusterTimeMs) return oldest;
+    const grown = this.#groups.get(namespace);
+    if (grown !== undefined && grown.bytes > lostHoldBounds.namespaceBytes) return grown.victim;
+    return this.bytes > lostHoldBounds.totalBytes ? [...this.#groups.values()].reduce(larger).victim : null;
+  }
+}
+
+/** Breaks ties by age, because the order of the groups differs after a restart. */
+function larger(a: Group, b: Group): Group {
+  return (a.bytes - b.bytes || b.records[0]!.id - a.records[0]!.id) > 0 ? a : b;
+}
+
+function sizeOf({ hold: { by, locks, owner, process, reason } }: Pick<LostHoldRecord, 'hold'>): number {
+  let size: number = lostHoldBounds.recordBytes;
+  for (const { name } of locks) size += lostHoldBounds.lockBytes + name.length;
+  for (const words of [by, owner, process, reason]) size += 2 * (words?.length ?? 0);
+  return size;
+}
+
+interface LostHoldState {
+  readonly lostHolds: LostHolds;
+  readonly counters: Counters;
+  readonly prefixQuotas: PrefixQuotas;
+  readonly tracker: ChangeTracker;
+}
+
+const holdFields = struct<LostHold>({
+  locks: list(struct<LockName>({ kind: oneOf('lock', 'election', 'semaphore'), name: bytes })),
+  fence: uint,
+  session: uint,
+  owner: nullable(text),
+  process: nullable(text),
+  sinceWallMs: uint,
+  lostWallMs: uint,
+  cause: oneOf('expired', 'revoked', 'sessionRevoked'),
+  by: nullable(text),
+  reason: nullable(text),
+  explanation: nullable(text),
+});
+
+export const lostHoldsTable: Table<LostHoldState> = defineTable({
+  name: 'lostHolds',
+  prefix: 0x05,
+  fields: struct({ id: uint, namespace: latin1, expiresAtMs: uint, hold: holdFields }),
+  key: ({ id }) => [id],
+  load: ({ lostHolds }, row) => lostHolds.add({ table: 'lostHolds', checksum: null, ...row }),
+});
+
+export function recordLostHold(
+  { counters: { clusterTimeMs }, lostHolds, prefixQuotas, tracker }: LostHoldState,
+  context: ApplyContext,
+  request: LockRequest,
+  holder: Requester,
+  cause: LostHold['cause'],
+): void {
+  if (++context.lostHolds > lostHoldBounds.perCommand) return;
+  const hold: LostHold = {
+    locks: request.claims.map(({ lock: { name } }) => ({ kind: name.kind, name: name.name.slice() })),
+    fence: request.fence,
+    session: holder.id,
+    owner: holder.owner,
+    process: processOf(holder),
+    sinceWallMs: request.sinceWallMs,
+    lostWallMs: context.wallTimeMs,
+    cause,
+    by: cause === 'expired' ? null : context.author,
+    reason: cause === 'expired' ? null : context.reason,
+    explanation: context.loss,
+  };
+  const firstName = toLatin1(request.lock.name.name);
+  const namespace = prefixQuotas.namespaceOf(firstName);
+  const id = (lostHolds.records.at(-1)?.id ?? 0) + 1;
+  const expiresAtMs = clusterTimeMs + lostHoldBounds.ageMs;
+  tracker.markDirty(lostHolds.add({ table: 'lostHolds', checksum: null, id, namespace, expiresAtMs, hold }));
+  for (;;) {
+    const evicted = lostHolds.evict(namespace, clusterTimeMs);
+    if (evicted === null) return;
+    tracker.markDeleted(evicted);
+  }
+}
+
+export function lossExplain(
+  { lostHolds, tracker }: LostHoldState,
+  { principal }: ApplyContext,
+  { explanation, session }: LossExplain,
+): LossExplainResult {
+  const unexplained = lostHolds.records.filter(
+    ({ hold }) =>
+      hold.session === session && hold.owner === principal && hold.cause === 'expired' && hold.explanation === null,
+  );
+  for (const record of unexplained) {
+    record.hold = { ...record.hold, explanation };
+    tracker.markDirty(record);
+  }
+  return { type: 'lossExplain', changed: unexplained.length > 0 };
+}
+
+/** A member adds `mayRead` to the query, so that hidden records do not count against its limit. */
+export interface RestrictedLostHoldList extends LostHoldList {
+  readonly mayRead?: (lock: LockName) => boolean;
+}
+
+export function listLostHolds(
+  { counters, lostHolds }: LostHoldState,
+  { limit, mayRead = () => true, name: only, prefix }: RestrictedLostHoldList,
+): LostHoldListResult {
+  const isSelected = ({ kind, name }: LockName): boolean =>
+    prefix.every((byte, i) => name[i] === byte) &&
+    (only === null || (only.kind === kind && compareBytes(only.name, name) === 0));
+  const holds: LostHold[] = [];
+  let size = 0;
+  for (const record of lostHolds.records.toReversed()) {
+    if (record.expiresAtMs <= counters.clusterTimeMs || holds.length === (limit || limits.maxListEntries)) break;
+    const locks = record.hold.locks.filter(mayRead);
+    if (!locks.some(isSelected)) continue;
+    const hold = { ...record.hold, locks };
+    size += sizeOf({ hold });
+    if (size > limits.maxRangeBytes) break;
+    holds.push(hold);
+  }
+  return { type: 'lostHolds', holds };
+}
