@@ -10,6 +10,8 @@ export function describeLosses(losses: readonly LostLock[], namespaceOf: Namespa
   const groups: LostLock[][] = [];
   const latest = new Map<string, LostLock[]>();
   for (const loss of losses) {
+    // A job that this interrupts runs again, and has its own entry if it fails.
+    if (loss.locks.every(({ name }) => isJobLock(name))) continue;
     const id = JSON.stringify([loss.session, loss.cause, loss.by, loss.reason, namespaceOf(loss.locks[0]!.name)]);
     let group = latest.get(id);
     if (group === undefined || group[0]!.lostAt.getTime() - loss.lostAt.getTime() > sameLossMs) {
@@ -24,9 +26,7 @@ export function describeLosses(losses: readonly LostLock[], namespaceOf: Namespa
 
 function describeGroup(group: readonly LostLock[], namespaceOf: NamespaceOf): TimelineEntry {
   const loss = group.find(({ explanation }) => explanation !== null) ?? group[0]!;
-  const [first, ...others] = group
-    .flatMap(({ locks }) => locks)
-    .toSorted((a, b) => Number(isJobLock(a.name)) - Number(isJobLock(b.name)));
+  const [first, ...others] = group.flatMap(({ locks }) => locks);
   const { kind, name } = first!;
   const holder = loss.process ?? loss.owner ?? `Session ${loss.session}`;
   const named = others.slice(0, maxNamedLocks).map((other) => other.name);

@@ -207,7 +207,7 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
   test('after the crashes, the timeline still has the earlier incidents', async () => {
     await openFirstScreen();
     await click(link('Timeline'));
-    for (const text of ['had no quorum', 'was rolled back', 'The job settle failed'])
+    for (const text of ['had no quorum', 'event loop was blocked', 'was rolled back', 'The job settle failed'])
       await expectText(region('Entries'), text);
     assert.doesNotMatch(await region('Entries').innerText(), /staging/);
     await saveScreenshot(page, 'incident-timeline');

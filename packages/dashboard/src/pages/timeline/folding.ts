@@ -30,10 +30,19 @@ export function topicOf(entry: TimelineEntry): string {
   return JSON.stringify([entry.kind, entry.tone, entry.isOngoing, entry.namespace, subjectOf(entry)]);
 }
 
-function subjectOf({ kind, target, title }: TimelineEntry): unknown {
-  if (kind === 'alarm') return title;
-  // Applications name these after an order or a user, as in `orders/42`.
-  if (target?.type === 'lock' || (target?.type === 'job' && target.kind === 'once'))
-    return [target.kind, target.name.slice(0, target.name.lastIndexOf('/') + 1)];
-  return target;
+function subjectOf({ detail, kind, target, title }: TimelineEntry): unknown {
+  if (kind === 'alarm') return withoutNumbers(title);
+  // The losses of an outage must not hide those of a stalled process.
+  if (target?.type === 'lock')
+    return [target.kind, prefixOf(target.name), withoutNumbers(detail.split(' It also lost ')[0]!)];
+  return target?.type === 'job' && target.kind === 'once' ? prefixOf(target.name) : target;
+}
+
+function withoutNumbers(text: string): string {
+  return text.replaceAll(/\d/g, '');
+}
+
+/** Applications name locks and one-time jobs after an order or a user, as in `orders/42`. */
+function prefixOf(name: string): string {
+  return name.slice(0, name.lastIndexOf('/') + 1);
 }
