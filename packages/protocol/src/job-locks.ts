@@ -1,4 +1,5 @@
-const jobLock = /jobs\/(?:cron|once)\/[^/]+$/;
+/** A namespace may end with another separator than a slash. */
+const jobLock = /(?<![\w-])jobs\/(?:cron|once)\/[^/]+$/;
 
 /** Returns whether `cron` or `once` uses a lock of this name, in any namespace. */
 export function isJobLock(name: string): boolean {

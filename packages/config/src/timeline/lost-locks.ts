@@ -11,7 +11,7 @@ export function describeLosses(losses: readonly LostLock[], namespaceOf: Namespa
   const latest = new Map<string, LostLock[]>();
   for (const loss of losses) {
     // A job that this interrupts runs again, and has its own entry if it fails.
-    if (loss.locks.every(({ name }) => isJobLock(name))) continue;
+    if (loss.cause === 'expired' && loss.locks.every(({ name }) => isJobLock(name))) continue;
     const id = JSON.stringify([loss.session, loss.cause, loss.by, loss.reason, namespaceOf(loss.locks[0]!.name)]);
     let group = latest.get(id);
     if (group === undefined || group[0]!.lostAt.getTime() - loss.lostAt.getTime() > sameLossMs) {

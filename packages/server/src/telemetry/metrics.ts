@@ -233,7 +233,7 @@ const metrics: Readonly<Record<string, Definition>> = {
   },
   conclave_lock_losses_total: {
     type: 'counter',
-    help: 'Holds that expired or were revoked, by namespace.',
+    help: 'Holds that expired or were revoked, by namespace. Excludes jobs.',
     read: (member) => lockCounts(member, 'losses'),
   },
   conclave_members: {

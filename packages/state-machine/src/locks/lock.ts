@@ -235,7 +235,7 @@ export function isElection(key: string): boolean {
 
 /** Returns whether waiting for this lock is no contention, because its waiters are candidates or a job's instances. */
 export function isStandby(key: string): boolean {
-  return isElection(key) || isJobLock(key);
+  return isElection(key) || isJobLock(key.slice(1));
 }
 
 export function publishedKey(name: LockName): string {

@@ -189,7 +189,7 @@ export function listLostHolds(
   { limit, mayRead = () => true, name: only, prefix }: RestrictedLostHoldList,
 ): LostHoldListResult {
   const isSelected = ({ kind, name }: LockName): boolean =>
-    prefix.every((byte, i) => name[i] === byte) &&
+    compareBytes(name.subarray(0, prefix.length), prefix) === 0 &&
     (only === null || (only.kind === kind && compareBytes(only.name, name) === 0));
   const holds: LostHold[] = [];
   let size = 0;

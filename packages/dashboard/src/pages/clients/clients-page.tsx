@@ -69,7 +69,9 @@ export function ClientsPage(): JSX.Element {
         {total === 0 ? null : (
           <footer class="list-footer muted">
             {formatCountOf(total, 'connection')}
-            {total > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
+            {connected.length > 0 && total > connected.length
+              ? ` (showing the ${formatCount(connected.length)} slowest and busiest)`
+              : ''}
           </footer>
         )}
       </section>

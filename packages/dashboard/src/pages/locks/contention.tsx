@@ -107,7 +107,7 @@ function RankingTable({ grouping, rows }: Pick<Ranking, 'rows'> & { readonly gro
             <SortHeader sort={sort} by="Timeouts" width="82px" class="number" />
             <SortHeader sort={sort} by="Wait avg / max" width="138px" class="number wide-only" />
             <SortHeader sort={sort} by="Hold avg / max" width="138px" class="number widest-only" />
-            <SortHeader sort={sort} by="Held longest by" class="widest-only" />
+            <SortHeader sort={sort} by="Held longest by" width="232px" class="widest-only" />
           </tr>
         </thead>
         <tbody>

@@ -35,6 +35,7 @@ export function Entries({ empty, folds }: EntriesProps): JSX.Element {
 function FoldedEntries({ fold: [newest, ...older] }: { readonly fold: Fold }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const oldest = older.at(-1);
+  const members = new Set([newest, ...older].flatMap(({ target }) => (target?.type === 'member' ? target.id : [])));
   return (
     <li>
       <Entry entry={newest} />
@@ -42,6 +43,7 @@ function FoldedEntries({ fold: [newest, ...older] }: { readonly fold: Fold }): J
         <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
           <summary class="muted">
             {formatCount(older.length)} similar since <DateTime timeMs={oldest.at.getTime()} />
+            {members.size > 1 ? `, on ${members.size} members in all` : ''}
           </summary>
           {isOpen ? older.slice(0, maxUnfolded).map((entry, index) => <Entry key={index} entry={entry} />) : null}
         </details>

@@ -1,4 +1,4 @@
-import type { LockTransition } from '@conclave/state-machine';
+import { isElection, type LockTransition } from '@conclave/state-machine';
 import { Histogram } from '../../meters.ts';
 import { endsHold, endsWait, isLoss, isSameStep, isTimeout } from './figures.ts';
 
@@ -13,7 +13,7 @@ export class LockMeters {
   count(transition: LockTransition, isStandby: boolean): void {
     if (isSameStep(this.#last, transition)) return;
     this.#last = transition;
-    if (isLoss(transition)) this.losses++;
+    if (isLoss(transition) && (!isStandby || isElection(transition.key))) this.losses++;
     if (isStandby) return;
     const ms = transition.atMs - transition.sinceMs;
     if (isTimeout(transition)) this.timeouts++;
