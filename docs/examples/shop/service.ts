@@ -36,7 +36,7 @@ const stopping = once(shutdown.signal, 'abort');
 
 const leading = runAsLeader(client, 'shipping', ship, { value: INSTANCE, ttlMs, signal: shutdown.signal });
 const jobs = [
-  cron(client, 'settle', '*/5 * * * * *', settle, { maxHoldMs: 4_000, keep: 1_000 }),
+  cron(client, 'settle', '*/5 * * * * *', settle, { maxHoldMs: 4_000 }),
   cron(client, 'sales-report', '* * * * *', () => ({ cents: ledger.totalCents() })),
 ];
 

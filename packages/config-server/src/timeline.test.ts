@@ -64,7 +64,7 @@ test('a failed release names its cause, a good one is not marked, and repeated f
   await using _job = cron(client, 'report', '* * * * * *', fail);
   await cluster.sleep(5_000);
   const [job = '', good = '', bad = '', ...others] = await linesOf(client);
-  assert.match(job, /^\|bad\|The job report failed \d times in a row/);
+  assert.match(job, /^\|bad\|The job report failed \d times/);
   assert.match(good, /^\|\|A release of config\/limits completed/);
   assert.match(bad, /^\|bad\|.* failed and was rolled back\|.*too large/);
   assert.deepEqual(others, []);

@@ -26,6 +26,8 @@ import { parseSchedule, type Schedule } from './schedule.ts';
 
 export const maxScheduleBytes = 1_024;
 export const defaultKeep = 100;
+/** Without these, a job that runs every minute would have forgotten the night's failure by morning. */
+const maxOlderFailures = 20;
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
 /** The state is padded to this size. It then does not grow when a run starts, so a full quota does not stop the job. */
@@ -200,11 +202,15 @@ function parseSkipped(entry: Entry): SkippedFirings | null {
   return { ...start, endedAt: start.startedAt, state: 'skipped', firstFiring: parseDate(entry, fields, 'firstFiring') };
 }
 
-/** Deletes the oldest runs in excess of `keep`. */
+/** Deletes the oldest runs in excess of `keep`, except the last failures among them. */
 export async function trimRuns(client: Client, lock: Lock, path: string, keep: number): Promise<void> {
-  const { entries } = await client.list({ prefix: `jobs/runs/${path}/` }, { keysOnly: true });
-  const old = entries.slice(0, -keep).slice(0, maxDeletesPerTrim);
-  const steps = old.map(({ keyBytes }) => ({ delete: keyBytes }));
+  const prefix = `jobs/runs/${path}/`;
+  const { count } = await client.list({ prefix }, { countOnly: true });
+  if (count <= keep) return;
+  const { entries } = await client.list({ prefix }, { limit: Math.min(count - keep, maxDeletesPerTrim) });
+  const failures = entries.filter((entry) => parseRuns([entry])[0]?.state === 'failed');
+  const kept = new Set(failures.slice(-Math.min(keep, maxOlderFailures)));
+  const steps = entries.filter((entry) => !kept.has(entry)).map(({ keyBytes }) => ({ delete: keyBytes }));
   if (steps.length > 0) await writeGuarded(client, lock, steps);
 }
 

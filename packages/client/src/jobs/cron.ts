@@ -66,7 +66,7 @@ export interface CronOptions extends WorkOptions {
   readonly by?: string;
   /** A firing is recorded as failed after this many interrupted attempts, at least 1. Default: 5. */
   readonly maxAttempts?: number;
-  /** Number of runs to keep in the history, 1 to 1,000. Default: 100. */
+  /** Number of runs to keep in the history, 1 to 1,000. Up to 20 older failures stay too. Default: 100. */
   readonly keep?: number;
   /** Stops this instance and aborts its current run, which another instance retries. `close()` lets it finish. */
   readonly signal?: AbortSignal;

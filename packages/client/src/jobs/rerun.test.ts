@@ -137,3 +137,12 @@ test('jobs work without the permission to read requests', async (context) => {
   await until(() => calls === 2);
   assert.match(network.warnings.join(), /cannot see requests to run it again: .*keys read/);
 });
+
+test('successful runs do not push a failure out of the history', async (context) => {
+  const { client } = await startFailed(context);
+  let runs = 0;
+  await using _recovered = cron(client, 'job', '* * * * * *', () => void runs++, { keep: 2 });
+  await until(() => runs >= 6);
+  const states = (await listCronRuns(client, 'job')).map(({ state }) => state);
+  assert.match(states.join(), /^(?:done,){2,3}failed$/);
+});

@@ -35,5 +35,5 @@ export function describeRerun({ cron, instances, running }: Job): string {
   if (instances.count === 0)
     return 'No instance is running. The request waits until a process calls cron() for the job.';
   if (running === null) return 'One instance will run the job again now.';
-  return `The job is running on ${running.by}. Unless that is already the rerun, it runs again afterward.`;
+  return `The job is running on ${running.by}. Unless that is already the rerun, it runs again once no firing is due.`;
 }

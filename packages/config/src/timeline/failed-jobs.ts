@@ -40,7 +40,7 @@ export async function readFailedJobs(
       ...moment(runs[0]!.endedAt),
       ...(isRepeated && { until: endedAt }),
       namespace,
-      title: `The job ${name} failed${isRepeated ? ` ${runs.length} times in a row` : ''}`,
+      title: `The job ${name} failed${isRepeated ? ` ${runs.length} times` : ''}`,
       detail: sentences(`${isRepeated ? 'Last on' : 'On'} ${by}: ${error}`),
       target: { type: 'job', namespace, kind, name },
     };

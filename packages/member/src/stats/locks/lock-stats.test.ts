@@ -150,6 +150,12 @@ test('a cancel that crosses with its grant is a timeout, and one after a loss is
   assert.deepEqual([figures?.grants, figures?.timeouts], [2, 1]);
 });
 
+test("the expiry of an idle job's lock pages nobody, and a similar name is an ordinary lock", () => {
+  const scene = new Scene();
+  for (const name of ['shop/jobs/cron/report', 'printjobs/once/1']) scene.request(1, lock(name)).cancel('blocked');
+  assert.deepEqual(scene.metrics, { '': [1, 1, 0, 1], 'shop/': [0, 0, 0, 0] });
+});
+
 test('a request for several locks counts once in their prefix and namespace', () => {
   const scene = new Scene();
   scene.contend(acquireAll(['shop/1', 'shop/2'].map((name) => ({ mode: 'exclusive', name: lock(name) }))), 10);
@@ -245,7 +251,7 @@ test("standby candidates and cron instances are no contention, and leave an elec
   scene.nowMs += 1_000;
   scene.do(expire(1, 1));
   for (let i = 0; i < 100; i++) scene.request(4, election('shop/outbox')).cancel();
-  assert.deepEqual([scene.top().locks, scene.top().prefixes, scene.metrics['shop/']], [[], [], [0, 0, 0, 2]]);
+  assert.deepEqual([scene.top().locks, scene.top().prefixes, scene.metrics['shop/']], [[], [], [0, 0, 0, 1]]);
   const { requests } = scene.activity(election('shop/outbox'));
   assert.deepEqual(
     requests.map(({ end, process }) => `${process} ${end}`),
