@@ -1,10 +1,11 @@
-// Schemas built from other schemas.
+// Schemas built from other schemas. The annotations let bundlers drop the schemas that an application does not use.
 
 import type { Reader } from './reader.ts';
 import type { Fields, Infer, Schema, StructShape } from './schema.ts';
 import { prependPath, SchemaViolation, tooLarge, wrongType } from './violation.ts';
 import type { Writer } from './writer.ts';
 
+// @__NO_SIDE_EFFECTS__
 export function nullable<T>(inner: Schema<T>): Schema<T | null> {
   return {
     shape: { kind: 'nullable', inner },
@@ -14,6 +15,7 @@ export function nullable<T>(inner: Schema<T>): Schema<T | null> {
 }
 
 /** Restricts a schema. `check` throws `SchemaViolation`, and `rule` describes it for the docs. */
+// @__NO_SIDE_EFFECTS__
 export function refine<T>(inner: Schema<T>, rule: string, check: (value: T) => void): Schema<T> {
   return {
     shape: { kind: 'refined', inner, rule },
@@ -30,6 +32,7 @@ export function refine<T>(inner: Schema<T>, rule: string, check: (value: T) => v
 }
 
 /** An array of at most `max` elements. It leaves out the variants that an open `union` has skipped. */
+// @__NO_SIDE_EFFECTS__
 export function list<T>(inner: Schema<T>, max: number): Schema<readonly T[]> {
   return {
     shape: { kind: 'list', inner, max },
@@ -69,11 +72,13 @@ export function list<T>(inner: Schema<T>, max: number): Schema<readonly T[]> {
 export type Values<F extends Fields> = { readonly [Name in keyof F]: Infer<F[Name]> };
 
 /** An object, encoded as `[field, field, …]` in declaration order. */
+// @__NO_SIDE_EFFECTS__
 export function struct<F extends Fields>(fields: F): Struct<Values<F>> {
   return new Struct({ kind: 'struct', tag: null, fields, reserved: 0 });
 }
 
 /** A variant of a `union`: `{ type: name, …fields }` in memory, `[tag, …fields]` on the wire. */
+// @__NO_SIDE_EFFECTS__
 export function variant<Name extends string, F extends Fields>(
   name: Name,
   tag: number,
@@ -83,6 +88,7 @@ export function variant<Name extends string, F extends Fields>(
 }
 
 /** Like `variant`, for a union that is discriminated by a property other than `type`. */
+// @__NO_SIDE_EFFECTS__
 export function variantBy<Property extends string, Name extends string, F extends Fields>(
   property: Property,
   name: Name,
@@ -200,6 +206,7 @@ type FieldSchemas<T> = { readonly [Name in keyof T]: Schema<T[Name]> };
  * A tagged union of variants that share a discriminating property. `label` names it in error messages. If it `isOpen`,
  * a lenient reader skips unknown variants. Such a union may only be the element of a `list`.
  */
+// @__NO_SIDE_EFFECTS__
 export function union<V extends Struct>(
   label: string,
   variants: readonly V[],

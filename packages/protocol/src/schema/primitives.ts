@@ -14,6 +14,7 @@ export const boolean: Schema<boolean> = {
 };
 
 /** An integer from `min` to `max`, inclusive. */
+// @__NO_SIDE_EFFECTS__
 export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Schema<number> {
   const check = (value: number): number => {
     if (value < min) throw new SchemaViolation(`must be at least ${min}, got ${value}`);
@@ -31,6 +32,7 @@ export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Sch
 }
 
 /** Binary data of `min` to `max` bytes. A decoded value is a view of the input. */
+// @__NO_SIDE_EFFECTS__
 export function bytes(min: number, max: number): Schema<Uint8Array> {
   const check = (value: Uint8Array): Uint8Array => {
     if (value.length < min) throw new SchemaViolation(`${value.length} bytes, the minimum is ${min}`);
@@ -48,6 +50,7 @@ export function bytes(min: number, max: number): Schema<Uint8Array> {
 }
 
 /** A string of at most `maxBytes` of UTF-8. */
+// @__NO_SIDE_EFFECTS__
 export function string(maxBytes: number): Schema<string> {
   const checkLength = (length: number): void => {
     if (length > maxBytes) throw tooLarge(length, 'bytes of UTF-8', maxBytes);
@@ -63,6 +66,7 @@ export function string(maxBytes: number): Schema<string> {
 }
 
 /** An enumeration: a name in memory, a number on the wire. A lenient reader reads any other number as `fallback`. */
+// @__NO_SIDE_EFFECTS__
 export function choice<Name extends string>(
   numbers: Readonly<Record<Name, number>>,
   fallback: NoInfer<Name> | 'unknown' = 'unknown',
@@ -97,6 +101,7 @@ export interface RecordSchema<V> extends Schema<Readonly<Record<string, V>>> {
 }
 
 /** A dictionary, encoded as `[name, value, name, value, …]`. Names and values together take at most `maxBytes`. */
+// @__NO_SIDE_EFFECTS__
 export function record<V extends string | number = string>(
   maxBytes: number,
   { allowsIntegers = false } = {},
