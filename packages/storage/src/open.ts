@@ -18,19 +18,28 @@ import { dropReserve, fillReserve, freeBytes, reserveIntact } from './directory/
 import { uuidBytes } from './encoding.ts';
 import { assertIdentity, describeIdentity, sameIdentity } from './identity.ts';
 import type { Inspection } from './leveldb/inspect.ts';
-import { assertUnlocked, type Level, openLevel, staggerWriteBuffer, verifyLevel } from './leveldb/open-level.ts';
+import {
+  assertUnlocked,
+  type Level,
+  type LevelOptions,
+  openLevel,
+  staggerWriteBuffer,
+  verifyLevel,
+} from './leveldb/open-level.ts';
+import { tryLevel } from './leveldb/trial.ts';
 import { AnchorFile } from './log/anchor.ts';
 import { LevelLog } from './log/level-log.ts';
-import { readMeta, verifyLog } from './log/read.ts';
+import type { LogMeta } from './log/meta.ts';
+import { readMeta, type VerifiedLog, verifyLog } from './log/read.ts';
 import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
-import { scrubDirectory } from './scrub.ts';
+import { assertPresent, scrubDirectory } from './scrub.ts';
 import { SerialQueue } from './serial-queue.ts';
 import { levelBackend } from './snapshot/level-snapshots.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import type { Identity, Pace, Space, Storage } from './storage.ts';
+import type { Identity, Pace, RecoveredLog, Space, Storage } from './storage.ts';
 import { asStorageError, isErrno, StorageError } from './storage-error.ts';
 
 export interface OpenOptions extends Identity {
@@ -91,28 +100,35 @@ async function open(
   opened.push(anchor);
   assertSameOwner('anchor', anchor.newest, member);
 
+  // LevelDB deletes a torn batch as it opens. Only the checks can tell that from damage to an acknowledged batch, which
+  // must be kept. So they first run on a copy.
+  if (inspection.torn !== null) {
+    await tryLevel(layout.log, inspection, async (logCopy) => {
+      const tried = await checkLog(logCopy, anchor, member);
+      const database = stateDatabase(layout, tried.meta.stateGeneration);
+      await tryLevel(database, await inspectState(database, member), async (copy) => checkState(copy, tried, member));
+    });
+  }
   const logLevel = await openLevel(staggerWriteBuffer(layout.log, member.memberId), inspection);
   opened.push(logLevel);
-  const meta = await readMeta(logLevel);
-  assertSameOwner('log', meta, member);
-  checkAgainstAnchor(meta, anchor.newest.votingState);
-  const { terms, firstIndexes } = await verifyLog(logLevel, meta);
+  const log = await checkLog(logLevel, anchor, member);
+  const { firstIndexes, meta } = log;
+
+  // The log's meta record selects the state generation.
+  const state = stateDatabase(layout, meta.stateGeneration);
+  const inspectedState = await inspectState(state, member);
+  noteTornBatch(notes, inspectedState);
+  if (inspectedState.torn !== null)
+    await tryLevel(state, inspectedState, async (copy) => checkState(copy, log, member));
+  const stateLevel = await openLevel(staggerWriteBuffer(state, member.memberId), inspectedState);
+  opened.push(stateLevel);
+  const { levelState, recovered } = await checkState(stateLevel, log, member);
+
   // A crash may have left the anchor behind the log. Update it now, because Raft can repeat a vote or an
   // acknowledgement from the log without writing again.
   const { term, vote } = meta.hardState;
   await anchor.write({ term, vote, acknowledged: meta.acknowledged });
   await anchor.sync();
-
-  // The log's meta record selects the state generation.
-  const state = stateDatabase(layout, meta.stateGeneration);
-  await assertUnlocked(state);
-  const inspectedState = await verifyLevel(state, uuidBytes(member.storeUuid));
-  noteTornBatch(notes, inspectedState);
-  const stateLevel = await openLevel(staggerWriteBuffer(state, member.memberId), inspectedState);
-  opened.push(stateLevel);
-  const record = await readCheckpoint(stateLevel);
-  const recovered = reconcile(meta, terms, record, member);
-  const levelState = await LevelState.open(stateLevel, record);
   // Delete only after all checks pass. If the log were outdated, an "unused" generation could be the only good one.
   notes.push(...(await removeUnusedStates(layout, basename(state.directory))));
 
@@ -231,6 +247,32 @@ async function inspectLog(
   return inspection;
 }
 
+async function inspectState(state: LevelOptions, member: StoreIdentity): Promise<Inspection> {
+  await assertUnlocked(state);
+  return verifyLevel(state, uuidBytes(member.storeUuid));
+}
+
+interface CheckedLog extends VerifiedLog {
+  readonly meta: LogMeta;
+}
+
+async function checkLog(level: Level, anchor: AnchorFile, member: StoreIdentity): Promise<CheckedLog> {
+  const meta = await readMeta(level);
+  assertSameOwner('log', meta, member);
+  checkAgainstAnchor(meta, anchor.newest.votingState);
+  return { meta, ...(await verifyLog(level, meta)) };
+}
+
+async function checkState(
+  level: Level,
+  { meta, terms }: CheckedLog,
+  member: StoreIdentity,
+): Promise<{ readonly recovered: RecoveredLog; readonly levelState: LevelState }> {
+  const record = await readCheckpoint(level);
+  const recovered = reconcile(meta, terms, record, member);
+  return { recovered, levelState: await LevelState.open(level, record) };
+}
+
 function noteTornBatch(notes: string[], { torn }: Inspection): void {
   if (torn !== null) notes.push(`${torn}, which was never acknowledged and has been dropped`);
 }
@@ -306,6 +348,7 @@ class LevelStorage implements Storage {
   }
 
   async space(): Promise<Space> {
+    await assertPresent(this.#parts.layout, () => this.state);
     const free = await freeBytes(this.#parts.layout.directory);
     return { freeBytes: free, low: free < this.#parts.lowSpaceBytes, reserveIntact: this.#reserveIntact };
   }

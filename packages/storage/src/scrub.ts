@@ -1,3 +1,5 @@
+import { readdir } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { type Layout, readMemberFile, type StoreIdentity, stateDatabase } from './directory/layout.ts';
 import { uuidBytes } from './encoding.ts';
 import { scrubLevel } from './leveldb/inspect.ts';
@@ -26,6 +28,20 @@ export async function scrubDirectory(
     (await scrubLevel(stateDatabase(layout, scrubbed.generation), marker, pace)) ?? (await scrubbed.scrubBlobs(pace));
   // Installing a snapshot deletes the previous generation.
   return state() === scrubbed ? stateDamage : null;
+}
+
+/** Rejects with `corrupt` if a part of an open directory is gone. Writes to its deleted files would still succeed. */
+export async function assertPresent(layout: Layout, state: () => LevelState): Promise<void> {
+  const { generation } = state();
+  const found = await readdir(layout.directory).catch((error: unknown) => {
+    if (isErrno(error, 'ENOENT')) throw new StorageError('corrupt', 'The data directory has been deleted');
+    return null;
+  });
+  // Other errors say nothing about the data, and installing a snapshot deletes the previous generation.
+  if (found === null || state().generation !== generation) return;
+  const parts = [layout.memberFile, layout.anchor, layout.log.directory, stateDatabase(layout, generation).directory];
+  const missing = parts.map((path) => basename(path)).filter((name) => !found.includes(name));
+  if (missing.length > 0) throw new StorageError('corrupt', `The data directory has lost ${missing.join(', ')}`);
 }
 
 async function scrubSmallFiles(layout: Layout, member: StoreIdentity): Promise<string | null> {

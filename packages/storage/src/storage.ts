@@ -249,6 +249,7 @@ export interface Storage {
   /** Durably raises `level`, or ignores a lower one. Await it before storing a state of that level. */
   raiseLevel(level: number): Promise<void>;
 
+  /** Rejects with `corrupt` if the directory or one of its parts has been deleted. */
   space(): Promise<Space>;
 
   /** Recreates a deleted reserve if it fits above the low-space watermark. Returns whether the reserve is intact. */

@@ -12,7 +12,7 @@ import { replayVersionEdits, type Version } from './version-edit.ts';
 export interface Inspection {
   /** The first problem found, or `null`. */
   readonly damage: string | null;
-  /** Describes a torn write at the end of the newest log. This is harmless, and LevelDB drops it. */
+  /** Describes a torn write at the end of the newest log. LevelDB drops it. */
   readonly torn: string | null;
   /** Total size of the write-ahead logs, which LevelDB rewrites as tables when it opens. */
   readonly logBytes: number;

@@ -2,7 +2,7 @@
 // error and lose data.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { cp, mkdtemp, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -98,6 +98,35 @@ test('a flipped byte in the last acknowledged batch is detected and not dropped 
     }
   }
 });
+
+for (const [name, witness] of [
+  ['log', 'the anchor'],
+  ['log', 'the state'],
+  ['state', 'the log'],
+] as const) {
+  test(`a refused start keeps a damaged last batch of the ${name} that ${witness} misses`, async (context) => {
+    const directory = await newDirectory(context);
+    const storage = await reopen(directory);
+    const oldAnchor = await readFile(join(directory, 'anchor'));
+    const last = position(2, 1);
+    await storage.log.persist([job({ term: 1, commit: 2, entries: entries(1, 2, 1) })]);
+    await storage.state.checkpoint({ position: last, configuration: founders, digest: bytes(''), changes: [] });
+    if (name === 'state')
+      await storage.log.persist([job({ term: 1, entries: entries(3, 3, 1), commit: 2, base: last })]);
+    const killed = await killedCopy(directory);
+    await storage.close();
+    if (witness === 'the state') await writeFile(join(killed, 'anchor'), oldAnchor);
+    const file = await newestFile(join(killed, name), '.log');
+    await flipByte(file, -1);
+    const look = async () => [await readFile(file), await readFile(join(killed, 'anchor')), await readdir(killed)];
+    const evidence = await look();
+    assert.match((await expectOpenError(killed)).message, new RegExp(`The ${name} has lost data: .* but ${witness} `));
+    assert.deepEqual(await look(), evidence);
+    // If the byte was only misread, the next start works.
+    await flipByte(file, -1);
+    await (await reopen(killed)).close();
+  });
+}
 
 test('truncating acknowledged batches by any amount is reported as lost-acknowledged', async (context) => {
   const killed = await killedMember(context);

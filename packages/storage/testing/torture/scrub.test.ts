@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Storage } from '../../src/storage.ts';
@@ -72,5 +72,16 @@ test('a scrub pauses within a long write-ahead log', async (context) => {
   let longestBytes = 0;
   assert.equal(await storage.scrub(async (read) => void (longestBytes = Math.max(longestBytes, read))), null);
   assert.ok(longestBytes < 500_000, `read ${longestBytes} bytes without a pause`);
+  await storage.close();
+});
+
+test('measuring the space notices a deleted directory, and each deleted part', async (context) => {
+  const { directory, storage } = await openFilled(context);
+  for (const name of ['', 'member.json', 'anchor', 'log', 'state']) {
+    await rename(join(directory, name), `${directory}-gone`);
+    await assert.rejects(storage.space(), { code: 'corrupt', found: new RegExp(name || 'has been deleted') });
+    await rename(`${directory}-gone`, join(directory, name));
+  }
+  await storage.space();
   await storage.close();
 });
