@@ -72,7 +72,7 @@ export {
 } from './call.ts';
 export { beginCall, checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
-export { documentKey, formatIssues, readDocument, standardSchema } from './config/document.ts';
+export { documentKey, formatIssues, parseDocument, readDocument, standardSchema } from './config/document.ts';
 export { findShapeProblem } from './config/document-shape.ts';
 export { booleanOperators, expandFlags, otherOperators } from './config/flagd-limits.ts';
 export { spellOutVersions } from './config/flagd-versions.ts';

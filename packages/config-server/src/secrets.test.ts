@@ -174,6 +174,12 @@ test('a policy cannot leave a secret unprotected', async () => {
   });
 });
 
+test('members refuse secrets with more recipients than an application accepts', async () => {
+  const file = `age-encryption.org/v1\n${'-> X25519 a\nb\n'.repeat(513)}--- mac\n`;
+  const value = Buffer.from(first.replace(/YWdl[^"]+/, btoa(file)));
+  assert.match((await validate({ schema, recipients, value }))?.message ?? '', /add up to 513, the limit is 512/);
+});
+
 test('a mark that members could not find without running the schema is refused', async () => {
   const problemOf = async (one: Schema): Promise<string> =>
     (await validate({ schema: one, recipients, value: null }))?.message ?? 'none';

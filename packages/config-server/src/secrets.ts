@@ -1,5 +1,5 @@
 // The rules for the secret fields of a value. Members have no key, so they can check only the form of a secret.
-import { isEncryptedFor, secretsIn } from '@conclave/config/internal';
+import { findSecretsProblem, isEncryptedFor, secretsIn } from '@conclave/config/internal';
 import { findPlaintext, marksOf, secretPaths } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
 
@@ -13,15 +13,16 @@ export function checkSecrets({ previous = null, recipients = [], schema, value }
   if (value === null) return null;
   const plaintext = findPlaintext(marksOf(schema), value);
   if (plaintext !== null) return { in: 'value', rule: 'plaintext', ...plaintext };
-  const kept = secretsOf(previous);
-  for (const [path, encrypted] of secretsOf(value)) {
+  const [kept, secrets] = [secretsOf(previous), secretsOf(value)];
+  for (const [path, encrypted] of secrets) {
     const problem = (message: string): Problem => ({ in: 'value', rule: 'secret', path, message });
     // Otherwise an editor could hide any value from the approver.
     if (!marked.has(path)) return problem(`has ciphertext at ${path || '(all)'}, which is not a secret field`);
     if (kept.get(path) !== encrypted && !isEncryptedFor(encrypted, recipients))
       return problem(`has a secret at ${path || '(all)'} for other recipients than those of the policy: set it again`);
   }
-  return null;
+  const tooCostly = findSecretsProblem([...secrets.values()]);
+  return tooCostly === null ? null : { in: 'value', rule: 'secret', path: '', message: tooCostly };
 }
 
 function secretsOf(json: Uint8Array | null): ReadonlyMap<string, string> {

@@ -40,6 +40,7 @@ export class Login extends AsyncClient {
       // A proxy sends the calls of different principals over one connection, so each login needs its own flow.
       flow: { ...flow },
       transcodeEvents: (part) => void transcodeEvents(member.service, part),
+      followsRequestBytes: true,
       ended: (error) => events.ended(this, error),
     });
     this.token = token;

@@ -20,6 +20,7 @@ function evaluate(document: object): boolean {
 
 const twice = (i: number): object => (i === 15 ? item : { or: [{ $ref: `x${i + 1}` }, { $ref: `x${i + 1}` }] });
 const costly: Readonly<Record<string, readonly [document: object, message: RegExp]>> = {
+  'too many flags': [{ flags: fields(3_001, () => flag) }, /has 3001 flags, the limit is 3000/],
   'references that double': [withRule({ $ref: 'x0' }, fields(16, twice)), /more than 50000 objects and arrays/],
   'a long evaluator in many places': [
     withRule({ or: numbers(100).map(() => ({ $ref: 'x' })) }, { x: { in: [item, 'x'.repeat(100_000)] } }),

@@ -159,7 +159,8 @@ test('after the name changes, no render shows the previous document', async (con
 test('an invalid or deleted document sets the error and keeps the last valid value', async (context) => {
   const { page, writer } = await start(context);
   page.render(h(Sale, { initial: false }));
-  for (const text of ['{"sale":"yes"}', '{"sale":', null]) {
+  const tooDeep = `{"sale":false,"other":${'['.repeat(100)}${']'.repeat(100)}}`;
+  for (const text of ['{"sale":"yes"}', '{"sale":', tooDeep, null]) {
     await page.shows('[live true]');
     await (text === null ? writer.delete('config/flags') : writer.put('config/flags', text));
     await page.shows(text === null ? '[NOT_FOUND true]' : '[INVALID_ARGUMENT true]');

@@ -5,6 +5,7 @@ import {
   electionKey,
   formatIssues,
   limits,
+  parseDocument,
   shortText,
   standardSchema,
   unwrap,
@@ -76,7 +77,8 @@ function validate<T>(
   report: (error: unknown) => void,
 ): T {
   if (entry === undefined) throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
-  const result = schema['~standard'].validate(entry.json());
+  const document = parseDocument(entry.value);
+  const result = document.issues === null ? schema['~standard'].validate(document.value) : document;
   if (result instanceof Promise) {
     // Zod turns an exception into a rejection.
     result.catch(report);

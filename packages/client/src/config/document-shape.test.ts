@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readDocument } from './document.ts';
+import { formatIssues, readDocument } from './document.ts';
 import type { SchemaResult } from './standard-schema.ts';
 
 const listOf = (item: string, count: number): string => `[${Array<string>(count).fill(item).join()}]`;
@@ -34,4 +34,9 @@ test('a document whose shape could exhaust the application is invalid', async ()
 test('an invalid document keeps only its first issues', async () => {
   const issues = Array.from({ length: 1_000 }, () => ({ message: 'wrong' }));
   assert.equal((await issuesOf('0', { issues }))?.length, 100);
+});
+
+test('the description of an invalid document is short, however long its field names are', () => {
+  const issues = Array.from({ length: 1_000 }, () => ({ message: 'wrong', path: ['x'.repeat(10_000)] }));
+  assert.equal(formatIssues(issues).length, 100 * 1_000 + 99 * '; '.length);
 });

@@ -24,6 +24,8 @@ export interface Shape<T> {
 
 /** A schema can report an issue for every value of a document. */
 const maxIssues = 100;
+/** The path of every issue can repeat a field name that is as long as the document. */
+const maxIssueCharacters = 1_000;
 
 const nonEmptyText: Rule = {
   expected: 'a string that is not empty',
@@ -45,25 +47,41 @@ export function documentKey(name: string): string {
   return `config/${name}`;
 }
 
-/** Parses and validates a document. Never throws: missing content and exceptions become issues. */
-export async function readDocument(content: string | Uint8Array | null, { schema }: DocumentSpec): Promise<Document> {
-  if (content === null) return { issues: [{ message: 'there is no document' }] };
+/** Parses a document. Everything that follows one starts here, because this bounds the work of all later steps. */
+export function parseDocument(content: string | Uint8Array | null): Document {
+  if (content === null) return invalid('there is no document');
   const text = typeof content === 'string' ? content : toExactText(content);
-  if (text === null) return { issues: [{ message: 'the document is not valid UTF-8' }] };
+  if (text === null) return invalid('the document is not valid UTF-8');
   try {
-    const json = parseJson(text);
-    const problem = findShapeProblem(json);
-    if (problem !== null) return { issues: [{ message: `the document ${problem}` }] };
-    const result = await schema['~standard'].validate(json);
-    if (result.issues !== undefined) return { issues: result.issues.slice(0, maxIssues) };
-    return { text, value: result.value, issues: null };
+    const value = parseJson(text);
+    const problem = findShapeProblem(value);
+    return problem === null ? { text, value, issues: null } : invalid(`the document ${problem}`);
   } catch (error) {
-    return { issues: [{ message: error instanceof Error ? error.message : 'validation failed' }] };
+    return invalid((error as Error).message);
   }
 }
 
+/** Parses and validates a document. Never throws: missing content and exceptions become issues. */
+export async function readDocument(content: string | Uint8Array | null, { schema }: DocumentSpec): Promise<Document> {
+  const document = parseDocument(content);
+  if (document.issues !== null) return document;
+  try {
+    const result = await schema['~standard'].validate(document.value);
+    if (result.issues !== undefined) return { issues: result.issues.slice(0, maxIssues) };
+    return { ...document, value: result.value };
+  } catch (error) {
+    return invalid(error instanceof Error ? error.message : 'validation failed');
+  }
+}
+
+function invalid(message: string): Document {
+  return { issues: [{ message }] };
+}
+
 export function formatIssues(issues: readonly SchemaIssue[]): string {
-  return issues.map(({ message, path = [] }) => [...path.map(formatSegment), message].join(': ')).join('; ');
+  const format = ({ message, path = [] }: SchemaIssue): string =>
+    [...path.map(formatSegment), message].join(': ').slice(0, maxIssueCharacters);
+  return issues.slice(0, maxIssues).map(format).join('; ');
 }
 
 function formatSegment(part: PropertyKey | { readonly key: PropertyKey }): string {

@@ -2,6 +2,8 @@
 // steps. Members and OpenFeature providers share these limits, because they must accept the same documents.
 import { findShapeProblem } from './document-shape.ts';
 
+/** The parser builds a rule engine for each flag. */
+const maxFlags = 3_000;
 const maxExpandedBytes = 8_388_608;
 /** What each value counts besides its text. */
 const valueBytes = 8;
@@ -40,6 +42,7 @@ export function expandFlags(document: unknown): unknown {
   }
   // The parser copies the document's metadata into each flag.
   const copies = entriesOf(flags).map(() => metadata);
+  if (copies.length > maxFlags) throw new Error(`has ${copies.length} flags, the limit is ${maxFlags}`);
   const parts = JSON.parse(stringify([document, ...copies], expand)) as [{ readonly flags?: unknown } | null];
   const problem = findShapeProblem(parts);
   if (problem !== null) throw new Error(`${problem} with its evaluators and metadata in every flag`);

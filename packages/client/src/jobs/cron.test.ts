@@ -486,7 +486,7 @@ test('whatever is stored in its keys, a job runs again after repairCron', async 
     { ...valid, last: new Date(8e15) },
     { ...valid, last: '9999-12-31T23:59:59.999Z', timezone: 'Nowhere/Else' },
     { ...valid, schedule: 'no schedule' },
-    { ...valid, schedule: '1,'.repeat(500_000) },
+    { ...valid, schedule: '1,'.repeat(5_000) },
     { ...valid, running: { ...running, attempt: -1e300 } },
     { ...valid, running: { ...running, firing: '9999-01-01T00:00:00.000Z' } },
     { ...valid, running: { ...running, firing: new Date(0), attempt: 99 } },

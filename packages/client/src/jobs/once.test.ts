@@ -222,3 +222,11 @@ test('inspectOnce shows a job before, during and after its run', async (context)
   const job = await inspectOnce(client, 'a/b');
   assert.equal(job?.state === 'done' && job.result, 'running');
 });
+
+test('the largest record that a job writes is valid, and a much larger one is not parsed', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  await once(client, 'job', () => 'x'.repeat(65_534), { by: '"'.repeat(1_024) });
+  assert.equal((await inspectOnce(client, 'job'))?.state, 'done');
+  await client.put('jobs/once/job', '['.repeat(81_921));
+  await assert.rejects(inspectOnce(client, 'job'), /it has 81921 bytes, the limit is 81920/);
+});

@@ -16,6 +16,8 @@ import { describeError } from './describe-error.ts';
 import { type HoldContext, HoldScope } from './hold-context.ts';
 
 const maxResultBytes = 65_536;
+/** No instance writes a larger record, so a reader does not parse one. */
+const maxRecordBytes = maxResultBytes + 16_384;
 /** Size limit of the `by` option. */
 const maxByBytes = 1_024;
 /** Leaves room for `jobs/once/` or `jobs/cron/` in the name of the job's lock. */
@@ -251,6 +253,8 @@ export function escapeName(name: string): string {
 type Fields = Readonly<Record<string, unknown>>;
 
 export function parseFields(entry: Entry): Fields {
+  const bytes = entry.value.length;
+  if (bytes > maxRecordBytes) throw invalidRecord(entry, `it has ${bytes} bytes, the limit is ${maxRecordBytes}`);
   const value = entry.json();
   if (typeof value === 'object' && value !== null) return value as Fields;
   throw invalidRecord(entry, 'the value is not an object');

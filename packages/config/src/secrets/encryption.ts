@@ -27,6 +27,14 @@ export function isEncryptedFor(encrypted: string, recipients: readonly string[])
   return encrypted.startsWith(prefixFor(recipients));
 }
 
+/** Returns how many recipients the header of a secret has room for. Each takes at least two lines. */
+export function countRecipients(encrypted: string): number {
+  const base64 = encrypted.slice(encrypted.lastIndexOf(':') + 1).replaceAll('=', '');
+  // `atob` would throw for a text that was cut off.
+  const [header = ''] = atob(base64.slice(0, base64.length - (base64.length % 4))).split('\n--- ', 1);
+  return Math.floor(header.split('\n').length / 2);
+}
+
 function prefixFor(recipients: readonly string[]): string {
   const hash = sha256(new TextEncoder().encode([...new Set(recipients)].toSorted().join('\n')));
   return `age:v1:${bytesToHex(hash.subarray(0, 8))}:`;

@@ -43,6 +43,18 @@ test('ciphertext is useless in another field, document or namespace, and after a
     await assert.rejects(decrypt(field, damaged), /is damaged/);
 });
 
+test('a document whose secrets have too many recipients is refused before any is decrypted', async () => {
+  const encrypted = await encryptSecret(field, 'x', [recipient, otherRecipient]);
+  const copies = (count: number): string => JSON.stringify(Array<string>(count).fill(encrypted));
+  const forged = (header: string): string => `"${encrypted.slice(0, 24)}${btoa(`age-encryption.org/v1\n${header}`)}"`;
+  assert.equal(JSON.parse(await decryptSecrets(field.key, copies(256), async () => 'x')).length, 256);
+  const texts = [copies(257), forged(`${'-> X25519 a\nb\n'.repeat(514)}--- mac\n`), forged('-> a\n\n'.repeat(514))];
+  for (const text of texts) {
+    const decrypting = decryptSecrets(field.key, text, () => assert.fail('a secret was decrypted'));
+    await assert.rejects(decrypting, /has secrets whose recipients add up to 514, the limit is 512/);
+  }
+});
+
 test('a key file may have comments, Windows line ends and keys that do not match', async () => {
   const encrypted = await encryptSecret(field, 'hunter2', [recipient]);
   const decrypt = await createDecrypt(

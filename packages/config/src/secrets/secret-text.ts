@@ -1,8 +1,12 @@
+import { ConclaveError } from '@conclave/client';
 import { isEncrypted } from '@conclave/protocol';
 import { withJson } from '../json-edit.ts';
 import { childrenOf, type JsonNode, locateJson, pointer, textOf } from '../json-text.ts';
 import { configLimits } from '../records.ts';
-import type { Decrypt } from './encryption.ts';
+import { countRecipients, type Decrypt } from './encryption.ts';
+
+/** The recipients of all secrets of a document together. Each can cost an application one key exchange. */
+const maxTotalRecipients = 512;
 
 interface StringField {
   readonly path: string;
@@ -10,34 +14,45 @@ interface StringField {
   readonly node: JsonNode;
 }
 
-function* stringsIn(node: JsonNode, path = '', depth = 0): Generator<StringField, void, void> {
-  if (node.kind === 'scalar') {
-    if (node.source[node.start] === '"') yield { path, value: JSON.parse(textOf(node)) as string, node };
-  } else if (depth < configLimits.maxJsonDepth) {
-    for (const [step, child] of childrenOf(node)) yield* stringsIn(child, pointer(path, step), depth + 1);
-  }
+function stringsIn(text: string): StringField[] {
+  const fields: StringField[] = [];
+  const visit = (node: JsonNode, path: string, depth: number): void => {
+    if (node.kind === 'scalar') {
+      if (text[node.start] === '"') fields.push({ path, value: JSON.parse(textOf(node)) as string, node });
+    } else if (depth < configLimits.maxJsonDepth) {
+      for (const [step, child] of childrenOf(node)) visit(child, pointer(path, step), depth + 1);
+    }
+  };
+  visit(locateJson(text), '', 0);
+  return fields;
 }
 
 /** Returns the ciphertexts of a document by their JSON Pointers. A text that is not JSON has none. */
 export function secretsIn(text: string): Map<string, string> {
   const secrets = new Map<string, string>();
   try {
-    for (const { path, value } of stringsIn(locateJson(text))) if (isEncrypted(value)) secrets.set(path, value);
+    for (const { path, value } of stringsIn(text)) if (isEncrypted(value)) secrets.set(path, value);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
   return secrets;
 }
 
-/** Replaces each string of a document with the result of `replace`. */
+/** Returns why the secrets of a document are too costly to decrypt, or `null`. The text completes a sentence. */
+export function findSecretsProblem(ciphertexts: readonly string[]): string | null {
+  const total = ciphertexts.reduce((sum, encrypted) => sum + countRecipients(encrypted), 0);
+  if (total <= maxTotalRecipients) return null;
+  return `has secrets whose recipients add up to ${total}, the limit is ${maxTotalRecipients}`;
+}
+
+/** Replaces the strings of a document, by default all of them, with the results of `replace`. */
 export async function replaceStrings(
   text: string,
   replace: (value: string, path: string) => Promise<string>,
+  fields: readonly StringField[] = stringsIn(text),
 ): Promise<string> {
   let [result, end] = ['', 0];
-  for (const { node, path, value } of [...stringsIn(locateJson(text))].toSorted(
-    (a, b) => a.node.start - b.node.start,
-  )) {
+  for (const { node, path, value } of fields.toSorted((a, b) => a.node.start - b.node.start)) {
     const replacement = await replace(value, path);
     if (replacement === value) continue;
     result += text.slice(end, node.start) + JSON.stringify(replacement);
@@ -48,7 +63,10 @@ export async function replaceStrings(
 
 /** Returns the document with plaintext in place of each ciphertext. `key` is the document's whole key. */
 export async function decryptSecrets(key: string, text: string, decrypt: Decrypt): Promise<string> {
-  return replaceStrings(text, async (value, path) => (isEncrypted(value) ? decrypt({ key, path }, value) : value));
+  const secrets = stringsIn(text).filter(({ value }) => isEncrypted(value));
+  const problem = findSecretsProblem(secrets.map(({ value }) => value));
+  if (problem !== null) throw new ConclaveError('INVALID_ARGUMENT', `${key} ${problem}`);
+  return replaceStrings(text, async (value, path) => decrypt({ key, path }, value), secrets);
 }
 
 /** Returns the document with a string at a JSON Pointer. Creates the objects that lead to it. */

@@ -203,6 +203,12 @@ test('--once writes the exact text through a link, keeps mode and owner, and rel
   assert.deepEqual(host.hiddenFiles, []);
 });
 
+test('--once refuses a document beyond the limits', async () => {
+  await client.put('config/deep', '['.repeat(101) + ']'.repeat(101));
+  const { stderr } = await new Host('deep').once();
+  assert.match(stderr, /has more than 100 levels of nesting/);
+});
+
 test('--once names a missing directory', async () => {
   await set('homeless', 'new');
   const args = ['config', 'render', 'homeless', 'missing/app.conf', '--once'];

@@ -11,7 +11,7 @@ export interface SingleMember extends AsyncDisposable {
   ready(): Promise<void>;
 }
 
-export async function startSingleMember(): Promise<SingleMember> {
+export async function startSingleMember(options: { readonly etcd?: boolean } = {}): Promise<SingleMember> {
   const directory = temporaryDirectory();
   const url = 'ws://127.0.0.1:1';
   const member = await startMember({
@@ -22,6 +22,7 @@ export async function startSingleMember(): Promise<SingleMember> {
     listen: '127.0.0.1:0',
     listenPeer: '127.0.0.1:0',
     logLevel: 'silent',
+    ...options,
   });
   const origin = `http://127.0.0.1:${member.clientPort}`;
   return {

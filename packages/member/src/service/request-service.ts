@@ -176,7 +176,8 @@ export class RequestService implements Component {
   #decodeOperation(request: Request, call: Call): ClientOperation | null {
     if (call.type !== 'mutate' && call.type !== 'query') return null;
     const operation = decodeClientOperation(call.operation);
-    checkRequestSize(operation, call.operation.length, this.#context.machine.clusterQuotas);
+    const { followsRequestBytes } = request.client.transport;
+    checkRequestSize(operation, call.operation.length, this.#context.machine.clusterQuotas, followsRequestBytes);
     const { traceparent = null } = request.envelope;
     request.operationType = operation.type;
     if (traceparent !== null) request.trace ??= new RequestTrace(this.#context, traceparent, operation.type);

@@ -13,19 +13,27 @@ type Quotas = Readonly<Record<ClusterResource, number>>;
 const extraBytes = limits.maxOperationBytes - limits.maxValueBytes;
 
 /**
- * Throws TOO_LARGE if an operation exceeds the quotas of the cluster. Its size does not depend on the state, so the
+ * Throws TOO_LARGE if an operation exceeds the limits of its API. Its size does not depend on the state, so the
  * check comes before the log, and every member applies an entry alike even if a quota changes while it is on its way.
  */
-export function checkRequestSize(operation: ClientOperation, encodedBytes: number, quotas: Quotas): void {
+export function checkRequestSize(
+  operation: ClientOperation,
+  encodedBytes: number,
+  quotas: Quotas,
+  followsRequestBytes = false,
+): void {
   if (operation.type === 'txn') checkTxnLength(operation, quotas.txnOps);
-  const { requestBytes } = quotas;
-  if (encodedBytes <= requestBytes) return;
-  const limit = requestBytes + extraBytes;
-  if (encodedBytes > limit) throw overClusterQuota('requestBytes', `the request has ${encodedBytes} bytes`, limit);
-  for (const step of operation.type === 'txn' ? [...operation.then, ...operation.else] : [operation]) {
-    const bytes = step.type === 'put' ? step.value.length : 0;
-    if (bytes > requestBytes) throw overClusterQuota('requestBytes', `the value has ${bytes} bytes`, requestBytes);
-  }
+  const maxValueBytes = followsRequestBytes ? quotas.requestBytes : limits.maxValueBytes;
+  if (encodedBytes <= maxValueBytes) return;
+  const check = (noun: string, bytes: number, limit: number): void => {
+    if (bytes <= limit) return;
+    const problem = `the ${noun} has ${bytes} bytes`;
+    if (followsRequestBytes) throw overClusterQuota('requestBytes', problem, limit);
+    throw new ProtocolError('TOO_LARGE', `${problem}; the limit is ${limit}`, 'not-applied', { limit });
+  };
+  for (const step of operation.type === 'txn' ? [...operation.then, ...operation.else] : [operation])
+    if (step.type === 'put') check('value', step.value.length, maxValueBytes);
+  check('request', encodedBytes, maxValueBytes + extraBytes);
 }
 
 /** `txnOps` is etcd's limit on each branch. One of etcd's compares can take two of ours. */

@@ -27,6 +27,8 @@ export interface ClientTransport extends Omit<Applicant, 'credentials'>, Pick<Cl
    * transport can cache its work.
    */
   readonly transcodeEvents?: (part: Uint8Array) => void;
+  /** Set if the quota `requestBytes` limits the transport's values, in place of `limits.maxValueBytes`. */
+  readonly followsRequestBytes?: boolean;
   notify(notice: Notice): void;
   /** The service has disconnected the client. `retryAfterMs` is `null` if it has no advice on when to try again. */
   ended(error: ProtocolError, retryAfterMs: number | null): void;

@@ -21,6 +21,7 @@ export interface ApiHost {
 
 /** The largest value in base64, plus the surrounding JSON. */
 const maxBodyBytes = Math.ceil((limits.maxValueBytes * 4) / 3) + 4_096;
+const bodyTooLarge = `the body must have at most ${maxBodyBytes} bytes, and a value at most ${limits.maxValueBytes}`;
 
 /** Created once, because every request ends with it. No client receives it. */
 const disconnected = new ProtocolError('UNAVAILABLE', 'the client disconnected', 'unknown');
@@ -103,8 +104,7 @@ async function readBody(exchange: HttpExchange, reservedBytes: number): Promise<
   let body = Buffer.alloc(0);
   let length = 0;
   for await (const chunk of exchange.readBody()) {
-    if (length + chunk.length > maxBodyBytes)
-      throw new ProtocolError('TOO_LARGE', `the body must have at most ${maxBodyBytes} bytes`);
+    if (length + chunk.length > maxBodyBytes) throw new ProtocolError('TOO_LARGE', bodyTooLarge);
     if (length + chunk.length > body.length)
       body = Buffer.concat([body], Math.min(2 * length + chunk.length, reservedBytes));
     length += chunk.copy(body, length);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { hostname } from 'node:os';
-import type { StandardSchema } from '@conclave/client';
-import { documentKey, parseJson } from '@conclave/client/internal';
+import { ConclaveError, type StandardSchema } from '@conclave/client';
+import { documentKey, formatIssues, parseDocument, parseJson } from '@conclave/client/internal';
 import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
@@ -67,8 +67,10 @@ export const render: Command = command({
       const entry = await client.get(documentKey(name), call);
       if (flags.once) {
         if (entry === null) throw notFound(flags, name);
-        const stored = Buffer.from(entry.value).toString();
-        return install({ text: stored, value: entry.json(), revision: entry.modRevision, isCandidate: false });
+        const document = parseDocument(entry.value);
+        if (document.issues !== null)
+          throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: ${formatIssues(document.issues)}`);
+        return install({ ...document, revision: entry.modRevision, isCandidate: false });
       }
       try {
         await using config = await client.config(name, anyJson, { ...call, rollout: renderer });
