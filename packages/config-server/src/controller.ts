@@ -24,6 +24,7 @@ export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' 
   readonly member: () => Pick<Member, 'connectClient' | 'isOutOfSpace'>;
   /** If omitted, the member has no metrics of releases. */
   readonly createCensus?: () => ReleaseCensus;
+  readonly onFailure?: () => void;
 }
 
 const minPauseMs = 250;
@@ -193,6 +194,7 @@ export class Controller implements LeaderDuty {
   }
 
   #warn(error: unknown, document: string | null): void {
+    this.#options.onFailure?.();
     this.#options.log.warn(
       { error: String(error), document },
       'cannot advance configuration releases, and will try again',

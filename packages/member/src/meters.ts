@@ -1,4 +1,5 @@
 import type { ErrorBody, ErrorCode, PrefixResource, PrincipalResource, Timings } from '@conclave/protocol';
+import { FailingTasks } from './failing-tasks.ts';
 
 type QuotaResource = PrefixResource | PrincipalResource;
 
@@ -40,6 +41,7 @@ export class Meters {
   readonly endedReleases = { completed: 0, 'rolled-back': 0 };
   /** Attempts to send an event, by webhook. */
   readonly deliveries: Map<string, DeliveryCounts> = new Map();
+  readonly failingTasks: FailingTasks = new FailingTasks();
 
   deliveriesTo(webhook: string): DeliveryCounts {
     const counts = this.deliveries.get(webhook) ?? { delivered: 0, failed: 0, dropped: 0 };

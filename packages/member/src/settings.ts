@@ -173,6 +173,8 @@ export const bounds = {
   snapshotTimeoutMs: 15_000,
   /** A backup below this rate can be preempted, after a grace period of `snapshotTimeoutMs`. */
   minBackupBytesPerSecond: 1_048_576,
+  /** A rejected backup keeps its place in the queue for this long. The SDK retries within 2 seconds. */
+  backupRetryMs: 5_000,
   /** Initial and maximum delay of the exponential backoff between snapshots for one member. */
   snapshotRetryMs: 5_000,
   snapshotMaxRetryMs: 60_000,

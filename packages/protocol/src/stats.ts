@@ -89,6 +89,7 @@ export const alarmSeverities = {
   certificate: 'warning',
   diskSlow: 'warning',
   leaderChanges: 'warning',
+  taskFailing: 'warning',
   // A receiver's outage must not hold up a rolling restart, which waits for `conclave check`.
   webhookFailing: 'note',
   // A problem would fail `conclave check`, on which a rolling upgrade or rollback waits.
@@ -361,6 +362,12 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     effect: 'Writes and locks pause during each election, and abandoned locks and leases last longer.',
     remedy: 'Run conclave timeline for the causes. Look for a crash or network failure, and check the disk and CPU.',
     runbook: 'leader-changes',
+  },
+  taskFailing: {
+    title: 'Background task failing',
+    effect: 'The member keeps serving and retrying, but the task has failed for at least five minutes.',
+    remedy: "Remove the cause, which the member's log names. The alarm clears three minutes after the last failure.",
+    runbook: 'README',
   },
   clientsRejected: {
     title: 'Clients rejected',

@@ -24,7 +24,11 @@ export class ManagedConfig {
 
   constructor(dependencies: Dependencies) {
     const createCensus = () => new ReleaseCensus(dependencies.member().stats);
-    this.controller = new Controller({ ...dependencies, random, createCensus });
+    const { clock, member } = dependencies;
+    // The error can name a document, which readers of alarms may not be allowed to see.
+    const onFailure = () =>
+      member().stats.meters.failingTasks.record('advancing releases', 'see the log', clock.nowMs());
+    this.controller = new Controller({ ...dependencies, random, createCensus, onFailure });
     this.#log = dependencies.log;
     const memory = new ValidatorMemory(dependencies.measureSpareBytes);
     this.#ordinary = new Validator(dependencies.memoryBudgetBytes, memory);

@@ -182,3 +182,11 @@ test('the scrub of a sole member reports a damaged key file, and the member keep
   assert.match(alarm()?.detail ?? '', /^The file identity\.key is damaged/);
   assert.equal(running.member.unready, null);
 });
+
+test('a member whose directory was deleted raises an alarm, and keeps running', { timeout: 60_000 }, async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-deleted-'));
+  await using running = await start(directory);
+  await rm(directory, { recursive: true, maxRetries: 5 });
+  while (!running.member.stats.alarms.some(({ kind }) => kind === 'diskDamaged')) await sleep(50);
+  assert.equal(running.member.unready, null);
+});

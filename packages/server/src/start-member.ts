@@ -168,11 +168,15 @@ async function run(
     fail(error instanceof QuarantineError ? await quarantine(options.directory, error, log) : error);
   };
   const auditLog = options.auditLog === undefined ? null : await AuditLog.open(options.auditLog, id, clock);
-  const jwts = new JwtVerifier({ clock, fetchKeySet, log }, () => member.admission.pools);
+  const onFailure = (issuer: string): void =>
+    member.stats.meters.failingTasks.record('loading the keys of a JWT issuer', issuer, clock.nowMs());
+  const jwts = new JwtVerifier({ clock, fetchKeySet, log, onFailure }, () => member.admission.pools);
   const host = new HostProcess(options.directory);
   await host.measureSizes();
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
-  const rosterWriter = new RosterWriter(options.directory, identity.roster, log);
+  const rosterWriter = new RosterWriter(options.directory, identity.roster, log, (reason): void =>
+    member.stats.meters.failingTasks.record('writing roster.json', reason, clock.nowMs()),
+  );
   const memory = new ProcessMemory(memoryLimits(options), availableMemory());
   const managedConfig = new ManagedConfig({
     clock,
@@ -261,7 +265,7 @@ async function run(
     await member.stop();
     managedConfig.stopValidators();
     await fatalHandling;
-    await rosterWriter.flush();
+    await rosterWriter.close();
     await etcd?.close();
     await clients.close();
     dialer.close();

@@ -41,7 +41,13 @@ const pollMs = 1_000;
 /** Long enough for a member to restart and catch up. */
 const waitTimeoutMs = 600_000;
 /** These last for minutes or days, and waiting for them makes a restart no safer. */
-const lingeringAlarms = new Set<Problem['kind']>(['diskSlow', 'leaderChanges', 'massExpiry', 'tokenExpiry']);
+const lingeringAlarms = new Set<Problem['kind']>([
+  'diskSlow',
+  'leaderChanges',
+  'massExpiry',
+  'taskFailing',
+  'tokenExpiry',
+]);
 
 const checkFlags = {
   wait: toggle('repeat the check until it finds no problem'),
@@ -61,7 +67,7 @@ export const check: Command = command({
     'Wrong credentials or TLS settings are an error, even with --wait.',
     '',
     'Use --wait between the restarts of members. It counts a member that is behind, or does not have its role yet, as',
-    'a problem. A slow disk, frequent elections, mass expiry and expiring tokens are then only notes.',
+    'a problem. A slow disk, frequent elections, mass expiry, failing tasks and expiring tokens are then notes.',
   ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: checkFlags,

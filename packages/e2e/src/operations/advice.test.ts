@@ -311,6 +311,14 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
     { tuning: { scrubIntervalMs: 8_000 } },
   ),
 
+  taskFailing: inVirtualTime(async ({ cluster, operator }) => {
+    const disk = cluster.disk(1);
+    const { space } = disk;
+    Object.defineProperty(disk, 'space', { get: () => assert.fail('EACCES') });
+    await operator.reads('taskFailing', 'Remove the cause');
+    Object.defineProperty(disk, 'space', { value: space });
+  }, 1),
+
   certificate: withFiles({}, async (cluster, operator) => {
     cluster.writeCertificate({ cert: 'garbage', key: 'garbage' });
     // This saves the minute until the member reads the files by itself.

@@ -137,7 +137,9 @@ export class MembershipReconciler {
 
   #handleRejection({ detail, reason }: Failure): void {
     if (reason === 'invalid-change' || reason === 'learner-required') {
-      this.#context.log.error({ reason, detail }, 'Raft rejected a membership change');
+      const { clock, log, meters } = this.#context;
+      log.error({ reason, detail }, 'Raft rejected a membership change');
+      meters.failingTasks.record('changing the membership', reason, clock.nowMs());
     }
     this.#scheduleRetry();
   }

@@ -1,3 +1,4 @@
+import type { StorageError } from '@conclave/storage';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import { bounds } from '../settings.ts';
@@ -6,6 +7,8 @@ import { bounds } from '../settings.ts';
 export class DiskMonitor {
   /** Called after each attempt to measure. */
   onMeasured: (() => void) | null = null;
+  /** Says what has been deleted from the data directory, or is `null`. */
+  damage: string | null = null;
   readonly #context: MemberContext;
   #isLow = false;
   #freeBytes = 0;
@@ -64,9 +67,15 @@ export class DiskMonitor {
     try {
       await this.#measure();
       this.#hasFailed = false;
+      this.damage = null;
     } catch (error) {
+      const { clock, log, meters } = this.#context;
+      const { code, found, message } = asError(error) as StorageError;
+      // The member keeps running. If all members have lost their directories, their open files are the last copy.
+      if (code === 'corrupt') this.damage = found;
+      else meters.failingTasks.record('measuring free space', message, clock.nowMs());
       // Keep the last measurement. If the disk has really failed, the next write will show it.
-      if (!this.#hasFailed) this.#context.log.warn({ error: asError(error).message }, 'cannot measure free disk space');
+      if (!this.#hasFailed) log.warn({ error: message }, 'cannot measure free disk space');
       this.#hasFailed = true;
     }
     if (!this.#isStopped) this.onMeasured?.();

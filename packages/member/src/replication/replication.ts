@@ -21,7 +21,7 @@ import { Applier } from './applier.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import { DigestSamples } from './divergence/digest-samples.ts';
-import { DivergenceDetector } from './divergence/divergence-detector.ts';
+import { DivergenceDetector, type StateExporter } from './divergence/divergence-detector.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
 import { MemberReports } from './member-reports.ts';
 import { Persister } from './persister.ts';
@@ -32,6 +32,7 @@ import { SnapshotInstaller } from './snapshot/installer.ts';
 import { SnapshotReceiver } from './snapshot/receiver.ts';
 import { SnapshotSender } from './snapshot/sender.ts';
 import { StateCapacity } from './state-capacity.ts';
+import { watchExports } from './watch-exports.ts';
 
 /** Supplies the commands to replicate, and learns what Raft did with them. */
 export interface ProposalSource {
@@ -64,6 +65,7 @@ export class Replication implements Component, TurnHandler {
   readonly reports: MemberReports;
   readonly divergence: DivergenceDetector;
   readonly scrubber: Scrubber;
+  readonly exporter: StateExporter;
   readonly snapshotSender: SnapshotSender;
   readonly #context: MemberContext;
   readonly #messenger: PeerMessenger;
@@ -92,8 +94,9 @@ export class Replication implements Component, TurnHandler {
     this.reports = new MemberReports(context, peers, this.disk, this.capacity, digests);
     this.divergence = new DivergenceDetector(context, peers, digests, this.reports);
     this.scrubber = new Scrubber(context, peers.membership, this.reports);
+    this.exporter = watchExports(this.divergence, (error) => this.scrubber.investigate(error));
     this.transfers = new LeaderTransfers(context, driver, messenger);
-    this.snapshotSender = new SnapshotSender(context, driver, messenger, this.divergence);
+    this.snapshotSender = new SnapshotSender(context, driver, messenger, this.exporter);
     this.#snapshotReceiver = new SnapshotReceiver(context, driver, messenger);
     this.#installer = new SnapshotInstaller(context, driver, this.#applier, this.checkpointer);
     peers.onRaftMessage((message) => driver.push({ type: 'message', message }));

@@ -53,3 +53,55 @@ test('a member that cannot read its key file keeps running, because it could not
 test('a lack of file descriptors is no damage', async () => {
   assert.deepEqual(await scrubWith('EMFILE', 2), [null, false]);
 });
+
+/** A scrubber whose timers fire only in `runDue`, and only if they are due within a minute. */
+function startScrubber(scrub: () => Promise<string | null>) {
+  const due: (() => void)[] = [];
+  const after = (delayMs: number, run: () => void): (() => void) => {
+    if (delayMs <= 60_000) due.push(run);
+    return () => {};
+  };
+  const failures: string[] = [];
+  const events = { failed: (failure: unknown) => void failures.push(String(failure)) };
+  const context = stubContext({ events, store: { scrub }, timers: { after } });
+  const scrubber = new Scrubber(context, { voters: [] }, stub<MemberReports>({}));
+  scrubber.start();
+  const runDue = async (): Promise<void> => {
+    for (let turn = 0; turn < 4; turn++) {
+      due.shift()?.();
+      await setImmediate();
+    }
+  };
+  const report = (code: string): void => scrubber.investigate(Object.assign(new Error(code), { code, found: 'rot' }));
+  return { failures, report, runDue, scrubber };
+}
+
+test('a failed export starts a scrub, which quarantines what it finds', async () => {
+  for (const code of ['corrupt', 'unusable', 'closed']) {
+    const { failures, report, runDue } = startScrubber(async () => 'a bad table');
+    report(code);
+    await runDue();
+    assert.deepEqual(failures, code === 'closed' ? [] : ['QuarantineError: a bad table']);
+  }
+});
+
+test('damage that only exports find raises the alarm at once, and counts the second time', async () => {
+  const { failures, report, runDue, scrubber } = startScrubber(async () => null);
+  report('corrupt');
+  assert.equal(scrubber.damage, 'rot');
+  await runDue();
+  assert.deepEqual([scrubber.damage, failures], [null, []]);
+  report('corrupt');
+  await runDue();
+  assert.deepEqual(failures, ['QuarantineError: rot']);
+});
+
+test('a scrub that keeps failing says why, until one finishes', async () => {
+  let attempts = 0;
+  const { report, runDue, scrubber } = startScrubber(async () => (++attempts > 2 ? null : assert.fail('EACCES')));
+  report('unusable');
+  await runDue();
+  assert.equal(scrubber.failure, 'EACCES');
+  await runDue();
+  assert.equal(scrubber.failure, null);
+});

@@ -1,3 +1,4 @@
+import type { StorageError } from '@conclave/storage';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Membership } from '../peers/membership.ts';
@@ -7,7 +8,7 @@ import type { MemberReports } from './member-reports.ts';
 
 /** The first scrub starts in one of this many parts of the interval, so that members do not scrub at the same time. */
 const staggerSlots = 8;
-/** A scrub that has met a file that the disk cannot read is repeated after this long. */
+/** A scrub that has failed is repeated after this long. */
 const rereadMs = 60_000;
 /** A bad sector, and the failed checksums of ext4 and XFS: EBADMSG and EUCLEAN, for which Node.js has only numbers. */
 const diskErrorCodes = new Set<unknown>(['EIO', 'Unknown system error -74', 'Unknown system error -117']);
@@ -21,12 +22,20 @@ export class Scrubber {
   cleanAtMs: number;
   /** Damage despite which this member keeps running, or `null`. */
   damage: string | null = null;
+  /** Why the last two scrubs could not finish, or `null`. */
+  failure: string | null = null;
   readonly #context: MemberContext;
   readonly #membership: Pick<Membership, 'voters'>;
   readonly #reports: MemberReports;
   #timer: Cancel | null = null;
   #isStopped = false;
+  #isScrubbing = false;
+  #hasFailed = false;
   #hasFailedToRead = false;
+  /** Another reader has failed since the last scrub began to read. */
+  #isRequested = false;
+  /** The last damage that another reader has found. Finding it twice confirms it. */
+  #reported: { readonly found: string; readonly isConfirmed: boolean } | null = null;
 
   constructor(context: MemberContext, membership: Pick<Membership, 'voters'>, reports: MemberReports) {
     this.#context = context;
@@ -46,18 +55,52 @@ export class Scrubber {
     this.#timer?.();
   }
 
+  /** Scrubs at once because another reader of the files has failed. Damage raises the alarm in the meantime. */
+  investigate(error: unknown): void {
+    const { code, found } = asError(error) as StorageError;
+    if (code !== 'corrupt' && code !== 'unusable') return;
+    if (code === 'corrupt') {
+      this.damage = found;
+      this.#reported = { found, isConfirmed: found === this.#reported?.found };
+    }
+    this.#isRequested = true;
+    if (this.#isScrubbing || this.#hasFailed) return;
+    this.#timer?.();
+    this.#schedule(0);
+  }
+
   #schedule(delayMs: number): void {
-    const again = (): void => this.#schedule(this.#hasFailedToRead ? rereadMs : this.#context.tuning.scrubIntervalMs);
-    this.#after(delayMs, () => void this.#scrub().then(again));
+    this.#after(delayMs, () => {
+      this.#isScrubbing = true;
+      void this.#scrub().then(() => this.#scheduleNext());
+    });
+  }
+
+  #scheduleNext(): void {
+    this.#isScrubbing = false;
+    if (this.#hasFailed) return this.#schedule(rereadMs);
+    this.failure = null;
+    this.#schedule(this.#isRequested ? 0 : this.#context.tuning.scrubIntervalMs);
+  }
+
+  async #findDamage(): Promise<string | null> {
+    this.#isRequested = false;
+    // A scrub checks files, so it would miss a wrong record in a valid one.
+    if (this.#reported?.isConfirmed === true) return this.#reported.found;
+    return this.#context.store.scrub(async (bytes) => this.#pace(bytes));
   }
 
   async #scrub(): Promise<void> {
-    const { clock, events, host, log, store } = this.#context;
+    const { clock, events, host, log } = this.#context;
+    const isRetry = this.#hasFailed;
     let mayStop = this.#hasFailedToRead;
+    this.#hasFailed = false;
     this.#hasFailedToRead = false;
     try {
       await this.#pace(0);
-      const finding = await store.scrub(async (bytes) => this.#pace(bytes));
+      const finding = await this.#findDamage();
+      // The other reader may have failed on a file that this scrub had already passed.
+      if (finding === null && this.#isRequested) return;
       if (finding !== null && this.#isDispensable) return events.failed(new QuarantineError('corrupt', finding));
       // A member that has lost its key file could not start again, even with new data.
       mayStop = false;
@@ -67,6 +110,8 @@ export class Scrubber {
       log.info({}, 'scrubbed the data directory');
     } catch (error) {
       const { code, message } = asError(error) as Error & { readonly code?: unknown };
+      this.#hasFailed = true;
+      if (isRetry) this.failure = message;
       // Other errors, such as too many open files, say nothing about the data.
       this.#hasFailedToRead = diskErrorCodes.has(code);
       if (this.#hasFailedToRead) this.damage = `a file could not be read: ${message}`;

@@ -76,7 +76,7 @@ export class AdminRequests {
     this.#divergence = replication.divergence;
     this.#access = access;
     this.#stats = stats;
-    this.#backups = new Backups(context, replication.barrier, replication.checkpointer, replication.divergence);
+    this.#backups = new Backups(context, replication.barrier, replication.checkpointer, replication.exporter);
   }
 
   ping(request: Request): Job {

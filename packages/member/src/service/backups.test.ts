@@ -10,7 +10,7 @@ import { put, RawClient } from '../../testing/raw-client.ts';
 import { stubContext } from '../../testing/stubs.ts';
 import { until } from '../../testing/until.ts';
 import { bounds } from '../settings.ts';
-import { Backups } from './backups.ts';
+import { type BackupReader, Backups } from './backups.ts';
 
 async function start(context: TestContext): Promise<MemberCluster> {
   const cluster = await startMembers();
@@ -85,9 +85,12 @@ test('a backup fails without a leader', async (context) => {
   await assert.rejects(readChunk(client, 0), /UNAVAILABLE/);
 });
 
-test('a very slow backup is preempted by the next one, and a fast one is not', async () => {
-  let nowMs = 0;
-  const clock = { nowMs: () => nowMs, wallMs: () => 0 };
+function readerOf(client: string): BackupReader {
+  return { flow: { client } };
+}
+
+function endlessBackups(nowMs: () => number): Backups {
+  const clock = { nowMs, wallMs: () => 0 };
   const exported = {
     release: async () => {},
     chunks: async function* () {
@@ -97,10 +100,15 @@ test('a very slow backup is preempted by the next one, and a fast one is not', a
   const exporter = { exportChecked: async () => exported as unknown as SnapshotExport };
   const machine = { applied: { index: 1 } } as StateMachine;
   const barrier = { wait: (done: (confirmed: boolean) => void) => done(true) };
-  const backups = new Backups(stubContext({ clock, machine }), barrier, { flushUpTo: async () => {} }, exporter);
-  const [slow, next, last] = [{}, {}, {}];
+  return new Backups(stubContext({ clock, machine }), barrier, { flushUpTo: async () => {} }, exporter);
+}
+
+test('a very slow backup is preempted by the next one, and a fast one is not', async () => {
+  let nowMs = 0;
+  const backups = endlessBackups(() => nowMs);
+  const [slow, next, last] = [readerOf('@slow'), readerOf('@next'), readerOf('@last')];
   const chunkMs = (1_000 * wireLimits.maxBackupChunkBytes) / bounds.minBackupBytesPerSecond;
-  const read = async (reader: object, everyMs: number, chunks: number): Promise<void> => {
+  const read = async (reader: BackupReader, everyMs: number, chunks: number): Promise<void> => {
     for (let chunk = 0; chunk < chunks; chunk++) {
       nowMs += everyMs;
       await backups.read(reader, chunk);
@@ -110,4 +118,40 @@ test('a very slow backup is preempted by the next one, and a fast one is not', a
   await read(next, chunkMs, 100);
   await assert.rejects(backups.read(last, 0), { code: 'OVERLOADED' });
   await assert.rejects(backups.read(slow, 100), { code: 'INVALID_ARGUMENT' });
+});
+
+for (const [trick, principal] of [
+  ['starting over', '@job'],
+  ['starting over', '@admin'],
+  ['reconnecting', '@admin'],
+  ['opening more connections', '@admin'],
+] as const) {
+  test(`@job cannot keep a backup of ${principal} out by ${trick}`, async () => {
+    let nowMs = 0;
+    const backups = endlessBackups(() => nowMs);
+    const starts = async (reader: BackupReader) => (await backups.read(reader, 0).catch(() => null)) !== null;
+    const other = readerOf(principal);
+    let job = readerOf('@job');
+    do {
+      nowMs += 1_000;
+      assert.ok(nowMs < 2 * bounds.snapshotTimeoutMs, 'the backup was kept out');
+      if (trick === 'reconnecting') backups.connectionClosed(job);
+      if (trick !== 'starting over') job = readerOf('@job');
+      await starts(job);
+    } while (!(await starts(other)));
+    assert.equal(await starts(job), false);
+  });
+}
+
+test('a backup that disconnects or stops asking cannot keep its place', async () => {
+  let nowMs = 0;
+  const backups = endlessBackups(() => nowMs);
+  const [first, silent, gone] = [readerOf('@first'), readerOf('@silent'), readerOf('@gone')];
+  await backups.read(first, 0);
+  await assert.rejects(backups.read(silent, 0), { code: 'OVERLOADED' });
+  nowMs += bounds.backupRetryMs;
+  for (const reader of [gone, first]) await assert.rejects(backups.read(reader, 0), { code: 'OVERLOADED' });
+  backups.connectionClosed(gone);
+  nowMs++;
+  await backups.read(first, 0);
 });

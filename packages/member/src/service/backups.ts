@@ -1,5 +1,5 @@
 import type { Index, Millis } from '@conclave/core';
-import { ProtocolError, wireLimits } from '@conclave/protocol';
+import { type Flow, ProtocolError, wireLimits } from '@conclave/protocol';
 import type { SnapshotExport } from '@conclave/storage';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
@@ -8,9 +8,13 @@ import type { StateExporter } from '../replication/divergence/divergence-detecto
 import type { ReadBarrier } from '../replication/read-barrier.ts';
 import { bounds } from '../settings.ts';
 
+/** A connection that reads backups. */
+export interface BackupReader {
+  readonly flow: Pick<Flow, 'client'>;
+}
+
 interface Backup {
-  /** The connection that reads the backup. */
-  readonly reader: object;
+  readonly reader: BackupReader;
   export: SnapshotExport | null;
   chunks: AsyncIterator<Uint8Array> | null;
   /** Number of the next chunk. */
@@ -25,12 +29,16 @@ interface Backup {
 /**
  * Streams online backups to clients, one at a time and chunk by chunk. A backup contains every write that was
  * acknowledged before it was requested.
+ *
+ * Principals take turns, so that none can keep the slot by starting over or by using many connections.
  */
 export class Backups {
   readonly #context: MemberContext;
   readonly #barrier: Pick<ReadBarrier, 'wait'>;
   readonly #checkpointer: Pick<Checkpointer, 'flushUpTo'>;
   readonly #exporter: StateExporter;
+  /** The last request of each principal that waits, in order of arrival. There is at most one for each connection. */
+  readonly #waiting = new Map<string, { readonly reader: BackupReader; readonly atMs: Millis }>();
   #backup: Backup | null = null;
 
   constructor(
@@ -46,7 +54,7 @@ export class Backups {
   }
 
   /** Returns a chunk, or `null` after the last one. Chunk 0 starts a backup. Rejects with `ProtocolError`. */
-  async read(reader: object, chunk: number): Promise<Uint8Array | null> {
+  async read(reader: BackupReader, chunk: number): Promise<Uint8Array | null> {
     const backup = chunk === 0 ? this.#acquire(reader) : this.#backup;
     if (backup === null || backup.reader !== reader || backup.next !== chunk || backup.isReading) {
       const message = `chunk ${chunk} is not the next chunk of a backup in progress on this connection`;
@@ -64,7 +72,8 @@ export class Backups {
     }
   }
 
-  connectionClosed(reader: object): void {
+  connectionClosed(reader: BackupReader): void {
+    if (this.#waiting.get(reader.flow.client)?.reader === reader) this.#waiting.delete(reader.flow.client);
     if (this.#backup?.reader === reader) this.#end(this.#backup);
   }
 
@@ -72,17 +81,31 @@ export class Backups {
     if (this.#backup !== null) this.#end(this.#backup);
   }
 
-  #acquire(reader: object): Backup {
+  #acquire(reader: BackupReader): Backup {
     const current = this.#backup;
     const isRestart = current?.reader === reader && !current.isReading;
-    if (current !== null && !isRestart && !this.#isSlow(current)) {
+    if (isRestart) this.stop();
+    const nowMs = this.#context.clock.nowMs();
+    const isNext = this.#joinQueue(reader, nowMs);
+    if (!isNext || (this.#backup !== null && !this.#isSlow(this.#backup))) {
       throw new ProtocolError('OVERLOADED', 'another backup of this member is in progress; the limit is 1');
     }
+    this.#waiting.delete(reader.flow.client);
     this.stop();
-    const nowMs = this.#context.clock.nowMs();
     const initial = { export: null, chunks: null, next: 0, isReading: false, cancelTimeout: null };
-    this.#backup = { reader, ...initial, startedMs: nowMs, nextChunkAtMs: nowMs };
+    // Starting over earns no new grace period.
+    this.#backup = { reader, ...initial, startedMs: isRestart ? current.startedMs : nowMs, nextChunkAtMs: nowMs };
     return this.#backup;
+  }
+
+  /** Takes or keeps a place for the reader's principal, and returns whether it is the first. */
+  #joinQueue(reader: BackupReader, nowMs: Millis): boolean {
+    this.#waiting.set(reader.flow.client, { reader, atMs: nowMs });
+    for (const [client, { atMs }] of this.#waiting) {
+      if (nowMs - atMs <= bounds.backupRetryMs) return client === reader.flow.client;
+      this.#waiting.delete(client);
+    }
+    return true;
   }
 
   /** Returns whether the backup is slow enough to preempt. A slow reader must not block other backups indefinitely. */
@@ -142,7 +165,7 @@ function abortedError(): ProtocolError {
   return new ProtocolError('UNAVAILABLE', 'the backup was aborted');
 }
 
-/** Converts a storage error for the client. Such an error fails the backup, but not the member. */
+/** Converts a storage error for the client. The scrubber decides what it means for the member. */
 function toProtocolError(error: unknown): ProtocolError {
   if (error instanceof ProtocolError) return error;
   const { message } = asError(error);

@@ -137,7 +137,11 @@ export class AlarmMonitor {
       describeStall('a checkpoint', checkpointer.pendingMs, backgroundStallMs) ??
       describeStall('a check of the free space', disk.pendingMs, backgroundStallMs);
     this.#set('diskStalled', id, stall);
-    this.#set('diskDamaged', id, scrubber.damage);
+    this.#set('diskDamaged', id, disk.damage ?? scrubber.damage);
+    const { failingTasks } = this.#context.meters;
+    // One attempt can take hours, so a scrub counts as failing until one finishes.
+    if (scrubber.failure !== null) failingTasks.record('scrubbing', scrubber.failure, nowMs);
+    this.#set('taskFailing', id, failingTasks.describe(nowMs));
     this.#set('stateDisputed', id, divergence.dispute);
     this.#set('leaderChanges', id, leader === null ? null : this.#describeElections());
     const tokens = leader === null ? [] : this.#context.machine.rules.listing.tokens;

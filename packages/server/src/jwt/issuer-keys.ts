@@ -14,6 +14,7 @@ export interface KeysEnvironment {
   readonly log: Pick<Environment['log'], 'warn'>;
   /** Returns the issuer's JSON Web Key Set as parsed JSON. */
   readonly fetchKeySet: (issuer: Issuer) => Promise<unknown>;
+  readonly onFailure?: (issuer: string) => void;
 }
 
 /** Returns whether two issuers get their keys in the same way. Discovery depends on the expected `iss`. */
@@ -85,6 +86,9 @@ export class IssuerKeys {
     this.#nextFetchMs = nowMs + minFetchIntervalMs;
     const { issuer, failure: reason } = this;
     if (reason === null) this.#loadedMs = nowMs;
-    else this.#environment.log.warn({ issuer: issuer.name, reason }, 'could not load the keys of a JWT issuer');
+    else {
+      this.#environment.log.warn({ issuer: issuer.name, reason }, 'could not load the keys of a JWT issuer');
+      this.#environment.onFailure?.(issuer.name);
+    }
   }
 }

@@ -3,6 +3,8 @@ import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/in-memory';
 import { decodeStatsResult, encodeStatsQuery, type SnapshotDelivery } from '@conclave/protocol';
+import { ChunkedExport } from '@conclave/storage/src/snapshot/chunked-export.ts';
+import { StorageError } from '@conclave/storage/src/storage-error.ts';
 import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
 import { until } from '../../../testing/until.ts';
@@ -131,4 +133,26 @@ test('the progress of a snapshot can be queried through another follower', async
   resume();
   await restarted;
   while ((await deliveries()).length > 0);
+});
+
+test('damage that a snapshot finds is quarantined, and the next leader sends the snapshot', async (context) => {
+  const cluster = await startCluster(context);
+  cluster.mayQuarantine = true;
+  const damaged = leaderOf(cluster);
+  const disk = cluster.disk(damaged.raft.id);
+  const lagging = cluster.ids.find((id) => id !== cluster.leader) ?? 0;
+  const client = new RawClient(damaged);
+  await client.wait('welcome');
+  await cluster.kill(lagging);
+  await write(client, 0, 50);
+  await untilTruncated(damaged, 20);
+  disk.latentDamage = 'a table is damaged';
+  const { mock } = context.mock.method(ChunkedExport.prototype, 'chunks', () => {
+    throw new StorageError('corrupt', 'A value is damaged');
+  });
+  await cluster.restart(lagging);
+  // The voter is less than two seconds behind, so it counts as healthy. Otherwise the leader would keep running.
+  await until(() => disk.quarantine?.cause === 'corrupt');
+  mock.restore();
+  await until(() => (cluster.member(lagging)?.applied ?? 0) > 20);
 });

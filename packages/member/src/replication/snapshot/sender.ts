@@ -260,7 +260,9 @@ export class SnapshotSender {
 
   #fail(stream: Stream, reason: string): void {
     if (!this.#streams.has(stream.token)) return;
-    this.#context.log.warn({ member: stream.member, reason }, 'could not send a snapshot');
+    const { clock, log, meters } = this.#context;
+    log.warn({ member: stream.member, reason }, 'could not send a snapshot');
+    meters.failingTasks.record('sending a snapshot', `member ${stream.member}: ${reason}`, clock.nowMs());
     this.#increaseBackoff(stream.member);
     this.#drop(stream);
     this.#driver.push({ type: 'snapshotFailed', token: stream.token });

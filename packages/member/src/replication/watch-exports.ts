@@ -1,0 +1,29 @@
+import type { SnapshotExport } from '@conclave/storage';
+import type { StateExporter } from './divergence/divergence-detector.ts';
+
+/** Returns an exporter that also passes each failed read of a backup or a snapshot to `onError`. */
+export function watchExports(exporter: StateExporter, onError: (error: unknown) => void): StateExporter {
+  const watch = (exported: SnapshotExport): SnapshotExport => ({
+    meta: exported.meta,
+    extent: exported.extent.bind(exported),
+    release: exported.release.bind(exported),
+    async *chunks(from) {
+      try {
+        yield* exported.chunks(from);
+      } catch (error) {
+        onError(error);
+        throw error;
+      }
+    },
+  });
+  return {
+    async exportChecked() {
+      try {
+        return watch(await exporter.exportChecked());
+      } catch (error) {
+        onError(error);
+        throw error;
+      }
+    },
+  };
+}
