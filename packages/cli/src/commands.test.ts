@@ -59,6 +59,22 @@ test('a URL is refused wherever a path is expected', async () => {
   }
 });
 
+test('every path of every command refuses a dash, unless it means standard input', async () => {
+  const isPath = /FILE|DIR|PATH/;
+  const refusal = /must be a path.*, got -$/;
+  const program = await loadProgram();
+  for (const { node, path } of listCommands(program)) {
+    for (const [key, { placeholder = '', read }] of Object.entries(node.flags ?? {}))
+      if (isPath.test(placeholder) || key.endsWith('File')) assert.throws(() => read(key, ['-']), refusal, key);
+    const names = node.arguments ?? [];
+    for (const name of names.filter((each) => isPath.test(each))) {
+      const line = { program, node, path, words: names.map((each) => (each === name ? '-' : 'a')) };
+      if (name === node.mayBeStdin) assert.deepEqual(parse(line).values, line.words);
+      else assert.throws(() => parse(line), refusal, `${path.join(' ')} ${name}`);
+    }
+  }
+});
+
 test('help describes a command at any depth, and fails for one that does not exist', async (context) => {
   const log = context.mock.method(console, 'log', () => {});
   for (const [line, usage] of [

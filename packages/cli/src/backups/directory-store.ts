@@ -9,11 +9,14 @@ export function openDirectory(directory: string): BackupStore {
   const locate = (name: string): string => join(directory, name);
   return {
     locate,
-    list: async () =>
-      readdir(directory).catch((error: NodeJS.ErrnoException) => {
+    async list() {
+      const entries = await readdir(directory, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
         if (error.code === 'ENOENT') throw new UsageError(`the folder ${directory} does not exist`);
         throw error.code === 'ENOTDIR' ? new UsageError(`${directory} is not a folder`) : error;
-      }),
+      });
+      // Reading a named pipe would block forever.
+      return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
+    },
     read: (name) => createReadStream(locate(name)),
     async write(name, bytes) {
       await using file = await openOutputFile(locate(name));

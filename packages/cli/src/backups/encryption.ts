@@ -9,6 +9,10 @@ import { readIdentityFile } from '../identity-file.ts';
 import { formatError } from '../output.ts';
 
 const ageMagic = Buffer.from('age-encryption.org/');
+/** Matches a header that is followed by at least a nonce and an authentication tag. */
+const ageHeader = /^age-encryption\.org\/v1\n-> [ -~\n]+?\n--- ([A-Za-z\d+/]{43})\n.{32}/s;
+/** Enough for more than 100 post-quantum recipients. */
+const maxHeaderBytes = 262_144;
 
 /** Yields the encrypted or decrypted bytes of a file. */
 export type Cipher = (path: string) => AsyncIterable<Uint8Array>;
@@ -48,6 +52,18 @@ export async function isEncrypted(path: string): Promise<boolean> {
   await using file = await open(path);
   const { buffer } = await file.read(Buffer.alloc(ageMagic.length), 0, ageMagic.length, 0);
   return buffer.equals(ageMagic);
+}
+
+/** Reads only the header of an encrypted file, and returns its MAC, which differs for each encryption. */
+export async function readHeaderMac(bytes: AsyncIterable<Uint8Array>): Promise<string> {
+  let start = '';
+  for await (const chunk of bytes) {
+    start += Buffer.from(chunk).toString('latin1');
+    const mac = ageHeader.exec(start)?.[1];
+    if (mac !== undefined) return mac;
+    if (start.length > maxHeaderBytes) break;
+  }
+  throw new Error('it is not a complete age file');
 }
 
 function readStream(path: string): ReadableStream<Uint8Array> {

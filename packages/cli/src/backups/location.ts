@@ -13,7 +13,6 @@ export const storeTimeoutMs = 30_000;
 
 /** Parses a local path or `s3://BUCKET/PATH`. As in the AWS CLI, the path is not percent-encoded. */
 export function parseLocation(text: string): Location {
-  if (text === '-') throw new UsageError('expected a local path or an s3:// URL, got -');
   // The rest of a URL can hold a password, so no error repeats it.
   const scheme = /^(?:s3:|[a-z][\w+.-]+:(?=\/\/))/i.exec(text)?.[0];
   if (scheme === undefined) return { bucket: null, path: text };

@@ -1,4 +1,5 @@
 // The S3 client against a stub. Each combination of settings here also works with the AWS command line.
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -12,7 +13,9 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { after, beforeEach, mock, test } from 'node:test';
 import { createAuthority, issueCertificate } from '@conclave/server';
+import { findExpired } from './retention.ts';
 import { openBucket } from './s3-store.ts';
+import { backupName } from './store.ts';
 import { storeBackup, withBackup } from './transfer.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -234,4 +237,18 @@ test('a restore outlasts a cut download', async () => {
   fail('GET', 1, cut);
   const read = async (file: string): Promise<string> => readFileSync(file, 'utf8');
   assert.equal(await withBackup('s3://acme/a b+c/a', { identity: undefined, sha256 }, undefined, read), 'backup');
+});
+
+test('pruning skips an empty object, and reads only the header of a backup', async () => {
+  const nameOf = (timeMs: number): string => backupName(new Date(timeMs), true);
+  const listing = [0, 1, 2].map((timeMs) => `<Contents><Key>${nameOf(timeMs)}</Key></Contents>`).join('');
+  fault = ({ url: path = '' }, response) => {
+    if (path.includes('list-type')) return response.end(`<ListBucketResult>${listing}</ListBucketResult>`);
+    if (!path.includes(nameOf(1))) return false;
+    // This response never ends.
+    response.write(`age-encryption.org/v1\n-> X25519 a\nb\n--- ${'c'.repeat(43)}\n${'d'.repeat(32)}`);
+    return true;
+  };
+  using store = await openBucket('acme', '', { timeoutMs });
+  assert.deepEqual(await findExpired(store, { name: nameOf(3), clusterId: 'c' }, 2), [nameOf(0)]);
 });

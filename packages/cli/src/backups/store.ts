@@ -21,15 +21,3 @@ export function backupName(time: Date, isEncrypted: boolean): string {
 export async function listBackups(store: BackupStore): Promise<string[]> {
   return (await store.list()).filter((name) => backupNamePattern.test(name)).toSorted();
 }
-
-/**
- * Keeps `keep` backups up to `newest`, and deletes the older ones. A later name comes from an overlapping job or a
- * wrong clock, so it is neither deleted nor counted.
- */
-export async function* pruneBackups(store: BackupStore, newest: string, keep: number): AsyncGenerator<string> {
-  const older = (await listBackups(store)).filter((name) => name < newest);
-  for (const name of older.slice(0, Math.max(0, older.length + 1 - keep))) {
-    await store.delete(name);
-    yield name;
-  }
-}

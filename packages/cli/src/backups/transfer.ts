@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
-import { type TemporaryPath, temporaryPath } from '@conclave/trust/files';
+import { openOutputFile, type TemporaryPath, temporaryPath } from '@conclave/trust/files';
 import { UsageError } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { decryptWith, isEncrypted } from './encryption.ts';
@@ -23,6 +23,25 @@ export async function createScratch(): Promise<TemporaryPath> {
   const scratch = temporaryPath(join(tmpdir(), `conclave-backup-${randomUUID()}`));
   await mkdir(scratch.path, { mode: 0o700 });
   return scratch;
+}
+
+/**
+ * Lets `write` create `file`. A pipe gets its bytes afterward, from a temporary file, because a member aborts a backup
+ * that is read slowly.
+ */
+export async function withSpool<Written extends { readonly isPlainFile: boolean }>(
+  file: string,
+  write: (path: string) => Promise<Written>,
+): Promise<Written> {
+  const stats = await stat(file).catch(() => null);
+  if (stats === null || !(stats.isFIFO() || stats.isSocket())) return write(file);
+  await using pipe = await openOutputFile(file);
+  await using scratch = await createScratch();
+  const spool = join(scratch.path, 'snapshot');
+  const written = await write(spool);
+  for await (const chunk of createReadStream(spool) as AsyncIterable<Uint8Array>) await pipe.write(chunk);
+  await pipe.commit();
+  return { ...written, isPlainFile: false };
 }
 
 /** Stores a backup, reads it back, and returns its SHA-256. Deletes it only if all of it was read, and differs. */

@@ -19,6 +19,8 @@ export interface Command<Values = Record<string, unknown>, Arguments extends rea
   readonly usage?: string;
   /** The only argument that may be empty. Other empty arguments are usually unset variables. */
   readonly mayBeEmpty?: Arguments[number];
+  /** The path argument for which `run` reads standard input if it is `-`. Every other path refuses `-`. */
+  readonly mayBeStdin?: Arguments[number];
   readonly flags?: FlagTable<Values>;
   /** Keeps the caller's umask for the programs that the command runs. `[-- COMMAND…]` implies this. */
   readonly keepsUmask?: true;

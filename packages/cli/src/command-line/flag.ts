@@ -43,7 +43,7 @@ export function parsed<Value>(
 ): Flag<Value | undefined> {
   const read = (label: string, texts: readonly string[]): Value | undefined => {
     if (texts.includes('')) throw emptyError(label);
-    for (const one of texts) rejectUrl(placeholder, label, one);
+    for (const one of texts) checkPath(placeholder, label, one);
     const { size } = new Set(texts);
     if (size > 1) throw new UsageError(`${label} takes one value, but was given ${size}`);
     return texts[0] === undefined ? undefined : parse(label, texts[0]);
@@ -117,8 +117,12 @@ export function parseSize(label: string, value: string): number {
   throw new UsageError(`${label} must be an integer with optional KiB, MiB or GiB, got ${value}`);
 }
 
-/** Throws if `placeholder` stands for a path and `value` is a URL. `s3://bucket` would create the directory `s3:`. */
-export function rejectUrl(placeholder: string, label: string, value: string): void {
+/** Throws if `placeholder` stands for a path and `value` is none. `-` and `s3://bucket` would create odd files. */
+export function checkPath(placeholder: string, label: string, value: string): void {
+  if (value === '-' && /^(?:DIR|FILE|PATH)\b/.test(placeholder)) {
+    const example = placeholder.startsWith('FILE') ? ', such as /dev/stdin or /dev/stdout for a pipe' : '';
+    throw new UsageError(`${label} must be a path${example}, got -`);
+  }
   // The rest of a URL can hold a password.
   const scheme = /^(?:DIR|FILE|PATH)$/.test(placeholder) ? /^[a-z][\w+.-]+:\/\//i.exec(value)?.[0] : undefined;
   if (scheme !== undefined) throw new UsageError(`${label} must be a local path, got a URL that starts with ${scheme}`);

@@ -11,7 +11,7 @@ import {
   listCommands,
   takesChild,
 } from './command.ts';
-import { emptyError, type Flag, type FlagTable, flagName, rejectUrl } from './flag.ts';
+import { checkPath, emptyError, type Flag, type FlagTable, flagName } from './flag.ts';
 import { missingCommand } from './missing-command.ts';
 
 /** The help texts are wrapped by hand. */
@@ -143,7 +143,7 @@ function readArguments(line: CommandLine, operands: readonly string[], child: st
     if (taken.length === 0 && !name.startsWith('[')) throw new UsageError(`missing ${name} ${usage}`);
     const label = name.replaceAll(/[[\]…]/g, '');
     if (taken.includes('') && name !== node.mayBeEmpty) throw emptyError(label);
-    for (const value of taken) rejectUrl(label, label, value);
+    for (const value of taken) if (value !== '-' || name !== node.mayBeStdin) checkPath(label, label, value);
     return name.includes('…') ? taken : taken[0];
   });
   if (rest.length === 0) return values;

@@ -8,8 +8,9 @@ import { report } from '../output.ts';
 export const compact: Command = command({
   summary: 'Discard history before a revision.',
   details: [
-    'The cluster compacts automatically (see `conclave cluster inspect`). Use this command to free space or remove',
-    'old values right away. It also applies to prefixes with extended retention. Current values are not affected.',
+    'The cluster compacts automatically (see `conclave cluster inspect`). Use this command to free space sooner.',
+    'It also applies to prefixes with extended retention. Current values are not affected.',
+    'Discarded values can remain on disk and in new backups, so change a password that was stored by mistake.',
   ],
   json: '{compacted}',
   arguments: ['[REVISION]'],

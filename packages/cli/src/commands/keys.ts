@@ -117,7 +117,7 @@ export const list: Command = command({
     const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
     await withClient(flags, async (connection) => {
       const { call, client } = connection;
-      const options = { ...call, consistency: flags.consistency, ...given({ limit }) };
+      const options: ListOptions = { ...call, keysOnly, consistency: flags.consistency, ...given({ limit }) };
       const { entries, more, revision } =
         (prefix ?? flags.namespace) === undefined
           ? await listVisible(connection, options)
@@ -128,8 +128,8 @@ export const list: Command = command({
         const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
         return printJson({ revision, entries: listed, more });
       }
-      for (const { keyBytes, value } of entries)
-        printCells(keysOnly ? [formatKey(keyBytes)] : [formatKey(keyBytes), formatValue(value)]);
+      for (const entry of entries)
+        printCells([formatKey(entry.keyBytes), ...(keysOnly ? [] : [formatValue(entry.value)])]);
       if (more) printError('output truncated: more keys match');
     });
   },
@@ -147,7 +147,11 @@ async function listVisible(connection: Connection, options: ListOptions): Promis
   let listing: Listing = { entries: [], more: false, revision: 0 };
   for (const { namespace: prefix } of await listScopes({}, connection, 'keys read')) {
     const at = listing.revision === 0 ? {} : { revision: listing.revision };
-    const page = await connection.client.list(prefix === '' ? { all: true } : { prefix }, { ...options, ...at });
+    const room = limit - listing.entries.length;
+    // Once the listing is full, one key shows whether there are more.
+    const rest: ListOptions = room === 0 ? { limit: 1, keysOnly: true } : room < limit ? { limit: room } : {};
+    const selector = prefix === '' ? ({ all: true } as const) : { prefix };
+    const page = await connection.client.list(selector, { ...options, ...at, ...rest });
     const entries = [...listing.entries, ...page.entries];
     listing = {
       entries: entries.slice(0, limit),

@@ -10,8 +10,9 @@ import { writeSnapshotFile } from '@conclave/storage';
 import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
 import { type Cipher, encryptTo } from '../backups/encryption.ts';
 import { type Location, openStore, parseLocation } from '../backups/location.ts';
+import { findExpired } from '../backups/retention.ts';
 import { retry } from '../backups/retry.ts';
-import { backupName, pruneBackups } from '../backups/store.ts';
+import { backupName } from '../backups/store.ts';
 import { createScratch, storeBackup } from '../backups/transfer.ts';
 import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
@@ -128,17 +129,19 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
     using store = await openStore(location, { timeoutMs, sse, sseKmsKeyId });
     await using scratch = await createScratch();
     const snapshot = join(scratch.path, 'snapshot');
-    await retry(timeoutMs, async () =>
+    const { head } = await retry(timeoutMs, async () =>
       withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs }))),
     );
     const { keys, revision } = (await testRestore(snapshot, scratch.path)).saved;
     const sha256 = await storeBackup(store, name, () => (encrypt ?? createReadStream)(snapshot), timeoutMs);
     const removed: string[] = [];
     backup = { file: store.locate(name), sha256, keys, revision, removed };
-    const prune = async (): Promise<void> => {
-      for await (const old of pruneBackups(store, name, keep)) removed.push(old);
-    };
-    if (!flags.noPrune) await retry(timeoutMs, prune);
+    const newest = { name, clusterId: head.clusterId };
+    const expired = flags.noPrune ? [] : await retry(timeoutMs, async () => findExpired(store, newest, keep));
+    for (const old of expired) {
+      await retry(timeoutMs, async () => store.delete(old));
+      removed.push(old);
+    }
     return { backup, failure: null };
   } catch (error) {
     const summary = backup === null ? 'backup failed' : 'the backup is saved, but older ones remain';

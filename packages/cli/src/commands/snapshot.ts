@@ -3,7 +3,7 @@ import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclav
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
 import { openStore, parseLocation } from '../backups/location.ts';
 import { listBackups } from '../backups/store.ts';
-import { type SourceFlags, withBackup } from '../backups/transfer.ts';
+import { type SourceFlags, withBackup, withSpool } from '../backups/transfer.ts';
 import { withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { type FlagTable, given, integer, parsed, text, toggle } from '../command-line/flag.ts';
@@ -27,15 +27,19 @@ const sourceDetails =
 
 const save = command({
   summary: 'Back up all acknowledged writes of a running cluster.',
-  details: ['FILE can be a pipe or /dev/stdout.'],
+  details: ['FILE can be /dev/stdout. If it is a pipe, $TMPDIR needs room for one copy.'],
   arguments: ['FILE'],
   flags: backupFlags,
   async run(flags, file) {
     lowerCpuPriority();
     const saved = await withProgress(flags, async (onProgress) => {
-      const written = await withClient(flags, async ({ client }) =>
-        writeSnapshotFile(file, saveSnapshot(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs }), (done, total) =>
-          onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
+      const written = await withSpool(file, async (path) =>
+        withClient(flags, async ({ client }) =>
+          writeSnapshotFile(
+            path,
+            saveSnapshot(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs }),
+            (done, total) => onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
+          ),
         ),
       );
       // Read the file back to verify the bytes that reached the disk.

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { openDirectory } from '@conclave/cli/src/backups/directory-store.ts';
+import { findExpired } from '@conclave/cli/src/backups/retention.ts';
+import { backupName } from '@conclave/cli/src/backups/store.ts';
 import { connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { adminSocketPath, startMember } from '@conclave/server';
+import { adminSocketPath, inspectSnapshot, startMember } from '@conclave/server';
 
 test('scheduled backups outlast a lost connection, are verified and rotated, and a failed one erases nothing', {
   timeout: 90_000,
@@ -90,4 +94,21 @@ test('scheduled backups outlast a lost connection, are verified and rotated, and
   );
   assert.match(readMetrics(), /^conclave_backup_failed 1$/m);
   assert.ok(readMetrics().includes(verified), `the time of the last good backup is gone:\n${readMetrics()}`);
+
+  // An empty file, a cut one, a pipe, a copy and a backup of another cluster do not count.
+  context.mock.method(console, 'error', () => {});
+  const [older = '', newer = ''] = listBackups().toSorted();
+  const { head } = await inspectSnapshot(join(backups, newer));
+  const bytes = readFileSync(join(backups, newer));
+  const later = (days: number): string => backupName(new Date(head.savedAtMs + days * 86_400_000), false);
+  const expire = async (keep: number, clusterId: string = head.clusterId): Promise<string[]> =>
+    findExpired(openDirectory(backups), { name: later(5), clusterId }, keep);
+  writeFileSync(join(backups, later(1)), '');
+  writeFileSync(join(backups, later(2)), bytes.subarray(0, -1));
+  execFileSync('mkfifo', [join(backups, later(3))]);
+  assert.deepEqual([await expire(2), await expire(2, 'other')], [[older], []]);
+  writeFileSync(join(backups, later(4)), bytes);
+  const oldest = backupName(new Date(0), false);
+  writeFileSync(join(backups, oldest), '');
+  assert.deepEqual(await expire(3), [oldest]);
 });

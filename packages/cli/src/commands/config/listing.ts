@@ -46,11 +46,13 @@ async function listDocuments(scope: Scope): Promise<Listed[]> {
   const selectors = records.map((record) => ({ prefix: record }));
   const isAllowed = await mayRead(scope, selectors);
   if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
-  const [stored, policies, releases] = await readByName(scope, prefix, ...(isAllowed ? records : []));
+  const { entries, revision } = await unwrap(scope.client).root.list(prefix, { ...scope.call, keysOnly: true });
+  const stored = new Map(entries.map(({ key, modRevision }) => [key.slice(prefix.length), modRevision]));
+  const [policies, releases] = isAllowed ? await readByName(scope, { revision }, ...records) : [];
   return [...new Set([...stored.keys(), ...(policies?.keys() ?? [])])].toSorted().map((name) => ({
     namespace: scope.namespace,
     name,
-    revision: stored.get(name)?.modRevision ?? null,
+    revision: stored.get(name) ?? null,
     policy: Object.keys(policies?.get(name)?.json() ?? {}),
     release: (releases?.get(name)?.json() as Release | undefined)?.state ?? null,
   }));
@@ -69,7 +71,7 @@ export const exportDocuments: Command = command({
     const prefix = documentsPrefix(flags);
     const [documents, policies] = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
-      return readByName(connection, prefix, policyKey(prefix));
+      return readByName(connection, {}, prefix, policyKey(prefix));
     });
     checkNames(new Set([...documents.keys(), ...policies.keys()]));
     const values = await saveFolder(directory, 'documents', documents, ({ value }) => value);
@@ -89,10 +91,11 @@ export function documentsPrefix({ namespace = '' }: NamespaceFlags): string {
 /** Lists each prefix at the same revision, and returns its entries by the rest of their keys. */
 async function readByName<Prefixes extends string[]>(
   { call, client }: Connection,
+  start: { readonly revision?: number },
   ...prefixes: Prefixes
 ): Promise<{ [Index in keyof Prefixes]: Map<string, Entry> }> {
   const lists: Map<string, Entry>[] = [];
-  let at = {};
+  let at = start;
   for (const prefix of prefixes) {
     const { entries, revision } = await unwrap(client).root.list(prefix, { ...call, ...at });
     at = { revision };

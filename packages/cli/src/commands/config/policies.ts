@@ -23,6 +23,7 @@ export const schema: Command = command({
   details: ['FILE has a schema of draft 2020-12 or draft 7, which must accept the stored value. Pass - to read stdin.'],
   json: '{name,schema,revision?}',
   arguments: ['NAME', '[FILE]'],
+  mayBeStdin: '[FILE]',
   flags: {
     flagd: toggle("require feature flags in flagd's format"),
     clear: { ...toggle('remove the schema'), conflicts: ['flagd'] },

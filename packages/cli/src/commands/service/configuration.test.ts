@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import dns from 'node:dns/promises';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createAuthority, issueCertificate, mergeConfiguration } from '@conclave/server';
-import { configure, withValidCertificate } from './configuration.ts';
+import { assertReachable, configure, withValidCertificate } from './configuration.ts';
 
 const cluster = 'production';
 
@@ -52,4 +54,23 @@ test('a DNS name may have only an IPv6 address, so its member listens on both fa
     [listenOf('db1', true), listenOf('db1', false), listenOf('10.0.0.1', true)],
     ['[::]:7400', '0.0.0.0:7400', '0.0.0.0:7400'],
   );
+});
+
+test('IPv6 on the loopback interface is enough to listen on both families', (context) => {
+  const { mock } = context.mock.method(os, 'networkInterfaces', () => ({ lo: [{ family: 'IPv6', internal: true }] }));
+  syncBuiltinESMExports();
+  const { listen, listenPeer } = configure({ host: 'db1', token: 'token' }, {});
+  mock.restore();
+  syncBuiltinESMExports();
+  assert.deepEqual([listen, listenPeer], ['[::]:7400', '[::]:7500']);
+});
+
+test('a name with only IPv6 addresses is refused if the member would listen on IPv4', async (context) => {
+  const addresses = [{ family: 6 }];
+  context.mock.method(dns, 'lookup', async () => addresses);
+  const place = { host: 'db1', cluster, founders: ['db1'] };
+  const fields = configure(place, {}, false);
+  await assert.rejects(assertReachable(fields, place), /0\.0\.0\.0:7400, but wss:..db1:7400 has no IPv4 address/);
+  addresses.push({ family: 4 });
+  await assertReachable(fields, place);
 });

@@ -1,3 +1,4 @@
+import dns from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer, isIP, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -41,7 +42,7 @@ function certificateOf(host: string): { readonly tlsCert: string; readonly tlsKe
 }
 
 /** Returns the configuration for a server at `place`. It keeps the operator's previous settings. */
-export function configure(place: Place, previous: Fields, hasIpv6: boolean = isOnIpv6Network()): Fields {
+export function configure(place: Place, previous: Fields, hasIpv6: boolean = isIpv6Enabled()): Fields {
   // The host itself may be behind NAT, or resolve to loopback on its own server. `[::]` also accepts IPv4.
   const everyAddress = isIPv6(place.host) || (isIP(place.host) === 0 && hasIpv6) ? '[::]' : '0.0.0.0';
   const isKept = ([name, value]: [string, unknown]): boolean =>
@@ -56,10 +57,15 @@ export function configure(place: Place, previous: Fields, hasIpv6: boolean = isO
   };
 }
 
-function isOnIpv6Network(): boolean {
-  return Object.values(networkInterfaces()).some((addresses = []) =>
-    addresses.some(({ internal, scopeid }) => !internal && scopeid === 0),
-  );
+/** Any address counts, because the public one may be on the loopback interface, or be assigned later. */
+function isIpv6Enabled(): boolean {
+  return Object.values(networkInterfaces()).some((addresses = []) => addresses.some(({ family }) => family === 'IPv6'));
+}
+
+/** Returns `false` for a name that does not resolve yet. */
+async function hasOnlyIpv6(host: string): Promise<boolean> {
+  const addresses = await dns.lookup(host, { all: true }).catch(() => []);
+  return addresses.length > 0 && addresses.every(({ family }) => family === 6);
 }
 
 function identityOf(place: Place): Fields {
@@ -96,8 +102,8 @@ export async function assertReachable(fields: Fields, place: Place): Promise<voi
     // With any other address, the operator may have put a proxy in between.
     const isWildcard = host === '::' || host === '0.0.0.0';
     const advertised = parseEndpoint(url);
-    if (isWildcard && (port !== advertised.port || (isIPv6(advertised.host) && host !== '::')))
-      throw refuse(`but its URL is ${url}`);
+    if (isWildcard && port !== advertised.port) throw refuse(`but its URL is ${url}`);
+    if (host === '0.0.0.0' && (await hasOnlyIpv6(advertised.host))) throw refuse(`but ${url} has no IPv4 address`);
     const probe = createServer().listen(0, host);
     await once(probe, 'listening').catch(({ code }: NodeJS.ErrnoException) => {
       throw refuse(`which fails on this server with ${code}`);
