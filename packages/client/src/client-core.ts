@@ -12,12 +12,12 @@ import {
 import { Emitter } from './emitter.ts';
 import type { Cancel, Environment, Timers } from './environment.ts';
 import { ConclaveError, clientClosedError } from './error.ts';
+import type { Codec } from './exchange/codec.ts';
 import {
   type ControlFields,
   type ControlOptions,
   type ControlResult,
   type ControlType,
-  type Encoder,
   Exchange,
   encode,
   type ResultOf,
@@ -226,10 +226,11 @@ export class ClientCore {
     label: string,
     operation: Q,
     options: CallOptions & { readonly consistency?: Consistency | undefined },
+    codec?: Codec,
   ): Promise<Reply<ResultOf<Q['type']>>> {
     this.checkDeadlines();
     const deadline = toDeadline(this.environment, options);
-    return this.exchange.query(operation, { label, deadline, consistency: options.consistency });
+    return this.exchange.query(operation, { label, deadline, consistency: options.consistency }, codec);
   }
 
   /** Applies a mutation under `session`, or else under the identity chosen in `connect`. */
@@ -238,10 +239,10 @@ export class ClientCore {
     operation: M,
     options: WriteOptions,
     session?: SessionIdentity,
-    encoder?: Encoder,
+    codec?: Codec,
   ): Promise<ResultOf<M['type']>> {
     // Encode first, because the operation may borrow a buffer and the check may run the application's listeners.
-    const mutation = encode(operation, encoder);
+    const mutation = encode(operation, codec);
     this.checkDeadlines();
     if (this.isClosed) throw clientClosedError();
     const { emergency, reason } = options;

@@ -11,6 +11,7 @@ import { ClusterLevel } from './operations/cluster.ts';
 import { KeyValue, Put } from './operations/keys.ts';
 import {
   ApplicationOperation,
+  ApplicationResult,
   type ClientOperation,
   isClientOperation,
   Operation,
@@ -65,6 +66,11 @@ export function encodeResult(result: Result): Uint8Array {
 
 export function decodeResult(input: Uint8Array): Result {
   return decode(Result, input, 'PROTOCOL', 'result');
+}
+
+/** Like `decodeResult`, for the operations of `encodeApplicationOperation`. */
+export function decodeApplicationResult(input: Uint8Array): Result {
+  return decode(ApplicationResult, input, 'PROTOCOL', 'result');
 }
 
 /** Encodes the events of a revision, or a part of them. The state machine has already bounded their size. */

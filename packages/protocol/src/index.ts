@@ -13,6 +13,7 @@ export { brandClass } from './brand.ts';
 export * from './cluster-quotas.ts';
 export {
   canShareEntry,
+  decodeApplicationResult,
   decodeClientOperation,
   decodeCommand,
   decodeEntries,
@@ -71,7 +72,7 @@ export type * from './operations/locks.ts';
 export type * from './operations/lost-holds.ts';
 export type * from './operations/namespaces.ts';
 export type * from './operations/operation.ts';
-export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './operations/operation.ts';
+export { isClientOperation, isLeaderOperation, isQuery, isReadOnly, isReadOnlyTxn } from './operations/operation.ts';
 export type * from './operations/quotas.ts';
 export type * from './operations/rule-changes.ts';
 export type * from './operations/rules.ts';

@@ -20,7 +20,7 @@ import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
 import { failAfterWrite } from '../error.ts';
 import { toBytes } from '../text.ts';
-import { mutate } from './perform.ts';
+import { mutate, query } from './perform.ts';
 
 /** Limits on the keys under a prefix. `null` removes a limit. */
 export interface PrefixQuota {
@@ -94,7 +94,7 @@ const noChanges: QuotaSet = { type: 'quotaSet', prefixes: [], principals: [], cl
 export async function listQuotas(client: Client, options: ListQuotasOptions = {}): Promise<Quotas> {
   checkOptions(options, listRules);
   const { principal = null, ...call } = options;
-  const { result } = await getCore(client).query('listQuotas', { type: 'quotas', principal }, call);
+  const result = await query(getCore(client), 'listQuotas', { type: 'quotas', principal }, call);
   return { prefixes: result.prefixes, principals: result.principals, cluster: result.cluster };
 }
 

@@ -30,7 +30,7 @@ import { ConclaveError } from '../error.ts';
 import { toBytes } from '../text.ts';
 import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
-import { mutate } from './perform.ts';
+import { mutate, query } from './perform.ts';
 
 /** A named list of grants. */
 export interface RoleInfo {
@@ -156,7 +156,7 @@ const issuerRules: Rules<IssuerDefinition> = {
 /** Returns all roles, principals, tokens and issuers from one read. */
 export async function getAccessRules(client: Client, options: CallOptions = {}): Promise<AccessRules> {
   checkOptions(options, callRules);
-  const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
+  const result = await query(getCore(client), 'getAccessRules', { type: 'rules' }, options);
   const { blocked, index, issuers, mode, principals } = result;
   const roles = [...builtInRoles, ...result.roles].map((role) => ({
     name: role.name,

@@ -2,10 +2,8 @@ import {
   type ClientMessage,
   type ClientMutation,
   type Consistency,
-  decodeResult,
   type Emergency,
   type ErrorBody,
-  encodeApplicationOperation,
   encodeClientMessage,
   limits,
   type MemberMessage,
@@ -23,6 +21,7 @@ import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError, canceledError, clientClosedError } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
+import { applicationCodec, type Codec } from './codec.ts';
 import {
   DeadlineTimer,
   InFlightRequests,
@@ -102,16 +101,15 @@ export interface ControlOptions extends RequestOptions {
 export interface Encoded<T extends string> {
   readonly type: T;
   readonly bytes: Uint8Array;
+  readonly codec: Codec;
 }
-
-export type Encoder = (operation: ClientMutation | Query) => Uint8Array;
 
 export function encode<O extends ClientMutation | Query>(
   operation: O,
-  encoder: Encoder = encodeApplicationOperation,
+  codec: Codec = applicationCodec,
 ): Encoded<O['type']> {
   try {
-    return { type: operation.type, bytes: encoder(operation) };
+    return { type: operation.type, bytes: codec.encode(operation), codec };
   } catch (cause) {
     if (cause instanceof ProtocolError) throw asConclaveError(cause);
     // The codec reads some properties before it validates them.
@@ -159,9 +157,9 @@ export class Exchange implements LinkListener {
   }
 
   /** Reads replicated state. */
-  query<Q extends Query | Txn>(query: Q, options: QueryOptions): Promise<Reply<ResultOf<Q['type']>>> {
+  query<Q extends Query | Txn>(query: Q, options: QueryOptions, codec?: Codec): Promise<Reply<ResultOf<Q['type']>>> {
     const { consistency = 'linearizable', deadline, label, urgent = false } = options;
-    const operation = encode(query).bytes;
+    const operation = encode(query, codec).bytes;
     return this.#submit(deadline, {
       label,
       queue: urgent ? this.#urgentQueue : this.#defaultQueue,
@@ -169,6 +167,7 @@ export class Exchange implements LinkListener {
       mutates: false,
       retry: true,
       resultType: query.type,
+      codec,
       toMessage: (id, deadlineMs) => {
         const minRevision = this.#revision;
         return { type: 'query', id, consistency, minRevision, deadlineMs, operation };
@@ -182,7 +181,7 @@ export class Exchange implements LinkListener {
    * without a session, by a random idempotency key.
    */
   mutate<T extends string>(
-    { bytes: operation, type }: Encoded<T>,
+    { bytes: operation, codec, type }: Encoded<T>,
     { deadline, emergency, label, reason, retryWhile }: MutateOptions,
     session?: MutationSession,
     slot: SequenceSlot = { sequence: null },
@@ -200,6 +199,7 @@ export class Exchange implements LinkListener {
       mutates: true,
       retry: true,
       resultType: type === 'sessionClose' ? 'leaseRevoke' : type,
+      codec,
       toMessage: (id, deadlineMs) => {
         const identity = session?.identify(slot) ?? { by: 'key', key: (key ??= random.bytes(idempotencyKeyBytes)) };
         return {
@@ -420,9 +420,9 @@ export class Exchange implements LinkListener {
   }
 
   #handleResult(request: OutgoingRequest, message: MemberMessage): void {
-    const { isHistorical = false, label, resultType } = request.spec;
+    const { codec = applicationCodec, isHistorical = false, label, resultType } = request.spec;
     try {
-      const result = message.type === 'result' ? decodeResult(message.result) : message;
+      const result = message.type === 'result' ? codec.decode(message.result) : message;
       if (result.type !== resultType) throw new Error(`expected ${resultType}, got ${result.type}`);
       if ('revision' in result && !isHistorical) this.observeRevision(result.revision);
       request.complete(result, message.type === 'result' ? message.stalenessMs : null);

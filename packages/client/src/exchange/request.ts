@@ -12,6 +12,7 @@ import {
 import { type Deadline, onAbort, startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { type ConclaveError, canceledError, fromBody, timeoutError } from '../error.ts';
+import type { Codec } from './codec.ts';
 import type { RequestSpan } from './trace.ts';
 
 /** A successful response. Times are monotonic milliseconds. */
@@ -58,6 +59,7 @@ export interface RequestSpec {
   readonly retry: boolean;
   /** The expected `type` of the result. */
   readonly resultType: string;
+  readonly codec?: Codec | undefined;
   /** Builds the message for one attempt. */
   readonly toMessage: (id: number, deadlineMs: number | null) => ClientMessage;
   /** Whether the request reads a past revision. */

@@ -1,6 +1,6 @@
 import {
   type Compare,
-  isReadOnly,
+  isReadOnlyTxn,
   limits,
   type Relation,
   type Revision,
@@ -160,7 +160,7 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   };
   // The caller may reuse its arrays while it waits.
   const [then, otherwise] = [[...request.then], [...(request.else ?? [])]];
-  const result = isReadOnly(operation)
+  const result = isReadOnlyTxn(operation)
     ? (await core.query('txn', operation, options)).result
     : await core.mutate('txn', operation, options, session);
   const steps: readonly TxnStep[] = result.succeeded ? then : otherwise;

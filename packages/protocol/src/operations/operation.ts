@@ -48,17 +48,15 @@ const adminMutations = [
   namespaces.NamespaceSet,
 ];
 
-/** Tags 32 to 47. */
-const queries = [
-  keys.Range,
+/** Tags 32 to 47, together with `adminQueries`. */
+const applicationQueries = [keys.Range, locks.LockQuery, locks.LockRequestQuery, history.HistoryQuery];
+
+const adminQueries = [
   leases.LeaseQuery,
   leases.LeaseList,
   leases.LeaseKeysQuery,
-  locks.LockQuery,
   locks.LockList,
-  locks.LockRequestQuery,
   lostHolds.LostHoldList,
-  history.HistoryQuery,
   cluster.MemberList,
   rules.RulesQuery,
   quotas.QuotasQuery,
@@ -82,7 +80,7 @@ const internalMutations = [
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */
-const results = [
+const applicationResults = [
   keys.PutResult,
   keys.DeleteResult,
   keys.RangeResult,
@@ -90,9 +88,6 @@ const results = [
   leases.LeaseGrantResult,
   leases.LeaseRevokeResult,
   leases.SessionExtendResult,
-  leases.LeaseQueryResult,
-  leases.LeaseListResult,
-  leases.LeaseKeysResult,
   leases.SessionOpenResult,
   leases.SessionAttachResult,
   locks.LockReleaseResult,
@@ -101,14 +96,20 @@ const results = [
   locks.LockRevokeResult,
   locks.ProclaimResult,
   locks.LockQueryResult,
-  locks.LockListResult,
   locks.LockRequestResult,
   lostHolds.LossExplainResult,
+  history.HistoryResult,
+];
+
+const adminResults = [
+  leases.LeaseQueryResult,
+  leases.LeaseListResult,
+  leases.LeaseKeysResult,
+  locks.LockListResult,
   lostHolds.LostHoldListResult,
   history.CompactResult,
   history.RetentionSetResult,
   history.RetentionApplyResult,
-  history.HistoryResult,
   cluster.MemberAddResult,
   cluster.MemberUpdateResult,
   cluster.MemberRoleResult,
@@ -130,7 +131,7 @@ export type ClientMutation = Infer<(typeof applicationMutations)[number] | (type
 export type Mutation = ClientMutation | Infer<(typeof internalMutations)[number]>;
 
 /** An operation that only reads and is never logged. */
-export type Query = Infer<(typeof queries)[number]>;
+export type Query = Infer<(typeof applicationQueries)[number] | (typeof adminQueries)[number]>;
 
 /** An operation that a client may send. */
 export type ClientOperation = ClientMutation | Query;
@@ -138,32 +139,47 @@ export type ClientOperation = ClientMutation | Query;
 /** A client's operations without the administrative ones, whose schemas an application's bundle does not need. */
 export const ApplicationOperation = union('operation', [
   ...applicationMutations,
-  ...queries,
+  ...applicationQueries,
 ]) as Schema<ClientOperation>;
 
 export type Operation = Mutation | Query;
 // Applications do not use this, so bundlers may drop it.
 export const Operation: Schema<Operation> = /* @__PURE__ */ (() =>
-  union('operation', [...applicationMutations, ...adminMutations, ...queries, ...internalMutations]))();
+  union('operation', [
+    ...applicationMutations,
+    ...adminMutations,
+    ...applicationQueries,
+    ...adminQueries,
+    ...internalMutations,
+  ]))();
 
-const wireResult = union('result', [...results, locks.LockAcquireResult]);
+type ResultVariant = (typeof applicationResults)[number] | (typeof adminResults)[number];
 
-export type Result = Infer<(typeof results)[number]> | locks.LockAcquireResult;
-// The state in a `lockAcquire` result is nested on the wire but flat in memory, so that callers can narrow on `state`.
-export const Result: Schema<Result> = {
-  shape: wireResult.shape,
-  write: (value, writer) => {
-    if (value.type !== 'lockAcquire') return wireResult.write(value, writer);
-    wireResult.write({ type: 'lockAcquire', revision: value.revision, request: value }, writer);
-  },
-  read: (reader) => {
-    const value = wireResult.read(reader);
-    if (value.type !== 'lockAcquire') return value;
-    return { type: 'lockAcquire', revision: value.revision, ...value.request };
-  },
-};
+export type Result = Infer<ResultVariant> | locks.LockAcquireResult;
+export const Result: Schema<Result> = /* @__PURE__ */ (() => resultOf([...applicationResults, ...adminResults]))();
 
-const queryTypes = new Set(queries.map(({ shape }) => shape.tag?.name));
+/** The result of an `ApplicationOperation`. */
+export const ApplicationResult: Schema<Result> = resultOf(applicationResults);
+
+/** The state in a `lockAcquire` result is nested on the wire but flat in memory, so that callers can narrow on it. */
+function resultOf(variants: readonly ResultVariant[]): Schema<Result> {
+  const wireResult = union('result', [...variants, locks.LockAcquireResult]);
+  return {
+    shape: wireResult.shape,
+    write: (value, writer) => {
+      if (value.type !== 'lockAcquire') return wireResult.write(value, writer);
+      wireResult.write({ type: 'lockAcquire', revision: value.revision, request: value }, writer);
+    },
+    read: (reader) => {
+      const value = wireResult.read(reader);
+      if (value.type !== 'lockAcquire') return value;
+      return { type: 'lockAcquire', revision: value.revision, ...value.request };
+    },
+  };
+}
+
+const queryTypes = /* @__PURE__ */ (() =>
+  new Set([...applicationQueries, ...adminQueries].map(({ shape }) => shape.tag?.name)))();
 // Only members use this, so bundlers may drop it.
 const internalTypes = /* @__PURE__ */ new Set(/* @__PURE__ */ internalMutations.map(({ shape }) => shape.tag?.name));
 
@@ -182,6 +198,9 @@ export function isQuery(operation: Operation): operation is Query {
 
 /** Returns whether the operation needs no log entry: it is a query, or a transaction without writes. */
 export function isReadOnly(operation: Operation): operation is Query | Txn {
-  if (operation.type === 'txn') return [...operation.then, ...operation.else].every(({ type }) => type === 'range');
-  return isQuery(operation);
+  return operation.type === 'txn' ? isReadOnlyTxn(operation) : isQuery(operation);
+}
+
+export function isReadOnlyTxn(txn: Txn): boolean {
+  return [...txn.then, ...txn.else].every(({ type }) => type === 'range');
 }
