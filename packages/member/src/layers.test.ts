@@ -10,6 +10,7 @@ const layers = [
   'environment.ts',
   'tuning.ts',
   'settings.ts',
+  'failing-tasks.ts',
   'meters.ts',
   'component.ts',
   'request-error.ts',

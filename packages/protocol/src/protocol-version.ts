@@ -3,7 +3,7 @@
 // docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 9a58c7099468d0e8 Initial version.
+// 1 34e24afdb180395f Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;
