@@ -43,7 +43,7 @@ const command: readonly Edit[] = [
     export const LeaseLabelResult = variant('leaseLabel', 31, { previous: nullable(label) });`,
   ],
   ['protocol/src/operations/operation.ts', 'const adminMutations = [', '$& leases.LeaseLabel,'],
-  ['protocol/src/operations/operation.ts', 'const results = [', '$& leases.LeaseLabelResult,'],
+  ['protocol/src/operations/operation.ts', 'const adminResults = [', '$& leases.LeaseLabelResult,'],
   ['protocol/src/access/required-permissions.ts', 'clusterLevel: admin,', '$& leaseLabel: admin,'],
   [
     'state-machine/src/apply.ts',

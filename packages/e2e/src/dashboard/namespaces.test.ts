@@ -70,7 +70,9 @@ test('a chosen namespace limits the lists, and outlasts navigation and a reload'
   for (const [name, row] of Object.entries(rowByPage)) {
     await goTo(admin, name);
     await expectText(main, staging + row);
-    assert.doesNotMatch(await main.innerText(), new RegExp(`prod/|legacy/|^${row}`, 'm'), name);
+    // A job's namespace has a line of its own.
+    const text = (await main.innerText()).replaceAll(`${staging}\n`, staging);
+    assert.doesNotMatch(text, new RegExp(`prod/|legacy/|^${row}`, 'm'), name);
   }
   await goTo(admin, 'Keys');
   await expectText(main, `keys under ${staging}`);
