@@ -27,7 +27,11 @@ export async function tryLevel(
       await link(from, to).catch(async () => copyFile(from, to));
     }
     const level = await openLevel({ ...options, directory }, inspection);
-    await check(level).finally(async () => level.close());
+    try {
+      await check(level);
+    } finally {
+      await level.close();
+    }
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
