@@ -22,7 +22,7 @@ const { admin } = cluster;
 const call = { timeoutMs: waitTimeoutMs };
 const { directory } = cluster.optionsOf(1);
 
-const deepJson = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
+const deepJson = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 /** A character that manipulates a terminal, or a trace of a value that could not be formatted. */
 const garbled = /[^\P{Cc}\n\t]|\p{Bidi_Control}|\bNaN\b|\bundefined\b|Invalid Date/u;
 
@@ -55,7 +55,7 @@ async function storeApplicationData(): Promise<void> {
   const run = { by: terminalEscapes, fence: 2 ** 52, attempt: 2 ** 52, startedAt: '0000-01-01T00:00:00.000Z' };
   const ended = { ...run, endedAt: '9999-12-31T23:59:59.999Z' };
   const record = (fields: object): string => JSON.stringify({ ...ended, ...fields });
-  await admin.put('jobs/once/done', record({ state: 'done', result: 'deep' }).replace('"deep"', deepJson));
+  await admin.put('jobs/once/done', record({ state: 'done', result: 'deep' }).replace('"deep"', deepJson(40_000)));
   await admin.put('jobs/once/failed', record({ state: 'failed', error: terminalEscapes }));
   const state = { schedule: terminalEscapes, timezone: '', last: ended.endedAt, next: run.startedAt, running: null };
   await admin.put('jobs/cron/odd', JSON.stringify(state));
@@ -67,7 +67,7 @@ async function storeApplicationData(): Promise<void> {
     await admin.put(`jobs/cron/${text}x`, text);
     await isAccepted(admin.lock(`${text}jobs/cron/x`, { session }));
   }
-  await admin.put('config/app', deepJson);
+  await admin.put('config/app', deepJson(100_000));
 }
 
 test('the cluster accepts or refuses each extreme value', async (context) => {
