@@ -1,4 +1,4 @@
-// What a page covers: the chosen namespace, or else everything.
+// A page covers the chosen namespace, or else everything.
 import { listNamespaces } from '@conclave/client/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../auth/user.ts';

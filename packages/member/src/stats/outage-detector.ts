@@ -3,7 +3,7 @@ import { type Incident, statsSpans } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 
-/** What a member tells its peers once a second. */
+/** The update that a member sends to its peers once a second. */
 export interface Testimony {
   /** The latest wall-clock time at which a leader is known to have had a quorum, or 0 if none is known. */
   readonly servedAtMs: number;
