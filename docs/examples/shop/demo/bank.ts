@@ -11,6 +11,8 @@ type Subject = number | 'settlement';
 
 /** The payment provider that the shop calls. It normally responds within a tenth of a second. */
 export class Bank {
+  /** The firings of the job `settle`, as they have arrived. */
+  readonly settlements: string[] = [];
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch(() => response.destroy());
   });
@@ -39,7 +41,8 @@ export class Bank {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const body = (await json(request)) as { order?: number; currency?: string; fraudCheck?: boolean };
+    const body = (await json(request)) as { id: string; order?: number; currency?: string; fraudCheck?: boolean };
+    if (body.order === undefined) this.settlements.push(body.id);
     const interceptor = this.#interceptors.get(body.order ?? 'settlement');
     if (interceptor !== undefined) return interceptor(response);
     await sleep(randomInt(10, 50) + (body.fraudCheck === true ? 50 : 0));

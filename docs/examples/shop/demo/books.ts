@@ -6,7 +6,9 @@ export interface OrderCounts {
   /** Requests that got the lock, and were paid, refused by the bank or interrupted. */
   grants: number;
   /** Requests that found the order busy. */
-  timeouts: number;
+  busy: number;
+  /** Requests that Conclave did not answer in time. */
+  unavailable: number;
   confirmedCents: number;
   /** Payments whose response leaves open whether they are in the ledger. */
   uncertainCents: number;
@@ -18,12 +20,23 @@ export class Books {
 
   /** `status` is `null` if there was no response. */
   note({ cents, order }: Payment, status: number | null): void {
-    const counts = this.orders.get(order) ?? { grants: 0, timeouts: 0, confirmedCents: 0, uncertainCents: 0 };
+    const counts = this.orders.get(order) ?? {
+      grants: 0,
+      busy: 0,
+      unavailable: 0,
+      confirmedCents: 0,
+      uncertainCents: 0,
+    };
     this.orders.set(order, counts);
     if (status === 200 || status === 402 || status === 500) counts.grants++;
-    if (status === 409) counts.timeouts++;
+    if (status === 409) counts.busy++;
+    if (status === 503) counts.unavailable++;
     if (status === 200) counts.confirmedCents += cents;
     if (status === 500 || status === null) counts.uncertainCents += cents;
+  }
+
+  total(figure: keyof OrderCounts): number {
+    return [...this.orders.values()].reduce((sum, counts) => sum + counts[figure], 0);
   }
 
   /** Returns a summary, or throws if the ledger has lost or invented a payment. The instances must have stopped. */

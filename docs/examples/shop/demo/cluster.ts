@@ -52,6 +52,13 @@ export class Cluster implements AsyncDisposable {
     await this.#members.get(id)?.kill();
   }
 
+  /** Replaces a member's process gracefully, as an upgrade does. */
+  async restart(id: number): Promise<void> {
+    const code = await this.#members.get(id)?.stop();
+    if (code !== 0) throw new Error(`member ${id} did not shut down cleanly: its exit code is ${code}`);
+    this.start(id);
+  }
+
   /** Runs a command without credentials. */
   async run(...args: string[]): Promise<void> {
     const code = await this.#spawn('conclave', [...args, '--endpoints', this.endpoints.join()]).exited;

@@ -50,7 +50,8 @@ async function run(): Promise<void> {
   await cluster.run('namespace', 'create', namespace);
   const variables = { CONCLAVE_ENDPOINTS: endpoints.join(), CONCLAVE_NAMESPACE: namespace };
   const ledgerFile = join(directory, 'ledger.db');
-  await using shop = new Shop({ owner, instances, nodeArguments: process.execArgv, variables, ledgerFile, log });
+  const program = { nodeArguments: process.execArgv, service: '../service.ts' };
+  await using shop = new Shop({ ...program, owner, instances, variables, ledgerFile, log });
   await shop.open();
 
   console.log(`Dashboard: ${dashboardUrl}\nCommand line: npx conclave locks top --endpoints ${endpoints[0]}`);

@@ -1,5 +1,6 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import type { Client } from '@conclave/client';
+import type { Payment } from '../ledger.ts';
 import { Bank } from './bank.ts';
 import { Books } from './books.ts';
 import { createDocuments } from './documents.ts';
@@ -13,14 +14,14 @@ export interface ShopOptions {
   readonly instances: readonly string[];
   /** The arguments with which Node.js runs TypeScript. */
   readonly nodeArguments: readonly string[];
+  /** The path of `service.ts`, which can be relative to this folder. */
+  readonly service: string;
   /** The `CONCLAVE_` variables of the instances. */
   readonly variables: Variables;
   readonly ledgerFile: string;
   readonly log: Log;
 }
 
-/** Each instance gets one payment in this time. */
-const trafficIntervalMs = 1_500;
 const requestTimeoutMs = 60_000;
 /** Incidents use lower numbers. */
 const steadyOrders = [1_000, 1_200] as const;
@@ -49,13 +50,13 @@ export class Shop implements AsyncDisposable {
     this.startTraffic();
   }
 
-  startTraffic(): void {
+  startTraffic(paymentsPerSecond = 2): void {
     const { instances } = this.#options;
     let turn = 0;
     this.#traffic ??= setInterval(() => {
       const name = instances[turn++ % instances.length]!;
       if (this.#urls.has(name)) void this.pay(name, randomInt(...steadyOrders));
-    }, trafficIntervalMs / instances.length);
+    }, 1_000 / paymentsPerSecond);
   }
 
   /** Resolves when the books are complete. */
@@ -68,12 +69,11 @@ export class Shop implements AsyncDisposable {
   /** Sends a payment to an instance. Returns the HTTP status, or `null` if there was no response. */
   async pay(instance: string, order: number): Promise<number | null> {
     const payment = { id: randomUUID(), order, cents: randomInt(100, 10_000) };
-    const url = `${this.#urls.get(instance)}/orders/${order}/payments/${payment.id}?cents=${payment.cents}`;
     this.#requestsInFlight++;
-    const status = await fetch(url, { method: 'PUT', signal: AbortSignal.timeout(requestTimeoutMs) }).then(
-      (response) => response.status,
-      () => null,
-    );
+    const url = this.#urls.get(instance);
+    let status = await send(url, payment);
+    // Like a load balancer, try another instance if this one has closed its port in the meantime.
+    if (status === null && this.#urls.get(instance) !== url) status = await send([...this.#urls.values()][0], payment);
     this.#requestsInFlight--;
     this.books.note(payment, status);
     return status;
@@ -104,10 +104,10 @@ export class Shop implements AsyncDisposable {
   }
 
   async #start(name: string): Promise<void> {
-    const { instances, ledgerFile, log, nodeArguments, variables } = this.#options;
+    const { instances, ledgerFile, log, nodeArguments, service, variables } = this.#options;
     const tier = name === instances[0] ? 'canary' : 'main';
     const child = new Subprocess(
-      [...nodeArguments, '--import', './preload.ts', '../service.ts'],
+      [...nodeArguments, '--import', './preload.ts', service],
       { ...variables, INSTANCE: name, TIER: tier, PORT: '0', LEDGER: ledgerFile, BANK_URL: this.bank.url },
       (line) => log(`${name}: ${line}`),
     );
@@ -122,4 +122,12 @@ export class Shop implements AsyncDisposable {
     const code = await this.#processes.get(name)?.stop();
     if (code !== 0) throw new Error(`${name} did not shut down cleanly: its exit code is ${code}`);
   }
+}
+
+async function send(origin: string | undefined, { cents, id, order }: Payment): Promise<number | null> {
+  const url = `${origin}/orders/${order}/payments/${id}?cents=${cents}`;
+  return fetch(url, { method: 'PUT', signal: AbortSignal.timeout(requestTimeoutMs) }).then(
+    (response) => response.status,
+    () => null,
+  );
 }

@@ -85,6 +85,22 @@ export async function replaceText(editor: Locator, text: string): Promise<void> 
   await editor.page().keyboard.insertText(text);
 }
 
+/** Returns the visible elements that have the theme's color for problems. */
+export async function findRed(page: Page): Promise<string[]> {
+  return page.evaluate(`(() => {
+    const probe = document.body.appendChild(document.createElement('i'));
+    const reds = ['--bad', '--bad-fill'].map((token) => {
+      probe.style.color = 'var(' + token + ')';
+      return getComputedStyle(probe).color;
+    });
+    probe.remove();
+    const isRed = ({ backgroundColor, color }) => reds.includes(color) || reds.includes(backgroundColor);
+    return [...document.body.querySelectorAll('*')]
+      .filter((element) => element.checkVisibility() && isRed(getComputedStyle(element)))
+      .map((element) => element.parentElement.outerHTML.slice(0, 300));
+  })()`);
+}
+
 /** Submits the sign-in form. */
 export async function submitToken(page: Page, token: string): Promise<void> {
   await page.getByLabel('Access token').fill(token);

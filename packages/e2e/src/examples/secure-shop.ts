@@ -10,9 +10,9 @@ import { conclaveArguments, runConclave } from '@conclave/harness/processes/conc
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { adminSocketPath } from '@conclave/server';
-import { Cluster } from '../../../../docs/examples/shop/demo/cluster.ts';
+import { Cluster, type ClusterOptions } from '../../../../docs/examples/shop/demo/cluster.ts';
 import { type IncidentName, incidents, instances } from '../../../../docs/examples/shop/demo/incidents.ts';
-import { Shop } from '../../../../docs/examples/shop/demo/shop.ts';
+import { Shop, type ShopOptions } from '../../../../docs/examples/shop/demo/shop.ts';
 import { fromSource } from './program.ts';
 
 const timeoutMs = 90_000;
@@ -20,6 +20,8 @@ const timeoutMs = 90_000;
 export interface SecureShop extends AsyncDisposable {
   readonly directory: string;
   readonly cluster: Cluster;
+  /** The path of the certificate that has signed those of the members. */
+  readonly ca: string;
   /** web-1 to web-3 in `prod/shop/`. Its `books` have the counts, and `restart` replaces an instance. */
   readonly production: Shop;
   /** test-1 in `staging/shop/`. */
@@ -32,7 +34,14 @@ export interface SecureShop extends AsyncDisposable {
   readonly stage: (incident: IncidentName) => Promise<string>;
 }
 
-export async function startSecureShop(): Promise<SecureShop> {
+/** The programs that run as members and as instances. */
+export type Programs = Pick<ClusterOptions, 'command'> & Pick<ShopOptions, 'nodeArguments' | 'service'>;
+
+function workspacePrograms(): Programs {
+  return { command: conclaveArguments([]), nodeArguments: fromSource, service: '../service.ts' };
+}
+
+export async function startSecureShop({ command, ...program }: Programs = workspacePrograms()): Promise<SecureShop> {
   const folder = temporaryDirectory();
   const directory = folder.path;
   const started: AsyncDisposable[] = [];
@@ -49,7 +58,7 @@ export async function startSecureShop(): Promise<SecureShop> {
   try {
     const tls = await createCertificate(join(directory, 'certs'));
     const ports = await stablePorts(6);
-    const cluster = keep(new Cluster({ directory, command: conclaveArguments([]), ports, tls, log }));
+    const cluster = keep(new Cluster({ directory, command, ports, tls, log }));
     const { endpoints } = cluster;
     await using admin = await connect({ endpoints: [`unix:${adminSocketPath(cluster.dataOf(1))}`], timeoutMs });
     const enroll = async (name: string, roles: readonly string[]): Promise<SecureShop['onCall']> => {
@@ -68,7 +77,7 @@ export async function startSecureShop(): Promise<SecureShop> {
         CONCLAVE_TOKEN: (await createToken(admin, `shop-${stage}`, { roles: [roles.app] })).token,
       };
       const ledgerFile = join(directory, `${stage}.db`);
-      return keep(new Shop({ owner, instances: names, nodeArguments: fromSource, variables, ledgerFile, log }));
+      return keep(new Shop({ ...program, owner, instances: names, variables, ledgerFile, log }));
     };
     const production = await prepare('prod', 'ann', instances);
     const staging = await prepare('staging', 'bo', ['test-1']);
@@ -76,7 +85,7 @@ export async function startSecureShop(): Promise<SecureShop> {
     await staging.open();
     await production.open();
     const stage: SecureShop['stage'] = async (name) => incidents[name].stage(production, cluster);
-    return { directory, cluster, production, staging, onCall, errors, stage, [Symbol.asyncDispose]: close };
+    return { directory, cluster, ca: tls.ca, production, staging, onCall, errors, stage, [Symbol.asyncDispose]: close };
   } catch (cause) {
     await close();
     throw new Error(`the shop did not start\n${errors.join('\n')}`, { cause });

@@ -44,14 +44,14 @@ export function hasLowPriority(path) {
   return ['computation', 'build'].includes(loadOf(path));
 }
 
-/** In a soak, these fail every call to the file system in turn, or run 200 rounds. */
-const diskSweeps = /storage\/testing\/sweep\/|e2e\/src\/repair\/(?:sweep|supervised-rounds)\./;
+/** In a soak, these fail every call to the file system in turn, run 200 rounds, or deploy the shop for an hour. */
+const longSoaks = /storage\/testing\/sweep\/|e2e\/src\/(?:repair\/(?:sweep|supervised-rounds)|examples\/deployments)\./;
 /** Each of these files is one long story in a browser or on another system, whose steps have limits of their own. */
-const longStories = /^packages\/e2e\/src\/(dashboard|platforms)\//;
+const longStories = /^packages\/e2e\/src\/(dashboard\/|platforms\/|examples\/deployments\.)/;
 
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
-  if (process.env.CONCLAVE_TEST_SOAK && diskSweeps.test(path)) return 5 * 3_600;
+  if (process.env.CONCLAVE_TEST_SOAK && longSoaks.test(path)) return 5 * 3_600;
   if (longStories.test(path)) return (process.env.CONCLAVE_TEST_SOAK ? 20 : 10) * 60;
   return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }

@@ -1,0 +1,117 @@
+// The shop runs from the packed packages while its instances are redeployed and the members are restarted in turn.
+// A soak does that once a minute for an hour.
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { listLostLocks } from '@conclave/client/internal';
+import { setConfigs } from '@conclave/config';
+import { readTimeline } from '@conclave/config/internal';
+import { openBrowser } from '@conclave/harness/processes/browser';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { root } from '@conclave/tooling/workspace';
+import type { Page } from 'playwright-core';
+import { instances } from '../../../../docs/examples/shop/demo/incidents.ts';
+import { desktop, findRed, submitToken } from '../dashboard/harness.ts';
+import { installPacked } from '../packaging/install.ts';
+import { type Programs, type SecureShop, startSecureShop } from './secure-shop.ts';
+
+const isSoak = Boolean(process.env['CONCLAVE_TEST_SOAK']);
+const [rounds, roundMs, paymentsPerSecond] = isSoak ? [60, 60_000, 10] : [3, 0, 2];
+const timeoutMs = 60_000;
+const settleIntervalMs = 5_000;
+
+test('deployments and restarts cost the shop no request, lock or firing', { skip: requires('chromium') }, async (t) => {
+  using project = temporaryDirectory();
+  await using shop = await startSecureShop(installShop(project.path));
+  const { cluster, onCall, production, staging } = shop;
+  // Only the soak keeps the shop's limit of two seconds, which a busy machine can exceed.
+  if (!isSoak) await raiseWaitLimit(shop);
+  await production.stopTraffic();
+  const unavailableBefore = production.books.total('unavailable');
+  production.startTraffic(paymentsPerSecond);
+
+  const browser = await openBrowser(join(shop.directory, 'profile'), ['--ignore-certificate-errors']);
+  const startedAt = new Date();
+  try {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(timeoutMs);
+    await page.setViewportSize(desktop);
+    await page.goto(cluster.dashboardUrl);
+    await submitToken(page, onCall.token);
+    for (let round = 0; round < rounds; round++) {
+      const nextRound = sleep(roundMs);
+      const deploy = async (): Promise<void> => {
+        for (const name of instances) await production.restart(name);
+      };
+      await Promise.all([deploy(), restartMember(shop, 1 + (round % 3))]);
+      await assertNothingIsRed(page);
+      await nextRound;
+    }
+  } finally {
+    await browser.close();
+  }
+
+  t.diagnostic(await production.close());
+  await staging.close();
+  const { bank, books } = production;
+  assert.deepEqual(shop.errors, []);
+  const failures = [books.total('busy'), books.total('unavailable') - unavailableBefore, books.total('uncertainCents')];
+  assert.deepEqual(failures, [0, 0, 0], 'requests have failed');
+  assert.deepEqual(await listLostLocks(onCall.client, {}), []);
+  const { entries } = await readTimeline(onCall.client, { since: startedAt });
+  assert.deepEqual(
+    entries.filter(({ tone }) => tone === 'bad'),
+    [],
+  );
+  const firstMs = Date.parse(bank.settlements[0] ?? '');
+  assert.deepEqual(
+    bank.settlements,
+    bank.settlements.map((_, i) => new Date(firstMs + i * settleIntervalMs).toISOString()),
+  );
+  t.diagnostic(`${bank.settlements.length} settlements. Timeline: ${entries.map(({ title }) => title).join(', ')}`);
+});
+
+/** Copies the service into a project of its own, as its README says. */
+function installShop(project: string): Programs {
+  installPacked(project);
+  for (const name of ['zod', 'node-sqlite3-wasm'])
+    cpSync(join(root, 'node_modules', name), join(project, 'node_modules', name), {
+      recursive: true,
+      dereference: true,
+    });
+  for (const name of ['shop', 'fencing'])
+    cpSync(join(root, 'docs/examples', name), join(project, name), { recursive: true });
+  return {
+    command: [join(project, 'node_modules/@conclave/cli/bin/conclave.js')],
+    nodeArguments: ['--import', 'tsx'],
+    service: join(project, 'shop/service.ts'),
+  };
+}
+
+async function raiseWaitLimit({ production }: SecureShop): Promise<void> {
+  const text = JSON.stringify({ currency: 'USD', maxWaitMs: 30_000 });
+  await setConfigs(production.owner, [{ name: 'settings', text }], { force: true });
+}
+
+/** Takes one step of the guide's rolling upgrade. */
+async function restartMember({ ca, cluster, onCall }: SecureShop, id: number): Promise<void> {
+  await cluster.restart(id);
+  const env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join(), CONCLAVE_CA: ca, CONCLAVE_TOKEN: onCall.token };
+  const { code, stderr, stdout } = await runConclave(['check', '--wait'], { env });
+  assert.equal(code, 0, stdout + stderr);
+}
+
+async function assertNothingIsRed(page: Page): Promise<void> {
+  await page.getByRole('heading', { level: 1 }).waitFor();
+  const links = await page.getByRole('navigation', { name: 'Pages' }).getByRole('link').all();
+  assert.ok(links.length >= 8, `only ${links.length} pages are offered`);
+  for (const link of links) {
+    await link.click();
+    await page.getByText('Loading…').first().waitFor({ state: 'detached' });
+    assert.deepEqual(await findRed(page), [], page.url());
+  }
+}
