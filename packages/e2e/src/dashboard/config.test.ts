@@ -334,7 +334,7 @@ test('a phone switches a flag on by a release, and the admin by force', options,
   await expectState(alice, 'Proposed');
   assert.equal(await textOf('flags'), flags);
   await rows(admin).filter({ hasText: 'flags' }).click();
-  await admin.getByRole('heading', { name: 'shop/config/flags', exact: true }).waitFor();
+  await admin.getByRole('heading', { level: 2, name: 'shop/config/flags', exact: true }).waitFor();
   await button(admin, 'Value').click();
   await admin.getByRole('switch').click();
   await admin.getByLabel('Emergency').check();

@@ -56,7 +56,7 @@ test('a flag is promoted, approved and rolled back after a restore, and a killed
   await review('checkout created (off for everyone)', 'promotion');
 
   await visit(ann.page, production);
-  await ann.page.getByRole('heading', { name: 'shop/config/flags', exact: true }).waitFor();
+  await ann.page.getByRole('heading', { level: 2, name: 'shop/config/flags', exact: true }).waitFor();
   await button(ann.page, 'Rules: checkout').click();
   await ann.page.getByLabel('Everyone gets').selectOption('split');
   await ann.page.getByLabel('Percent for on').fill('25');

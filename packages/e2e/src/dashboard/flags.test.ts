@@ -210,7 +210,7 @@ test('an edit survives the end of a sign-in, but only for its author', options, 
     for (const { id, principal } of await listTokens(admin)) if (principal === from) await revokeToken(admin, id);
     await expectText(page, 'Sign in again in this tab to continue your edit.');
     await submitToken(page, (await createToken(admin, to, { roles: ['shop-editor'] })).token);
-    await page.getByRole('heading', { name: 'shop/config/flags', exact: true }).waitFor();
+    await page.getByRole('heading', { level: 2, name: 'shop/config/flags', exact: true }).waitFor();
     assert.equal(await page.evaluate("sessionStorage.getItem('conclave.edits')"), null);
   };
   await button('Rules: new-checkout').click();

@@ -49,6 +49,7 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
       };
       await Promise.all([deploy(), restartMember(shop, 1 + (round % 3))]);
       await assertNothingIsRed(page);
+      assert.deepEqual(shop.errors, [], `round ${round + 1}`);
       await nextRound;
     }
   } finally {
