@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limitsSchema as schema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
+import { createDeferred } from '../call.ts';
 
 test('a document is typed and live, and an invalid one leaves the last valid value in place', async (context) => {
   const harness = await Harness.start(context);
@@ -54,6 +55,26 @@ test('a slow consumer of changes skips to the latest value, across a reconnect',
   for (let n = 2; n <= 9; n++) await writer.put('config/l', `{"perSecond":${n}}`);
   await until(() => limits.value.perSecond === 9);
   assert.equal((await changes.next()).value?.value.perSecond, 9);
+});
+
+test('the event loop runs between the validations of a backlog, so keepalives are sent', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const seen: string[] = [];
+  const written = createDeferred();
+  const validate: (typeof schema)['~standard']['validate'] = async (value) => {
+    await written.promise;
+    seen.push('validation');
+    network.environment.timers.soon(() => seen.push('turn'));
+    return schema['~standard'].validate(value);
+  };
+  const delayed: typeof schema = { '~standard': { ...schema['~standard'], validate } };
+  await using limits = await client.config('l', delayed, { default: { perSecond: 0 } });
+  for (let n = 1; n <= 3; n++) await client.put('config/l', `{"perSecond":${n}}`);
+  written.resolve();
+  await until(() => seen.length === 6);
+  assert.deepEqual(seen, ['validation', 'turn', 'validation', 'turn', 'validation', 'turn']);
+  assert.equal(limits.value.perSecond, 3);
 });
 
 test('config honors its timeout and signal, and ends when the client closes', async (context) => {

@@ -230,6 +230,8 @@ export class MirrorHandle implements Mirror {
         if (change !== undefined) await this.#consumer?.(view, change);
         this.#appliedRevision = view.revision;
         this.#changed.notify();
+        // A consumer can be slow. Without a pause, a backlog would keep the event loop from sending keepalives.
+        if (this.#consumer !== null) await new Promise<void>((resolve) => this.#core.environment.timers.soon(resolve));
       }
       await this.close();
     } catch (error) {
