@@ -13,6 +13,7 @@ async function issuesOf(text: string, result: SchemaResult<unknown> = { value: 0
 
 test('a document whose shape could exhaust the application is invalid', async () => {
   for (const [accepted, refused, problem] of [
+    ['0'.padEnd(1_572_864), '['.repeat(1_572_865), 'has more than 1572864 bytes'],
     [listOf('0', 249_999), listOf('0', 250_000), 'has more than 250000 values'],
     [listOf('{}', 49_999), listOf('{}', 50_000), 'has more than 50000 objects and arrays'],
     [

@@ -1,3 +1,4 @@
+import { limits } from '@conclave/protocol';
 import { check, type Rule } from '../argument.ts';
 import { parseJson, toExactText } from '../text.ts';
 import { findShapeProblem } from './document-shape.ts';
@@ -50,6 +51,8 @@ export function documentKey(name: string): string {
 /** Parses a document. Everything that follows one starts here, because this bounds the work of all later steps. */
 export function parseDocument(content: string | Uint8Array | null): Document {
   if (content === null) return invalid('there is no document');
+  // The etcd API can store a larger value, and parsing that would block the event loop for seconds.
+  if (content.length > limits.maxValueBytes) return invalid(`the document has more than ${limits.maxValueBytes} bytes`);
   const text = typeof content === 'string' ? content : toExactText(content);
   if (text === null) return invalid('the document is not valid UTF-8');
   try {
