@@ -46,6 +46,16 @@ test('a semaphore limits its permits, and a large request is not overtaken', asy
   await granted.release();
 });
 
+test('a semaphore gets another limit under a new name, or once it is unused', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  const old = await client.semaphore('s', { permits: 3 }).acquire({ count: 3 });
+  const message = 'the semaphore is in use with 3 permits, but the request specifies 5';
+  await assert.rejects(client.semaphore('s', { permits: 5 }).tryAcquire(), { code: 'INVALID_ARGUMENT', message });
+  assert.notEqual(await client.semaphore('s-5', { permits: 5 }).tryAcquire({ count: 5 }), null);
+  await old.release();
+  assert.notEqual(await client.semaphore('s', { permits: 5 }).tryAcquire({ count: 5 }), null);
+});
+
 test('lockAll acquires all locks or none', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();

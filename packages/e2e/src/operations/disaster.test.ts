@@ -198,6 +198,17 @@ test('after two of three members are lost, data and clients move from the surviv
   await started.line(/has a different key than before|belongs to another cluster/, waitTimeoutMs);
 });
 
+test('a new backup can contain a deleted password, and the help of compact says so', { timeout }, async () => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  const file = join(cluster.directory.path, 'test.snapshot');
+  const endpoints = ['--endpoints', cluster.endpoint(1)];
+  await succeed('put', 'password', 'hunter2', ...endpoints);
+  await succeed('delete', 'password', ...endpoints);
+  await succeed('snapshot', 'save', file, ...endpoints);
+  assert.ok(readFileSync(file).includes('hunter2'), 'the warning in docs/operations/disaster.md is out of date');
+  assert.match(await succeed('compact', '--help'), /can remain on disk and in new backups/);
+});
+
 test('check reports only the split while a cluster runs beside its restored successor', { timeout }, async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
   await using target = await RestoredCluster.create(cluster.directory.path, [4]);
