@@ -111,8 +111,6 @@ export class MeasuredMember implements AsyncDisposable {
   readonly #tokens = new Map<string, string>();
   #root!: NativeConnection;
   #reports = 0;
-  /** Otherwise the history is compacted before a measurement. Trees before issue 64 do not report it. */
-  #reportsHistory = false;
 
   private constructor(
     [port = 0, peerPort = 0]: readonly number[],
@@ -221,9 +219,7 @@ export class MeasuredMember implements AsyncDisposable {
       Number(lines.find((line) => line.startsWith(`${series} `))?.slice(series.length));
     const liveBytes = read('conclave_quota_used{resource="memory",name="state"}');
     if (Number.isNaN(liveBytes)) throw new Error(`the metrics have no estimate of the state: ${lines[0]}`);
-    const withHistory = read('conclave_quota_used{resource="memory",name="state and history"}');
-    this.#reportsHistory = !Number.isNaN(withHistory);
-    let totalBytes = withHistory || liveBytes;
+    let totalBytes = read('conclave_quota_used{resource="memory",name="state and history"}');
     for (const [pool, { guaranteed, total }] of Object.entries(poolLimits(memoryBudgets.min))) {
       if (guaranteed !== undefined) totalBytes += total * read(`conclave_pool_used_ratio{pool="${pool}"}`);
     }
@@ -233,7 +229,6 @@ export class MeasuredMember implements AsyncDisposable {
 
   /** Collects garbage, and returns the memory inside and outside V8, and the charge. */
   async measure(): Promise<Charge & { readonly objectBytes: number; readonly nativeBytes: number }> {
-    if (!this.#reportsHistory) await this.#compact();
     await this.#root.perform([flush]);
     // The decoders keep their last input.
     await this.sync();
