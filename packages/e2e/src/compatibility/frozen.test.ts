@@ -134,7 +134,7 @@ for (const release of releases) {
 test('a directory of a newer level is rejected and left unmodified', async () => {
   using directory = temporaryDirectory();
   using scratch = temporaryDirectory();
-  new FrozenRelease('1.0.0-rc.2').copyData(directory.path);
+  new FrozenRelease('1.0.0-rc.3').copyData(directory.path);
   const path = join(directory.path, 'member.json');
   writeFileSync(path, readFileSync(path, 'utf8').replace('"level": 1', '"level": 99'));
   const before = hashFiles(directory.path);

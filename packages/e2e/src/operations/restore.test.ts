@@ -27,7 +27,7 @@ interface RestoreFixture {
 
 function createFixture(temporary: string): RestoreFixture {
   const file = join(temporary, 'backup');
-  copyFileSync(new FrozenRelease('1.0.0-rc.2').backup, file);
+  copyFileSync(new FrozenRelease('1.0.0-rc.3').backup, file);
   const directory = (name: string): string => join(temporary, name);
   const common = { file, cluster: 'orders', members, reserveBytes: 0 };
   return {

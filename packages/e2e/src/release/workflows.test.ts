@@ -37,7 +37,7 @@ test('a release starts only if every action and image is pinned', { skip: requir
   }
 });
 
-/** A repository with the workspace's manifests at 1.0.0-rc.2, and the fresh clones in which jobs run. */
+/** A repository with the workspace's manifests at 1.0.0-rc.3, and the fresh clones in which jobs run. */
 class Repository implements Disposable {
   readonly #directory = temporaryDirectory();
   readonly #origin = join(this.#directory.path, 'origin');
@@ -51,14 +51,14 @@ class Repository implements Disposable {
       cpSync(join(root, path), join(this.#clone, path), { recursive: true });
     const manifests = workspacePackages().map(({ manifest, name }) => [
       `packages/${name}/package.json`,
-      JSON.stringify({ ...manifest, version: '1.0.0-rc.2' }),
+      JSON.stringify({ ...manifest, version: '1.0.0-rc.3' }),
     ]);
     this.push({
       ...Object.fromEntries(manifests),
-      'packages/client/src/version.ts': "export const sdkVersion: string = '1.0.0-rc.2';",
+      'packages/client/src/version.ts': "export const sdkVersion: string = '1.0.0-rc.3';",
       '.changeset/pre.json': '{"mode":"pre","tag":"rc"}',
-      'deploy/kubernetes/conclave.yaml': 'image: "conclave:1.0.0-rc.2"',
-      'docs/install.txt': 'ghcr.io/OWNER/REPOSITORY:1.0.0-rc.2 --version 1.0.0-rc.2 OWNER/REPOSITORY, since 1.0.0-rc.2',
+      'deploy/kubernetes/conclave.yaml': 'image: "conclave:1.0.0-rc.3"',
+      'docs/install.txt': 'ghcr.io/OWNER/REPOSITORY:1.0.0-rc.3 --version 1.0.0-rc.3 OWNER/REPOSITORY, since 1.0.0-rc.3',
     });
   }
 
@@ -124,7 +124,7 @@ class Repository implements Disposable {
 
 const skip = requires('git', 'linux', 'node26');
 
-test('the workflow releases 1.0.0-rc.2, then rc.3 for a changeset, then 1.0.0', { skip }, async () => {
+test('the workflow releases 1.0.0-rc.3, then rc.4 for a changeset, then 1.0.0', { skip }, async () => {
   using repository = new Repository();
 
   async function expectRelease(version: string): Promise<void> {
@@ -140,17 +140,17 @@ test('the workflow releases 1.0.0-rc.2, then rc.3 for a changeset, then 1.0.0', 
     const chart = read('deploy/helm/conclave/Chart.yaml');
     const versions = publicPackages.map((name) => read(`packages/${name}/package.json`)['version']);
     assert.deepEqual(new Set([...versions, chart['version'], chart['appVersion']]), new Set([version]));
-    const page = `ghcr.io/example/conclave:${version} --version ${version} Example/Conclave, since 1.0.0-rc.2`;
+    const page = `ghcr.io/example/conclave:${version} --version ${version} Example/Conclave, since 1.0.0-rc.3`;
     assert.equal(repository.read('docs/install.txt'), page);
     assert.equal(/'(.+)'/.exec(repository.read('packages/client/src/version.ts'))?.[1], version);
     assert.equal(/image: "conclave:(.+)"/.exec(repository.read('deploy/kubernetes/conclave.yaml'))?.[1], version);
     assert.match(repository.read('packages/cli/package.json'), /git\+https:\/\/github\.com\/Example\/Conclave\.git/);
   }
 
-  await expectRelease('1.0.0-rc.2');
-  await assert.rejects(repository.build(), /v1\.0\.0-rc\.2 is already tagged/);
-  repository.push({ '.changeset/core.md': "---\n'@conclave/core': minor\n---\n\nFaster elections.\n" });
   await expectRelease('1.0.0-rc.3');
+  await assert.rejects(repository.build(), /v1\.0\.0-rc\.3 is already tagged/);
+  repository.push({ '.changeset/core.md': "---\n'@conclave/core': minor\n---\n\nFaster elections.\n" });
+  await expectRelease('1.0.0-rc.4');
   repository.push({ '.changeset/pre.json': '{"mode":"exit","tag":"rc"}' });
   await expectRelease('1.0.0');
 });
