@@ -16,6 +16,7 @@ export {
   verifyData,
 } from './backup/stopped-member.ts';
 export { adminSocketPath } from './clients/admin-socket.ts';
+export { checkStart } from './config/check-start.ts';
 export {
   type MemberConfiguration,
   mergeConfiguration,

@@ -14,7 +14,7 @@ const installFlags = {
     ...text('TOKEN', 'join an existing cluster with this token, or - to read it from stdin'),
     conflicts: ['cluster'],
   },
-  beforeRestore: toggle('ignore the data directory, because a restore will replace it'),
+  beforeRestore: toggle('ignore the data directory and the secrets, because a restore follows'),
 };
 
 const install = command({

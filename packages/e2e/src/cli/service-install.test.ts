@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseHost } from '@conclave/cli/src/certificate-directory.ts';
 import {
+  assertCanStart,
   assertFitsData,
   assertReachable,
   configure,
@@ -79,9 +80,27 @@ test('a name, a token or a kept address with which the member would not work is 
     [joining('db4', 4, 'wss://db4:443'), {}, /:7400, but its URL is wss:..db4:443/],
     [founding('db1'), { listenPeer: '0.0.0.0:7501' }, /but its URL is wss:..db1:7500/],
     [founding('db1'), { listen: '203.0.113.254:7400' }, /EADDRNOTAVAIL/],
+    [founding('10.0.0.1'), { listen: '127.0.0.1:7500' }, /"listen" and "listenPeer" must differ/],
+    [founding('127.0.0.1', '127.0.0.2'), {}, /at which other servers reach one, got 127.0.0.1/],
   ] as const) {
     await assert.rejects(check(place, previous), message);
   }
+});
+
+test('a missing secret or a kept setting that would stop the first start is refused', async () => {
+  using temporary = temporaryDirectory();
+  const path = (name: string): string => join(temporary.path, name);
+  const start = async (place: Place, previous: Fields = {}): Promise<void> =>
+    assertCanStart(configure(place, { data: path('member'), ...previous }), temporary.path);
+  const founder = founding('db1', 'db2', 'db3');
+  await start(joining('db4', 4));
+  await assert.rejects(start(founder), /founding-secret is not the path of a readable file/);
+  writeFileSync(path('founding.secret'), 'short');
+  await assert.rejects(start(founder), /must have at least 32 bytes/);
+  writeFileSync(path('founding.secret'), 's'.repeat(32));
+  await start(founder);
+  await assert.rejects(start(founder, { rejoinSecret: path('founding.secret') }), /must differ/);
+  await assert.rejects(start(joining('db4', 4), { plaintext: true }), /without encryption/);
 });
 
 test('a server with data takes only a place that its member can have', { timeout: 120_000 }, async () => {
@@ -92,6 +111,8 @@ test('a server with data takes only a place that its member can have', { timeout
   const at = (host: string, ...founders: string[]): Place => ({ host, cluster, founders });
   const previous = configure(at('old', 'old', 'db2', 'db3'), { data });
   const moveTo = async (place: Place) => assertFitsData(configure(place, previous), previous);
+  // The founding secret is deleted once the cluster runs.
+  await assertCanStart(previous, data);
   await moveTo(at('db1', 'db1', 'db2', 'db3'));
   await moveTo(joining('db1', 1, undefined, clusterId));
   for (const [place, message] of [

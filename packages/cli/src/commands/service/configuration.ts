@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   CertificateChain,
   checkPlace,
+  checkStart,
   type FoundingOptions,
   findDirectoryConflict,
   isLoopback,
@@ -84,8 +85,7 @@ const unreachableHost = /^(?:\*|0\.0\.0\.0$|::$|(?:fe[89ab]|ff[\da-f])[\da-f]:)/
 /** Rejects with `UsageError` or `OptionError` unless a member with `fields` can start, and be reached at its host. */
 export async function assertReachable(fields: Fields, place: Place): Promise<void> {
   const hosts = 'founders' in place ? place.founders : [place.host];
-  const isLocal = hosts.every(isLoopback);
-  const unreachable = hosts.find((host) => unreachableHost.test(host) || (isLoopback(host) && !isLocal));
+  const unreachable = hosts.find((host) => unreachableHost.test(host) || (isLoopback(host) && hosts.length > 1));
   if (unreachable !== undefined)
     throw new UsageError(`a host must be a name or an address at which other servers reach one, got ${unreachable}`);
   const options = optionsOf(fields);
@@ -99,10 +99,9 @@ export async function assertReachable(fields: Fields, place: Place): Promise<voi
   ] as const) {
     const refuse = (problem: string): UsageError =>
       new UsageError(`the member would listen on ${String(fields[name])}, ${problem}: set "${name}" in the file`);
-    // With any other address, the operator may have put a proxy in between.
-    const isWildcard = host === '::' || host === '0.0.0.0';
     const advertised = parseEndpoint(url);
-    if (isWildcard && port !== advertised.port) throw refuse(`but its URL is ${url}`);
+    // With any other address, the operator may have put a proxy in between.
+    if (isWildcard(host) && port !== advertised.port) throw refuse(`but its URL is ${url}`);
     if (host === '0.0.0.0' && (await hasOnlyIpv6(advertised.host))) throw refuse(`but ${url} has no IPv4 address`);
     const probe = createServer().listen(0, host);
     await once(probe, 'listening').catch(({ code }: NodeJS.ErrnoException) => {
@@ -110,6 +109,20 @@ export async function assertReachable(fields: Fields, place: Place): Promise<voi
     });
     probe.close();
   }
+  const isOverlapping = clients.host === peers.host || isWildcard(clients.host) || isWildcard(peers.host);
+  if (isOverlapping && clients.port === peers.port)
+    throw new UsageError(`"listen" and "listenPeer" must differ in their ports, got ${clients.port} for both`);
+}
+
+function isWildcard(host: string): boolean {
+  return host === '::' || host === '0.0.0.0';
+}
+
+/** Rejects with `OptionError` if the member would refuse to start with `fields`, whose file is in `directory`. */
+export async function assertCanStart(fields: Fields, directory: string): Promise<void> {
+  const options = optionsOf(fields);
+  const foundingSecret = options.foundingSecret && resolve(directory, options.foundingSecret);
+  await checkStart({ ...options, foundingSecret });
 }
 
 /** Rejects with `UsageError` if the place changes to one that the member in the data directory cannot take. */

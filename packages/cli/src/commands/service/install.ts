@@ -8,7 +8,14 @@ import { readConfigurationFile } from '@conclave/server';
 import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
 import { formatError } from '../../output.ts';
-import { assertFitsData, assertReachable, configure, type Place, withValidCertificate } from './configuration.ts';
+import {
+  assertCanStart,
+  assertFitsData,
+  assertReachable,
+  configure,
+  type Place,
+  withValidCertificate,
+} from './configuration.ts';
 
 const user = 'conclave';
 const configurationDirectory = '/etc/conclave';
@@ -60,6 +67,8 @@ async function writeConfiguration(place: Place, isBeforeRestore: boolean): Promi
   await assertReachable(configured, place);
   if (!isBeforeRestore) await assertFitsData(configured, previous);
   const fields = await withValidCertificate(configured, place.host, configurationDirectory);
+  // A restored member gets its founding secret only after the restore.
+  if (!isBeforeRestore) await assertCanStart(fields, configurationDirectory);
   await makeDirectory(configurationDirectory);
   await writeOutputFile(configurationFile, `${JSON.stringify(fields, null, 2)}\n`);
 }
