@@ -29,10 +29,7 @@ export async function createScratch(): Promise<TemporaryPath> {
  * Lets `write` create `file`. A pipe gets its bytes afterward, from a temporary file, because a member aborts a backup
  * that is read slowly.
  */
-export async function withSpool<Written extends { readonly isPlainFile: boolean }>(
-  file: string,
-  write: (path: string) => Promise<Written>,
-): Promise<Written> {
+export async function withSpool<T>(file: string, write: (path: string) => Promise<T>): Promise<T> {
   const stats = await stat(file).catch(() => null);
   if (stats === null || !(stats.isFIFO() || stats.isSocket())) return write(file);
   await using pipe = await openOutputFile(file);
@@ -41,7 +38,7 @@ export async function withSpool<Written extends { readonly isPlainFile: boolean 
   const written = await write(spool);
   for await (const chunk of createReadStream(spool) as AsyncIterable<Uint8Array>) await pipe.write(chunk);
   await pipe.commit();
-  return { ...written, isPlainFile: false };
+  return written;
 }
 
 /** Stores a backup, reads it back, and returns its SHA-256. Deletes it only if all of it was read, and differs. */

@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import {
+  type Client,
   type CompareFailed,
   ConclaveError,
   type DeleteDone,
@@ -66,7 +67,7 @@ export const put: Command = command({
     ...keyFlags,
   },
   async run(flags, key, value) {
-    const content = value === '-' ? new Uint8Array(readFileSync(0)) : value;
+    const content = value === '-' ? new Uint8Array(await buffer(process.stdin)) : value;
     const result = await withClient(flags, async (connection) => {
       const options = { ...connection.write, ...given({ ifRevision: flags.ifRevision }) };
       const name = parseKey(flags, key);
@@ -114,54 +115,54 @@ export const list: Command = command({
   },
   async run(flags, prefix) {
     const { keysOnly, limit } = flags;
-    const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
+    const chosen = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
+    const entries: object[] = [];
+    // Waiting for a slow reader could outlast the history of the revision, so the output is queued instead.
+    const print = (entry: Entry): void => {
+      if (flags.json) entries.push(keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry));
+      else printCells([formatKey(entry.keyBytes), ...(keysOnly ? [] : [formatValue(entry.value)])]);
+    };
     await withClient(flags, async (connection) => {
       const { call, client } = connection;
       const options: ListOptions = { ...call, keysOnly, consistency: flags.consistency, ...given({ limit }) };
-      const { entries, more, revision } =
-        (prefix ?? flags.namespace) === undefined
-          ? await listVisible(connection, options)
-          : await client.list(selector, options);
+      const selectors = (prefix ?? flags.namespace) === undefined ? await selectVisible(connection) : [chosen];
+      const { listed, more, revision } = await forEachEntry(client, selectors, options, print);
       // The check needs a quorum, which a local read must not.
-      if (entries.length === 0 && flags.consistency !== 'local') await checkSelection(flags, connection, { prefix });
-      if (flags.json) {
-        const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
-        return printJson({ revision, entries: listed, more });
-      }
-      for (const entry of entries)
-        printCells([formatKey(entry.keyBytes), ...(keysOnly ? [] : [formatValue(entry.value)])]);
-      if (more) printError('output truncated: more keys match');
+      if (listed === 0 && flags.consistency !== 'local') await checkSelection(flags, connection, { prefix });
+      if (flags.json) printJson({ revision, entries, more });
+      else if (more) printError('output truncated: more keys match');
     });
   },
 });
 
-interface Listing {
-  readonly entries: readonly Entry[];
-  readonly more: boolean;
-  readonly revision: number;
+/** Selects the keys of every namespace that the caller may read. */
+async function selectVisible(connection: Connection): Promise<Selector[]> {
+  const scopes = await listScopes({}, connection, 'keys read');
+  return scopes.map(({ namespace: prefix }) => (prefix === '' ? { all: true } : { prefix }));
 }
 
-/** Lists the keys of every namespace that the caller may read, at one revision. */
-async function listVisible(connection: Connection, options: ListOptions): Promise<Listing> {
+/** Visits the entries of all selectors at one revision, and each page before it fetches the next. */
+async function forEachEntry(
+  client: Client,
+  selectors: readonly Selector[],
+  options: ListOptions,
+  visit: (entry: Entry) => void,
+): Promise<{ readonly listed: number; readonly more: boolean; readonly revision: number | undefined }> {
   const { limit = Infinity } = options;
-  let listing: Listing = { entries: [], more: false, revision: 0 };
-  for (const { namespace: prefix } of await listScopes({}, connection, 'keys read')) {
-    const at = listing.revision === 0 ? {} : { revision: listing.revision };
-    const room = limit - listing.entries.length;
-    // Once the listing is full, one key shows whether there are more.
-    const rest: ListOptions = room === 0 ? { limit: 1, keysOnly: true } : room < limit ? { limit: room } : {};
-    const selector = prefix === '' ? ({ all: true } as const) : { prefix };
-    const page = await connection.client.list(selector, { ...options, ...at, ...rest });
-    const entries = [...listing.entries, ...page.entries];
-    listing = {
-      entries: entries.slice(0, limit),
-      more: page.more || entries.length > limit,
-      revision: page.revision,
-      ...at,
-    };
-    if (listing.more) break;
+  let listed = 0;
+  let revision: number | undefined;
+  for (const selector of selectors) {
+    const room = limit - listed;
+    const rest: ListOptions = room === 0 ? { countOnly: true } : room < limit ? { limit: room } : {};
+    const listing = client.list(selector, { ...options, ...given({ revision }), ...rest });
+    for await (const entry of listing) visit(entry);
+    // A listing that has been iterated resolves to its first page.
+    const page = await listing;
+    revision = page.revision;
+    if (page.count > room) return { listed: limit, more: true, revision };
+    listed += page.count;
   }
-  return listing;
+  return { listed, more: false, revision };
 }
 
 export const remove: Command = command({

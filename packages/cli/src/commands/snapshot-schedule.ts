@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -169,6 +169,8 @@ async function writeMetrics(path: string, { backup, failure }: Outcome): Promise
 
 /** Returns the time that an earlier run recorded. Without one, 0 makes the alert on old backups fire. */
 async function readVerifiedAt(path: string): Promise<number> {
+  // Reading a pipe or a terminal, such as /dev/stdout, would block.
+  if ((await stat(path).catch(() => null))?.isFile() !== true) return 0;
   const metrics = await readFile(path, 'utf8').catch(() => '');
   return Number(new RegExp(`^${verifiedMetric} ([\\d.]+)$`, 'm').exec(metrics)?.[1] ?? 0);
 }

@@ -32,20 +32,22 @@ const save = command({
   flags: backupFlags,
   async run(flags, file) {
     lowerCpuPriority();
+    let inspected = null as InspectedSnapshot | null;
     const saved = await withProgress(flags, async (onProgress) => {
-      const written = await withSpool(file, async (path) =>
-        withClient(flags, async ({ client }) =>
-          writeSnapshotFile(
-            path,
-            saveSnapshot(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs }),
-            (done, total) => onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
-          ),
-        ),
+      const onWritten = (done: number, total: number): void =>
+        onProgress?.({ phase: 'saving', done, total, unit: 'bytes' });
+      // The bytes that reached the disk are read back before they replace an older backup.
+      const verify = async (temporary: string): Promise<void> => {
+        inspected = await inspectSnapshot(temporary, onProgress);
+      };
+      return withSpool(file, async (path) =>
+        withClient(flags, async ({ client }) => {
+          const chunks = saveSnapshot(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs });
+          return writeSnapshotFile(path, chunks, onWritten, path === file ? verify : undefined);
+        }),
       );
-      // Read the file back to verify the bytes that reached the disk.
-      return written.isPlainFile ? inspectSnapshot(file, onProgress) : written;
     });
-    if ('contents' in saved) return reportContents(flags, file, saved);
+    if (inspected !== null) return reportContents(flags, file, inspected);
     // A pipe or a device cannot be read back. The report goes to standard error, because FILE may be standard output.
     const { chunks, fileBytes, head, records } = saved;
     printError(

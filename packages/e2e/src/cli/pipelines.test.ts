@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { open, writeFile } from 'node:fs/promises';
+import { type FileHandle, open, readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { Writable } from 'node:stream';
+import { Readable, Writable } from 'node:stream';
 import { after, test } from 'node:test';
 import { listCommands } from '@conclave/cli/src/command-line/command.ts';
 import { parse } from '@conclave/cli/src/command-line/parser.ts';
@@ -86,6 +86,47 @@ for (const words of reports) {
     assert.ok(fetchedBytes < printedBytes + valueBytes / 2, `fetched ${fetchedBytes} bytes to print ${printedBytes}`);
   });
 }
+
+test('list prints a page before it fetches the next, so that `head` can end it', { timeout }, async (context) => {
+  await using client = await connect({ endpoints: [`unix:${adminSocketPath(path('member'))}`], timeoutMs: timeout });
+  const keys = Array.from({ length: 2_000 }, (_, i) => `many/${i}`);
+  for (let i = 0; i < keys.length; i += 100)
+    await Promise.all(keys.slice(i, i + 100).map(async (key) => client.put(key, 'v'.repeat(200))));
+  const fetchedByLine: number[] = [];
+  context.mock.method(console, 'log', () => fetchedByLine.push(fetchedBytes));
+  fetchedBytes = 0;
+  await run('list', 'many/', '--timeout=1m');
+  const [first = 0] = fetchedByLine;
+  assert.equal(fetchedByLine.length, keys.length);
+  assert.ok(first < 0.75 * fetchedBytes, `fetched ${first} of ${fetchedBytes} bytes before the first line`);
+});
+
+test('put reads standard input as a stream, which also works if it is non-blocking', { timeout }, async (context) => {
+  context.mock.getter(process, 'stdin', () => Readable.from([Buffer.from('in '), Buffer.from('parts')]));
+  await run('put', 'piped', '-');
+  await using client = await connect({ endpoints: [`unix:${adminSocketPath(path('member'))}`], timeoutMs: timeout });
+  assert.equal((await client.get('piped'))?.text(), 'in parts');
+});
+
+test('a failed backup writes its metrics to a pipe, and does not read from it', { timeout }, async (context) => {
+  context.mock.method(console, 'error', () => {});
+  execFileSync('mkfifo', [path('metrics')]);
+  const flags = ['--once', `--metrics-file=${path('metrics')}`, `--data=${path('absent')}`, '--timeout=1ms'];
+  const { run: schedule } = parse(await locateCommand(['snapshot', 'schedule', path('backups'), ...flags]));
+  const [metrics] = await Promise.all([readFile(path('metrics'), 'utf8'), schedule()]);
+  assert.match(metrics, /^conclave_backup_failed 1$/m);
+});
+
+test('snapshot save replaces a file only with a backup that it has read back', { timeout }, async (context) => {
+  await writeFile(path('older'), 'an older backup');
+  await using file = await open(path('older'));
+  // The disk damages each large chunk.
+  context.mock.method(Object.getPrototypeOf(file), 'writeFile', async function (this: FileHandle, data: Uint8Array) {
+    await this.write(Buffer.from(data).fill(0, Math.min(data.length, valueBytes)));
+  });
+  await assert.rejects(run('snapshot', 'save', path('older')), /checksum/i);
+  assert.ok((await readFile(path('older'), 'utf8')) === 'an older backup', 'the older backup is gone');
+});
 
 test('snapshot save is done with the member before its reader takes a byte', { timeout }, async (context) => {
   context.mock.method(console, 'error', () => {});

@@ -25,12 +25,14 @@ export interface SnapshotSummary extends SnapshotTrailer {
 /**
  * Writes a snapshot to a path that a user has named. A plain file is replaced only when the whole snapshot is durable.
  * Rejects with `bad-snapshot` if the stream is corrupt or ends too early, and with the stream's own error if that
- * fails. `onWritten` receives the bytes written and the expected total.
+ * fails. `onWritten` receives the bytes written and the expected total. `verify` receives the path of a finished
+ * temporary file, and can reject to keep it from replacing a plain file.
  */
 export async function writeSnapshotFile(
   path: string,
   chunks: AsyncIterable<Uint8Array>,
   onWritten?: (bytes: number, estimatedTotal: number) => void,
+  verify?: (temporary: string) => Promise<void>,
 ): Promise<WrittenSnapshot> {
   const throwWriteError = (error: unknown): never => {
     throw fileError('write', path, error);
@@ -45,7 +47,7 @@ export async function writeSnapshotFile(
     onWritten?.(fileBytes, decoder.head?.bytes ?? 0);
   }
   const head = withSnapshotError(() => decoder.complete, 'The stream');
-  await file.commit().catch(throwWriteError);
+  await file.commit(verify).catch(throwWriteError);
   return { head, ...decoder.counts, chunks: decoder.next, fileBytes, isPlainFile: file.isPlainFile };
 }
 
