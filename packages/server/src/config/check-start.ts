@@ -5,7 +5,7 @@ import { checkPlace, readOwnRoster } from './identity.ts';
 import type { FoundingOptions, JoiningOptions } from './options.ts';
 import { readRejoinSecret } from './secret-file.ts';
 
-/** Rejects with OptionError if a start would refuse the secrets or the protection of the client port. Writes nothing. */
+/** Rejects with OptionError if a start would refuse the secrets or an unprotected client port. Writes nothing. */
 export async function checkStart(options: FoundingOptions | JoiningOptions): Promise<void> {
   requiredAccess(options, checkPlace(options).clientUrl);
   readRejoinSecret(options);
