@@ -52,9 +52,9 @@ export class Cluster implements AsyncDisposable {
     await this.#members.get(id)?.kill();
   }
 
-  /** Replaces a member's process gracefully, as an upgrade does. */
+  /** Replaces a member's process as systemd does. A leader transfers its leadership first. */
   async restart(id: number): Promise<void> {
-    const code = await this.#members.get(id)?.stop();
+    const code = await this.#members.get(id)?.kill('SIGTERM');
     if (code !== 0) throw new Error(`member ${id} did not shut down cleanly: its exit code is ${code}`);
     this.start(id);
   }

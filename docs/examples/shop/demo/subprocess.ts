@@ -41,9 +41,10 @@ export class Subprocess {
     this.#child.stdin?.write('\n');
   }
 
-  async kill(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    await this.exited;
+  /** Sends a signal, and returns the exit code. */
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<number | null> {
+    this.#child.kill(signal);
+    return this.exited;
   }
 
   /** Asks the process to shut down, and returns its exit code. */

@@ -24,7 +24,7 @@ const [rounds, roundMs, paymentsPerSecond] = isSoak ? [60, 60_000, 10] : [3, 0, 
 const timeoutMs = 60_000;
 const settleIntervalMs = 5_000;
 
-test('deployments and restarts cost the shop no request, lock or firing', { skip: requires('chromium') }, async (t) => {
+test('deployments and restarts cost the shop no request, lock or firing', { skip: requires('chromium') }, async () => {
   using project = temporaryDirectory();
   await using shop = await startSecureShop(installShop(project.path));
   const { cluster, onCall, production, staging } = shop;
@@ -56,14 +56,17 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
     await browser.close();
   }
 
-  t.diagnostic(await production.close());
+  const ledger = await production.close();
   await staging.close();
   const { bank, books } = production;
+  const { entries } = await readTimeline(onCall.client, { since: startedAt, limit: 1_000 });
+  // A slow machine adds warnings, such as about its disk, so a person judges those.
+  const warnings = entries.filter(({ tone }) => tone === 'warn').map(({ detail, title }) => `${title}. ${detail}`);
+  if (isSoak) console.log([ledger, `The bank has ${bank.settlements.length} settlements.`, ...warnings].join('\n'));
   assert.deepEqual(shop.errors, []);
   const failures = [books.total('busy'), books.total('unavailable') - unavailableBefore, books.total('uncertainCents')];
   assert.deepEqual(failures, [0, 0, 0], 'requests have failed');
   assert.deepEqual(await listLostLocks(onCall.client, {}), []);
-  const { entries } = await readTimeline(onCall.client, { since: startedAt });
   assert.deepEqual(
     entries.filter(({ tone }) => tone === 'bad'),
     [],
@@ -73,7 +76,6 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
     bank.settlements,
     bank.settlements.map((_, i) => new Date(firstMs + i * settleIntervalMs).toISOString()),
   );
-  t.diagnostic(`${bank.settlements.length} settlements. Timeline: ${entries.map(({ title }) => title).join(', ')}`);
 });
 
 /** Copies the service into a project of its own, as its README says. */
