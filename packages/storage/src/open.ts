@@ -26,7 +26,7 @@ import {
   staggerWriteBuffer,
   verifyLevel,
 } from './leveldb/open-level.ts';
-import { tryLevel } from './leveldb/trial.ts';
+import { openTrial } from './leveldb/trial.ts';
 import { AnchorFile } from './log/anchor.ts';
 import { LevelLog } from './log/level-log.ts';
 import type { LogMeta } from './log/meta.ts';
@@ -100,26 +100,14 @@ async function open(
   opened.push(anchor);
   assertSameOwner('anchor', anchor.newest, member);
 
-  // LevelDB deletes a torn batch as it opens. Only the checks can tell that from damage to an acknowledged batch, which
-  // must be kept. So they first run on a copy.
-  if (inspection.torn !== null) {
-    await tryLevel(layout.log, inspection, async (logCopy) => {
-      const tried = await checkLog(logCopy, anchor, member);
-      const database = stateDatabase(layout, tried.meta.stateGeneration);
-      await tryLevel(database, await inspectState(database, member), async (copy) => checkState(copy, tried, member));
-    });
-  }
+  const { inspectedState, state } = await checkCopies(layout, inspection, anchor, member);
+  noteTornBatch(notes, inspectedState);
+
+  // A failed call can make LevelDB read the originals differently, so they are checked too.
   const logLevel = await openLevel(staggerWriteBuffer(layout.log, member.memberId), inspection);
   opened.push(logLevel);
   const log = await checkLog(logLevel, anchor, member);
   const { firstIndexes, meta } = log;
-
-  // The log's meta record selects the state generation.
-  const state = stateDatabase(layout, meta.stateGeneration);
-  const inspectedState = await inspectState(state, member);
-  noteTornBatch(notes, inspectedState);
-  if (inspectedState.torn !== null)
-    await tryLevel(state, inspectedState, async (copy) => checkState(copy, log, member));
   const stateLevel = await openLevel(staggerWriteBuffer(state, member.memberId), inspectedState);
   opened.push(stateLevel);
   const { levelState, recovered } = await checkState(stateLevel, log, member);
@@ -247,9 +235,32 @@ async function inspectLog(
   return inspection;
 }
 
-async function inspectState(state: LevelOptions, member: StoreIdentity): Promise<Inspection> {
-  await assertUnlocked(state);
-  return verifyLevel(state, uuidBytes(member.storeUuid));
+/**
+ * Runs the checks on copies of the databases, so that a refused start changes nothing. LevelDB rewrites its MANIFEST
+ * and its write-ahead logs as it opens, and drops a last batch that is torn or damaged.
+ */
+async function checkCopies(
+  layout: Layout,
+  inspectedLog: Inspection,
+  anchor: AnchorFile,
+  member: StoreIdentity,
+): Promise<{ readonly state: LevelOptions; readonly inspectedState: Inspection }> {
+  await rm(layout.trial, { recursive: true, force: true });
+  try {
+    await using logCopy = await openTrial(layout.trial, layout.log, inspectedLog);
+    const log = await checkLog(logCopy, anchor, member);
+    // The log's meta record selects the state generation.
+    const state = stateDatabase(layout, log.meta.stateGeneration);
+    await assertUnlocked(state);
+    const inspectedState = await verifyLevel(state, uuidBytes(member.storeUuid));
+    await using stateCopy = await openTrial(layout.trial, state, inspectedState);
+    const { levelState } = await checkState(stateCopy, log, member);
+    const damage = await levelState.scrubBlobs(async () => {});
+    if (damage !== null) throw new StorageError('corrupt', damage);
+    return { state, inspectedState };
+  } finally {
+    await rm(layout.trial, { recursive: true, force: true });
+  }
 }
 
 interface CheckedLog extends VerifiedLog {

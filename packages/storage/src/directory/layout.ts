@@ -22,6 +22,8 @@ export interface Layout {
   readonly repairing: string;
   /** The folder in which a repair keeps the old files. */
   readonly damaged: string;
+  /** The folder in which a start checks copies of the databases. */
+  readonly trial: string;
   readonly roster: string;
   readonly key: string;
   readonly anchor: string;
@@ -66,6 +68,7 @@ export function layoutOf(directory: string, bufferScale = 1): Layout {
     },
     repairing: join(directory, 'member.json.repairing'),
     damaged: join(directory, 'damaged'),
+    trial: join(directory, 'trial'),
     roster: join(directory, 'roster.json'),
     key: join(directory, keyFileName),
     anchor: join(directory, 'anchor'),

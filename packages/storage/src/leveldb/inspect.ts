@@ -14,6 +14,8 @@ export interface Inspection {
   readonly damage: string | null;
   /** Describes a torn write at the end of the newest log. LevelDB drops it. */
   readonly torn: string | null;
+  /** Names of the files that LevelDB needs. It deletes or overwrites its other ones when it opens. */
+  readonly files: readonly string[];
   /** Total size of the write-ahead logs, which LevelDB rewrites as tables when it opens. */
   readonly logBytes: number;
   /** The batches of those logs, in order. */
@@ -26,6 +28,10 @@ interface Database {
   readonly directory: string;
   /** Labels the database in messages. */
   readonly name: string;
+}
+
+interface CurrentVersion extends Version {
+  readonly manifestName: string;
 }
 
 const sequenceBytes = 8;
@@ -82,7 +88,7 @@ async function readVersion(
   directory: string,
   name: string,
   pace?: Pace,
-): Promise<Version | { readonly damage: string }> {
+): Promise<CurrentVersion | { readonly damage: string }> {
   const current = await readOptional(join(directory, 'CURRENT'));
   if (current === null) return { damage: `${name}/CURRENT is missing` };
   const manifestName = /^(MANIFEST-\d+)\n$/.exec(current.toString('latin1'))?.[1];
@@ -96,7 +102,7 @@ async function readVersion(
     return { damage: `${name}/${manifestName} is damaged at byte ${end.offset}: ${end.reason}` };
   }
   try {
-    return await replayVersionEdits(records, pace);
+    return { ...(await replayVersionEdits(records, pace)), manifestName };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { damage: `${name}/${manifestName} is damaged: ${error.message}` };
@@ -104,14 +110,14 @@ async function readVersion(
 }
 
 function damaged(damage: string): Inspection {
-  return { damage, torn: null, logBytes: 0, batches: [], provingSequence: null };
+  return { damage, torn: null, files: [], logBytes: 0, batches: [], provingSequence: null };
 }
 
 /** Verifies the write-ahead logs that LevelDB will replay. Like LevelDB, it finds them by listing the directory. */
 async function inspectLogs(
   directory: string,
   name: string,
-  version: Version,
+  version: CurrentVersion,
   marker: Buffer,
   pace?: Pace,
 ): Promise<Inspection> {
@@ -160,7 +166,9 @@ async function inspectLogs(
   // After an error, LevelDB goes on with the next log. It also takes over the sequence number of the MANIFEST.
   const lastSequence = Number(nextSequence ?? 0) - 1;
   const provingSequence = batchesByLog.length === 1 && lastSequence > version.lastSequence ? lastSequence : null;
-  return { damage: null, torn: torn?.text ?? null, logBytes, batches: batchesByLog.flat(), provingSequence };
+  const tables = [...version.tables.keys()].map((number) => fileName(number, 'ldb'));
+  const files = ['CURRENT', version.manifestName, ...tables, ...numbers.map((number) => fileName(number, 'log'))];
+  return { damage: null, torn: torn?.text ?? null, files, logBytes, batches: batchesByLog.flat(), provingSequence };
 }
 
 /** Resolves to true if the MANIFEST of a database that was just opened proves that LevelDB has read all batches. */

@@ -1,38 +1,26 @@
-import { copyFile, link, mkdir, readdir, rm } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { directoryMode } from '../directory/file-system.ts';
 import type { Inspection } from './inspect.ts';
 import { type Level, type LevelOptions, openLevel } from './open-level.ts';
 
 /**
- * Runs `check` on a temporary copy of a closed database, and leaves the original unchanged.
+ * Opens a copy of a closed database in `folder`, and leaves the original unchanged. The caller deletes the folder.
  *
- * Opening a database creates and deletes files, but appends to none. So hard links suffice, which take no space.
+ * Opening a database creates and deletes files, but writes to none that it needs. So links to those suffice, which take
+ * no space. `LOCK` is linked too, so that no other process opens the original meanwhile.
  */
-export async function tryLevel(
-  options: LevelOptions,
-  inspection: Inspection,
-  check: (level: Level) => Promise<unknown>,
-): Promise<void> {
-  const folder = `${options.directory}.trial`;
+export async function openTrial(folder: string, options: LevelOptions, inspection: Inspection): Promise<Level> {
   // The copy has the name of the original, which messages show.
   const directory = join(folder, options.name);
-  await rm(folder, { recursive: true, force: true });
-  try {
-    await mkdir(directory, { recursive: true, mode: directoryMode });
-    for (const name of await readdir(options.directory)) {
-      if (!/^(CURRENT|MANIFEST-\d+|\d+\.(log|ldb|blob))$/.test(name)) continue;
-      const [from, to] = [join(options.directory, name), join(directory, name)];
-      // Some file systems have no hard links.
-      await link(from, to).catch(async () => copyFile(from, to));
-    }
-    const level = await openLevel({ ...options, directory }, inspection);
-    try {
-      await check(level);
-    } finally {
-      await level.close();
-    }
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+  await mkdir(directory, { recursive: true, mode: directoryMode });
+  const others = (await readdir(options.directory)).filter((name) => name === 'LOCK' || name.endsWith('.blob'));
+  for (const name of [...others, ...inspection.files]) {
+    const [from, to] = [join(options.directory, name), join(directory, name)];
+    // Some file systems lack one kind of link, or both.
+    await link(from, to)
+      .catch(async () => symlink(from, to))
+      .catch(async () => copyFile(from, to));
   }
+  return openLevel({ ...options, directory }, inspection);
 }

@@ -49,11 +49,10 @@ export class BlobFiles {
     this.#seed = seed;
   }
 
-  /** Verifies the existing files, and deletes those that a crash has left. Rejects with `corrupt`. */
+  /** Reads the summaries, and deletes the files that a crash has left. `scrub` verifies the others. */
   async load(): Promise<void> {
     for (const stored of await this.#level.values(summaryRange).all()) {
       const summary = decodeSummary(stored);
-      await this.#readFile(summary);
       this.#files.set(summary.number, summary);
       this.#lastNumber = summary.number;
     }

@@ -1,10 +1,11 @@
 // Data directories for the tests that damage them.
 import { cpSync, existsSync } from 'node:fs';
-import promises, { cp, mkdtemp, open, readdir, rm, stat } from 'node:fs/promises';
+import promises, { cp, mkdtemp, open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { crc32 } from '@node-rs/crc32';
 import { initStorage } from '../../src/init.ts';
 import { type OpenOptions, openStorage } from '../../src/open.ts';
 import type { Identity, Storage } from '../../src/storage.ts';
@@ -45,6 +46,17 @@ export async function newestFile(folder: string, kind: string): Promise<string> 
     if ((await stat(join(folder, name))).size > 0) return join(folder, name);
   }
   throw new Error(`${folder} has no non-empty ${kind} file`);
+}
+
+/** Lists every path with the checksum of its contents. LevelDB's lock and diagnostic logs hold no data. */
+export async function fingerprint(directory: string): Promise<string[]> {
+  const lines: string[] = [];
+  for (const name of (await readdir(directory, { recursive: true })).toSorted()) {
+    if (/(LOCK|LOG|LOG\.old)$/.test(name)) continue;
+    const path = join(directory, name);
+    lines.push((await stat(path)).isDirectory() ? name : `${name} ${crc32(await readFile(path))}`);
+  }
+  return lines;
 }
 
 /** Corrupts a byte in place, so that memory mappings see it. A negative `position` counts from the end. */

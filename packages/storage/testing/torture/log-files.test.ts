@@ -2,7 +2,7 @@
 // error and lose data.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { cp, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -11,7 +11,16 @@ import { maskedCrc32c } from '../../src/leveldb/crc32c.ts';
 import { AnchorFile } from '../../src/log/anchor.ts';
 import { StorageError } from '../../src/storage-error.ts';
 import { bytes, entries, founders, hasCode, index, job, plain, position } from '../conformance/fixtures.ts';
-import { flipByte, identity, killedCopy, newDirectory, newestFile, reopen, temporaryDirectory } from './directories.ts';
+import {
+  fingerprint,
+  flipByte,
+  identity,
+  killedCopy,
+  newDirectory,
+  newestFile,
+  reopen,
+  temporaryDirectory,
+} from './directories.ts';
 
 const written = 300;
 
@@ -118,15 +127,25 @@ for (const [name, witness] of [
     if (witness === 'the state') await writeFile(join(killed, 'anchor'), oldAnchor);
     const file = await newestFile(join(killed, name), '.log');
     await flipByte(file, -1);
-    const look = async () => [await readFile(file), await readFile(join(killed, 'anchor')), await readdir(killed)];
-    const evidence = await look();
+    const evidence = await fingerprint(killed);
     assert.match((await expectOpenError(killed)).message, new RegExp(`The ${name} has lost data: .* but ${witness} `));
-    assert.deepEqual(await look(), evidence);
+    assert.deepEqual(await fingerprint(killed), evidence);
     // If the byte was only misread, the next start works.
     await flipByte(file, -1);
     await (await reopen(killed)).close();
   });
 }
+
+test('a refused start keeps the table of an interrupted flush, whose number LevelDB uses again', async (context) => {
+  const [killed, flushed] = [await killedMember(context), await killedMember(context)];
+  await (await reopen(flushed)).close();
+  const table = await newestFile(join(flushed, 'log'), '.ldb');
+  await writeFile(table.replace(flushed, killed), 'the start of a table');
+  await rm(join(killed, 'state', 'CURRENT'));
+  const evidence = await fingerprint(killed);
+  await expectOpenError(killed);
+  assert.deepEqual(await fingerprint(killed), evidence);
+});
 
 test('truncating acknowledged batches by any amount is reported as lost-acknowledged', async (context) => {
   const killed = await killedMember(context);

@@ -10,7 +10,7 @@ import { initStorage } from '../../src/init.ts';
 import type { StateStore, Storage } from '../../src/storage.ts';
 import { StorageError, type StorageErrorCode } from '../../src/storage-error.ts';
 import { bytes, entries, entry, founders, index, job, member, plain, position, text } from '../conformance/fixtures.ts';
-import { identity, killedCopy, newestFile, reopen, temporaryDirectory } from './directories.ts';
+import { fingerprint, identity, killedCopy, newestFile, reopen, temporaryDirectory } from './directories.ts';
 
 /** The acceptable results of opening a damaged directory. Anything else fails the test. */
 export type Outcome =
@@ -192,16 +192,13 @@ async function variants(
   }
 }
 
-/** Throws if the directory opens with missing or wrong data, or opens only on the second attempt. */
+/** Throws if the directory opens with missing or wrong data, or if a refusal changes it. */
 async function outcomeOf(directory: string, victim: Victim, label: string): Promise<Outcome> {
+  const evidence = await fingerprint(directory);
   const opened = await reopen(directory, options).catch((error: unknown) => error);
   if (opened instanceof Error) {
     assert.ok(opened instanceof StorageError, `${label}: ${String(opened)}`);
-    const secondAttempt: unknown = await reopen(directory, options).then(
-      async (storage) => storage.close(),
-      (error: unknown) => error,
-    );
-    assert.ok(secondAttempt instanceof StorageError, `${label} was rejected once, and then opened`);
+    assert.deepEqual(await fingerprint(directory), evidence, `${label}: the refusal changed the directory`);
     return opened.code;
   }
   const storage = opened as Storage;
