@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import type { Member } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/in-memory';
 import { wireLimits } from '@conclave/protocol';
@@ -89,18 +90,18 @@ function readerOf(client: string): BackupReader {
   return { flow: { client } };
 }
 
-function endlessBackups(nowMs: () => number): Backups {
+const endlessExport = {
+  release: async () => {},
+  chunks: async function* () {
+    for (;;) yield new Uint8Array(wireLimits.maxBackupChunkBytes);
+  },
+} as unknown as SnapshotExport;
+
+function endlessBackups(nowMs: () => number, exportChecked = async () => endlessExport): Backups {
   const clock = { nowMs, wallMs: () => 0 };
-  const exported = {
-    release: async () => {},
-    chunks: async function* () {
-      for (;;) yield new Uint8Array(wireLimits.maxBackupChunkBytes);
-    },
-  };
-  const exporter = { exportChecked: async () => exported as unknown as SnapshotExport };
   const machine = { applied: { index: 1 } } as StateMachine;
   const barrier = { wait: (done: (confirmed: boolean) => void) => done(true) };
-  return new Backups(stubContext({ clock, machine }), barrier, { flushUpTo: async () => {} }, exporter);
+  return new Backups(stubContext({ clock, machine }), barrier, { flushUpTo: async () => {} }, { exportChecked });
 }
 
 test('a very slow backup is preempted by the next one, and a fast one is not', async () => {
@@ -154,4 +155,26 @@ test('a backup that disconnects or stops asking cannot keep its place', async ()
   backups.connectionClosed(gone);
   nowMs++;
   await backups.read(first, 0);
+});
+
+test('abandoned backups cannot use up the exports that other backups and snapshots need', async () => {
+  let confirm = (): void => {};
+  const confirmed = new Promise<void>((resolve) => (confirm = resolve));
+  let openExports = 0;
+  const exportChecked = async (): Promise<SnapshotExport> => {
+    assert.equal(++openExports, 1, 'a second export');
+    await confirmed;
+    return { ...endlessExport, release: async () => void openExports-- };
+  };
+  const backups = endlessBackups(() => 0, exportChecked);
+  for (let round = 0; round < 3; round++) {
+    const job = readerOf('@job');
+    backups.read(job, 0).catch(() => {});
+    await setImmediate();
+    backups.connectionClosed(job);
+  }
+  const reading = backups.read(readerOf('@admin'), 0);
+  await Promise.race([reading, setImmediate()]);
+  confirm();
+  assert.notEqual(await reading, null);
 });

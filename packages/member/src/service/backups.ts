@@ -40,6 +40,8 @@ export class Backups {
   /** The last request of each principal that waits, in order of arrival. There is at most one for each connection. */
   readonly #waiting = new Map<string, { readonly reader: BackupReader; readonly atMs: Millis }>();
   #backup: Backup | null = null;
+  /** Settles when the last call of the exporter has. An aborted backup holds an export until then. */
+  #exporting: Promise<unknown> = Promise.resolve();
 
   constructor(
     context: MemberContext,
@@ -141,6 +143,13 @@ export class Backups {
     const isConfirmed = await new Promise<boolean>((resolve) => this.#barrier.wait(resolve));
     if (!isConfirmed) throw new ProtocolError('UNAVAILABLE', 'leadership could not be confirmed');
     await this.#checkpointer.flushUpTo(this.#context.machine.applied.index as Index);
+    // The store allows few exports, and snapshot transfers need the others.
+    const exporting = this.#exporting.then(async () => this.#openExport(backup));
+    this.#exporting = exporting.catch(() => undefined);
+    return exporting;
+  }
+
+  async #openExport(backup: Backup): Promise<AsyncIterator<Uint8Array>> {
     if (this.#backup !== backup) throw abortedError();
     const exported = await this.#exporter.exportChecked();
     if (this.#backup !== backup) {
