@@ -1,7 +1,7 @@
 import { Controller, ReleaseCensus, review, type Summarize, ValidatorMemory } from '@conclave/config-server';
 import { Validator } from '@conclave/config-server/validator';
 import type { Clock, LeaderDuty, Logger, Member, ReviewRequest, Timers } from '@conclave/member';
-import { ProtocolError } from '@conclave/protocol';
+import type { ProtocolError } from '@conclave/protocol';
 import { random } from './system-time.ts';
 
 interface Dependencies {
@@ -17,7 +17,6 @@ interface Dependencies {
 /** Gives a member its reviews, its release controller and the summaries in its notifications. */
 export class ManagedConfig {
   readonly controller: LeaderDuty;
-  readonly #log: Logger;
   readonly #ordinary: Validator;
   /** A rollback must not wait for the slow schemas of other writes. */
   readonly #emergency: Validator;
@@ -29,22 +28,14 @@ export class ManagedConfig {
     const onFailure = () =>
       member().stats.meters.failingTasks.record('advancing releases', 'see the log', clock.nowMs());
     this.controller = new Controller({ ...dependencies, random, createCensus, onFailure });
-    this.#log = dependencies.log;
     const memory = new ValidatorMemory(dependencies.measureSpareBytes);
     this.#ordinary = new Validator(dependencies.memoryBudgetBytes, memory);
     this.#emergency = new Validator(dependencies.memoryBudgetBytes, memory, 'emergency');
   }
 
-  /** Input from a client must not stop the member, so a bug here only fails the request. */
   async review(request: ReviewRequest): Promise<ProtocolError | null> {
     const validator = request.isEmergency ? this.#emergency : this.#ordinary;
-    try {
-      return await review(request, async (validation) => validator.validate(validation, request));
-    } catch (error) {
-      if (error instanceof ProtocolError) throw error;
-      this.#log.error({ error: String(error) }, 'managed configuration has failed');
-      throw new ProtocolError('INTERNAL', 'the review of a configuration change failed: see the log of the member');
-    }
+    return review(request, async (validation) => validator.validate(validation, request));
   }
 
   readonly summarize: Summarize = async (comparison, signal) => this.#ordinary.summarize(comparison, signal);

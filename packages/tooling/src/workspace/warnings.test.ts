@@ -66,7 +66,6 @@ const withoutAlarm = {
     'a request failed because of a bug',
     'aborted a backup',
     'slow request',
-    'managed configuration has failed',
     'cannot accept a connection',
     'refused a connection',
     'connection limit reached',
