@@ -279,6 +279,9 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   assert.ok(!existsSync(target.data('y')), 'restore must verify the file before it creates the directory');
   await cluster.kill(1);
   await run(0, /^$/, 'data', 'verify', data);
+  // An export needs no key, so the directory still counts as intact.
+  truncateSync(join(data, 'identity.key'), 100);
+  assert.match(await run(0, /^$/, 'data', 'verify', data), /The file identity.key is damaged/);
   truncateSync(join(data, 'anchor'), 100);
   const damaged = await run(1, /The directory|anchor/, 'data', 'verify', data, '--json');
   assert.equal((JSON.parse(damaged) as { intact: boolean }).intact, false);

@@ -20,6 +20,7 @@ import {
   writeSnapshotFile,
 } from '@conclave/storage';
 import { isRestored } from '../config/cluster-id.ts';
+import { findKeyDamage, hasParticipated } from '../peers/member-key.ts';
 import type { OnProgress } from './progress.ts';
 
 /** The range of a member's log. The most up-to-date log has the highest `lastTerm`, then the highest `last`. */
@@ -43,7 +44,7 @@ export interface VerifiedData extends Identity {
   readonly contents: StateContents;
   /** Number of state records verified. */
   readonly records: number;
-  /** Recoverable problems, such as a torn batch. */
+  /** Problems that lose no data, such as a torn batch or a damaged key. */
   readonly notes: readonly string[];
 }
 
@@ -59,6 +60,7 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
       onProgress?.({ phase: 'verifying', done: records, total: null, unit: 'records' });
     }
     const { configuration, machine } = await replay(storage, log.tail, replayProgress(onProgress));
+    const keyDamage = hasParticipated(storage) ? await findKeyDamage(directory) : null;
     return {
       ...storage.identity,
       storeUuid: storage.storeUuid,
@@ -67,7 +69,7 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
       voters: configuration.voters,
       contents: contentsOf(machine),
       records,
-      notes: storage.notes,
+      notes: keyDamage === null ? storage.notes : [...storage.notes, keyDamage],
     };
   });
 }

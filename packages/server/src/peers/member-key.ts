@@ -32,7 +32,7 @@ export async function openMemberKey(directory: string, storage: Storage): Promis
   return readMemberKey(directory);
 }
 
-/** Returns why the key file of a running member would prevent its next start, or `null`. */
+/** Returns why the key file would prevent the member's next start, or `null`. */
 export async function findKeyDamage(directory: string): Promise<string | null> {
   if (!(await exists(join(directory, keyFileName)))) return unusableKey('is missing').found;
   try {
