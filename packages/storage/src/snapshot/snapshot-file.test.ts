@@ -29,6 +29,16 @@ async function saved(context: TestContext): Promise<{ path: string; summary: Sna
   return { path, summary };
 }
 
+function chunksOf(file: Buffer): Uint8Array[] {
+  const chunks: Uint8Array[] = [];
+  for (let at = 0; at < file.length; ) {
+    const end = at + 18 + file.readUInt32BE(at + 10);
+    chunks.push(file.subarray(at, end));
+    at = end;
+  }
+  return chunks;
+}
+
 async function readAll(path: string): Promise<[string, number][]> {
   await using file = await openSnapshotFile(path);
   const found: [string, number][] = [];
@@ -86,12 +96,7 @@ test('a file with any truncation, flipped byte or trailing data is rejected', as
 test('an incomplete or damaged stream keeps the old file and leaves no temporary file', async (context) => {
   const { path } = await saved(context);
   const before = await readFile(path);
-  const chunks: Uint8Array[] = [];
-  for (let at = 0; at < before.length; ) {
-    const end = at + 18 + before.readUInt32BE(at + 10);
-    chunks.push(before.subarray(at, end));
-    at = end;
-  }
+  const chunks = chunksOf(before);
   async function* stream(...parts: readonly (Uint8Array | Error)[]): AsyncGenerator<Uint8Array> {
     for (const part of parts) {
       if (part instanceof Error) throw part;
@@ -107,6 +112,18 @@ test('an incomplete or damaged stream keeps the old file and leaves no temporary
   await assert.rejects(writeSnapshotFile(path, stream(chunks[0]!, gone)), (error) => error === gone);
   assert.deepEqual(await readFile(path), before);
   assert.deepEqual(await readdir(join(path, '..')), ['backup']);
+});
+
+test('a file that reads back damaged does not replace the old one', async (context) => {
+  const { path } = await saved(context);
+  const before = await readFile(path);
+  async function* damageAfterWriting(): AsyncGenerator<Uint8Array> {
+    yield* chunksOf(before);
+    const temporary = (await readdir(join(path, '..'))).find((name) => name !== 'backup');
+    await flipByte(join(path, '..', temporary!), 100_000);
+  }
+  await assert.rejects(writeSnapshotFile(path, damageAfterWriting()), /reads back damaged: .*checksum/);
+  assert.deepEqual(await readFile(path), before);
 });
 
 test("an I/O error names the file and the system's reason", async (context) => {

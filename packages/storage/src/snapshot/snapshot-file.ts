@@ -23,16 +23,15 @@ export interface SnapshotSummary extends SnapshotTrailer {
 }
 
 /**
- * Writes a snapshot to a path that a user has named. A plain file is replaced only when the whole snapshot is durable.
- * Rejects with `bad-snapshot` if the stream is corrupt or ends too early, and with the stream's own error if that
- * fails. `onWritten` receives the bytes written and the expected total. `verify` receives the path of a finished
- * temporary file, and can reject to keep it from replacing a plain file.
+ * Writes a snapshot to a path that a user has named. A plain file is replaced only when the whole snapshot is durable,
+ * and `verify` has accepted the temporary file. Rejects with `bad-snapshot` if the stream is corrupt or ends too early,
+ * and with the stream's own error if that fails. `onWritten` receives the bytes written and the expected total.
  */
 export async function writeSnapshotFile(
   path: string,
   chunks: AsyncIterable<Uint8Array>,
   onWritten?: (bytes: number, estimatedTotal: number) => void,
-  verify?: (temporary: string) => Promise<void>,
+  verify: (temporary: string) => Promise<void> = verifyChecksums,
 ): Promise<WrittenSnapshot> {
   const throwWriteError = (error: unknown): never => {
     throw fileError('write', path, error);
@@ -47,8 +46,16 @@ export async function writeSnapshotFile(
     onWritten?.(fileBytes, decoder.head?.bytes ?? 0);
   }
   const head = withSnapshotError(() => decoder.complete, 'The stream');
-  await file.commit(verify).catch(throwWriteError);
+  await file.commit(verify).catch((cause: unknown) => {
+    if (!(cause instanceof StorageError)) throw fileError('write', path, cause);
+    throw new Error(`${path} is unchanged, because the new backup reads back damaged: ${cause.found}`, { cause });
+  });
   return { head, ...decoder.counts, chunks: decoder.next, fileBytes, isPlainFile: file.isPlainFile };
+}
+
+async function verifyChecksums(path: string): Promise<void> {
+  await using file = await openSnapshotFile(path);
+  for await (const _ of file.records());
 }
 
 function withSnapshotError<T>(read: () => T, source: string): T {
