@@ -42,6 +42,7 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
     await page.setViewportSize(desktop);
     await page.goto(cluster.dashboardUrl);
     await submitToken(page, onCall.token);
+    await page.getByRole('heading', { level: 1, name: 'Overview' }).waitFor();
     for (let round = 0; round < rounds; round++) {
       const nextRound = sleep(roundMs);
       const deploy = async (): Promise<void> => {
@@ -109,7 +110,6 @@ async function restartMember({ ca, cluster, onCall }: SecureShop, id: number): P
 }
 
 async function assertNothingIsRed(page: Page): Promise<void> {
-  await page.getByRole('heading', { level: 1 }).waitFor();
   const links = await page.getByRole('navigation', { name: 'Pages' }).getByRole('link').all();
   assert.ok(links.length >= 8, `only ${links.length} pages are offered`);
   for (const link of links) {
