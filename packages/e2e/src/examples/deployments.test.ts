@@ -43,6 +43,8 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
     await page.goto(cluster.dashboardUrl);
     await submitToken(page, onCall.token);
     await page.getByRole('heading', { level: 1, name: 'Overview' }).waitFor();
+    // This also loads the code of every page, before the member that serves it restarts.
+    await assertNothingIsRed(page);
     for (let round = 0; round < rounds; round++) {
       const nextRound = sleep(roundMs);
       const deploy = async (): Promise<void> => {
