@@ -20,7 +20,7 @@ export interface PatroniNode extends AsyncDisposable {
   /** Returns the rows, or `null` if the server refuses or does not respond. */
   query(sql: string): Promise<Record<string, unknown>[] | null>;
   /** Stops Patroni and PostgreSQL, like a suspended machine, until the result is disposed. */
-  freeze(): Disposable;
+  freeze(): Disposable & { readonly wakePostgres: () => void };
 }
 
 /** `store` has the settings `scope` and `etcd3`. */
@@ -50,13 +50,19 @@ export async function startPatroni(name: string, store: object): Promise<Patroni
     },
     freeze() {
       const postmaster = Number.parseInt(readFileSync(pidFile, 'utf8'), 10);
-      const signal = (signalName: string): void => {
-        patroni.signal(signalName as NodeJS.Signals);
-        process.kill(postmaster, signalName);
-        spawnSync('pkill', [`-${signalName}`, '-P', `${postmaster}`]);
+      const signalPostgres = (signal: NodeJS.Signals): void => {
+        process.kill(postmaster, signal);
+        spawnSync('pkill', [`-${signal}`, '-P', `${postmaster}`]);
       };
-      signal('SIGSTOP');
-      return { [Symbol.dispose]: () => signal('SIGCONT') };
+      patroni.signal('SIGSTOP');
+      signalPostgres('SIGSTOP');
+      return {
+        wakePostgres: () => signalPostgres('SIGCONT'),
+        [Symbol.dispose]() {
+          signalPostgres('SIGCONT');
+          patroni.signal('SIGCONT');
+        },
+      };
     },
     // PostgreSQL must shut down, or it leaks a shared memory segment. Patroni can hang after that, and is killed.
     async [Symbol.asyncDispose]() {

@@ -105,12 +105,14 @@ test('Patroni fails over with Conclave as its store, and never has two primaries
     assert.deepEqual(turns(writers.claims), ['a', 'b']);
   });
 
+  // Patroni stays frozen, because version 3.0.2 can overwrite the new leader's key when it wakes up (patroni#2689).
+  using frozen = b.freeze();
   await context.test('a frozen primary is replaced, and acknowledges no write when it wakes up', async () => {
-    {
-      using _ = b.freeze();
-      await until(acceptsWrite(a), a, b);
-    }
-    await until(async () => (await b.query('select 1 where pg_is_in_recovery()'))?.length === 1, a, b);
+    await until(acceptsWrite(a), a, b);
+    const wokeMs = performance.now();
+    frozen.wakePostgres();
+    // A write is attempted between two claims.
+    await until(() => writers.claims.filter(({ node, startMs }) => node === 'b' && startMs > wokeMs).length >= 2, a, b);
     assert.deepEqual(turns(writers.acknowledged), ['a', 'b', 'a']);
   });
 
