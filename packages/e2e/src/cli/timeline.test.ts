@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@conclave/client';
 import { readTimeline, type TimelineEntry } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+
+/** Only an outage of four seconds or more is recorded, although a shorter one can be shown while it lasts. */
+const outageMs = 5_000;
 
 test('the timeline shows a lost quorum and the lock that it cost, also after a restart of all members', async () => {
   await using cluster = await ProcessCluster.start();
@@ -30,6 +34,7 @@ test('the timeline shows a lost quorum and the lock that it cost, also after a r
   await waitForEntry(/has no quorum.*could not reach/);
   const during = await runConclave(['timeline', '--endpoints', cluster.endpoint(survivor)]);
   assert.match(during.stdout, /ongoing .* has no quorum/, during.stderr);
+  await sleep(Math.max(0, pausedMs + outageMs - Date.now()));
   const resumedMs = Date.now();
   pause[Symbol.dispose]();
   const { at, until } = await waitForEntry(/had no quorum/);
