@@ -159,16 +159,17 @@ test('a new token works at a member that has not applied it yet', async (context
   assert.equal((await identity).principal, 'app');
 });
 
-/** Makes the first `count` attempts to connect to member 1 hang. */
-function withSilentAttempts({ environment }: TestNetwork, count: number, onAttempt = (): void => {}): Environment {
-  const openSilent = (): Socket => {
+/** Delays every attempt to connect to member 1. */
+function withSlowMember({ environment }: TestNetwork, delayMs: number, onAttempt = (): void => {}): Environment {
+  const openSlowly: Environment['openSocket'] = (url, events) => {
     onAttempt();
-    return { send: () => {}, close: () => {} };
+    let socket: Socket | undefined;
+    const cancel = environment.timers.after(delayMs, () => (socket = environment.openSocket(url, events)));
+    return { send: (frame) => socket?.send(frame), close: () => (socket === undefined ? cancel() : socket.close()) };
   };
   return {
     ...environment,
-    openSocket: (url, events) =>
-      url === 'wss://m1:1' && count-- > 0 ? openSilent() : environment.openSocket(url, events),
+    openSocket: (url, events) => (url === 'wss://m1:1' ? openSlowly(url, events) : environment.openSocket(url, events)),
   };
 }
 
@@ -179,10 +180,10 @@ test('a refusal by one member is not reported while a slower one may still accep
   network.filters.replace = (message) =>
     message.type === 'welcome' && message.memberId === 2 ? { type: 'goodbye', error, retryAfterMs: null } : message;
   const options = { endpoints: harness.cluster.endpoints, credentials: (await issue()).token };
-  await using client = await createClient(withSilentAttempts(network, 1), options);
+  await using client = await createClient(withSlowMember(network, 600), options);
   assert.equal((await whoami(client)).principal, 'app');
   // The event loop is blocked for longer than the slow member's grace period.
   const block = (): void => void (network.skippedMs += 2_200);
-  await using _blocked = await createClient(withSilentAttempts(network, 1, block), options);
-  await assert.rejects(createClient(withSilentAttempts(network, Number.POSITIVE_INFINITY), options), unauthenticated);
+  await using _blocked = await createClient(withSlowMember(network, 600, block), options);
+  await assert.rejects(createClient(withSlowMember(network, 60_000), options), unauthenticated);
 });

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeMemberMessage, joinFrames, protocolVersion, type Welcome } from '@conclave/protocol';
+import {
+  encodeMemberMessage,
+  joinFrames,
+  ProtocolError,
+  protocolVersion,
+  toErrorBody,
+  type Welcome,
+} from '@conclave/protocol';
 import type { Environment, SocketEvents } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
 import { realEnvironment } from '../real-environment.ts';
@@ -8,7 +15,13 @@ import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 
 /** How an address behaves. A number is the delay in milliseconds until the socket opens, followed by a welcome. */
-type Behavior = number | 'silent' | 'refused' | 'forbidden' | 'never welcomes';
+type Behavior = number | 'silent' | 'refused' | 'forbidden' | 'never welcomes' | 'says goodbye';
+
+const goodbye = {
+  type: 'goodbye',
+  error: toErrorBody(new ProtocolError('UNAUTHENTICATED', 'the token has expired by this clock')),
+  retryAfterMs: null,
+} as const;
 
 interface Dialed {
   readonly url: string;
@@ -131,13 +144,13 @@ class Scenario {
     };
     if (behavior === 'refused') emit(close('ECONNREFUSED', false), 1);
     if (behavior === 'forbidden') emit(close('HTTP 403 Forbidden', true), 1);
-    if (behavior === 'never welcomes') emit(() => events.opened(), 1);
+    if (behavior === 'never welcomes' || behavior === 'says goodbye') emit(() => events.opened(), 1);
     if (typeof behavior === 'number') emit(() => events.opened(), behavior);
     return {
       send: () => {
         dialed.hasSent = true;
-        if (typeof behavior === 'number')
-          emit(() => events.received(joinFrames([encodeMemberMessage(this.#welcome)])), 1);
+        const reply = typeof behavior === 'number' ? this.#welcome : behavior === 'says goodbye' ? goodbye : null;
+        if (reply !== null) emit(() => events.received(joinFrames([encodeMemberMessage(reply)])), 1);
       },
       close: () => {
         dialed.isClosed = true;
@@ -313,6 +326,16 @@ test('a tunnel that opens while the client awaits another welcome gets no hello,
   assert.deepEqual([scenario.dialed[1]?.hasSent, scenario.dialed[1]?.isClosed], [false, true]);
   scenario.connected();
   assert.equal(scenario.current?.url, 'ws://tunnel');
+});
+
+test('a nearby member that turns the client away interrupts only one attempt at a distant member', () => {
+  const behaviors = { 'ws://far': 400, 'ws://near': 'says goodbye' } as const;
+  for (const seed of seeds) {
+    const scenario = new Scenario(behaviors, { configured: Object.keys(behaviors), seed });
+    scenario.connected();
+    const attempts = scenario.dialed.filter(({ url }) => url === 'ws://far').length;
+    assert.ok(attempts <= 2, `seed ${seed}: ${attempts} attempts`);
+  }
 });
 
 test('the client avoids a member that keeps dropping it soon after the welcome', () => {

@@ -88,7 +88,9 @@ export class Dialer {
     if (this.#handshaking !== null) return connection.close();
     // An untested address may lead to another cluster, so it must not cancel attempts at addresses that have worked.
     const isProven = this.#endpoints.hasWorked(connection.url);
-    this.#cancelAttempts(this.#pending.filter((other) => isProven || !this.#endpoints.hasWorked(other.connection.url)));
+    const rivals = this.#pending.filter((other) => isProven || !this.#endpoints.hasWorked(other.connection.url));
+    // A member that keeps turning the client away would otherwise keep it from reaching a slower one.
+    if (!this.#endpoints.hasSentError(connection.url)) this.#cancelAttempts(rivals);
     this.#handshaking = connection;
     this.#awaitWelcome(connection);
   }

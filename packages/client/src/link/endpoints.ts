@@ -111,6 +111,11 @@ export class Endpoints {
     return this.#find(url)?.hasWorked === true;
   }
 
+  /** Whether the member at this URL answered the last attempt with an error. */
+  hasSentError(url: string): boolean {
+    return Boolean(this.#find(url)?.failure?.error);
+  }
+
   /** Records that a member has welcomed this client. */
   worked(url: string): void {
     const address = this.#find(url);
