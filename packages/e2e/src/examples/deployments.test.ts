@@ -15,7 +15,7 @@ import { temporaryDirectory } from '@conclave/harness/processes/temporary-direct
 import { root } from '@conclave/tooling/workspace';
 import type { Page } from 'playwright-core';
 import { instances } from '../../../../docs/examples/shop/demo/incidents.ts';
-import { desktop, findRed, submitToken } from '../dashboard/harness.ts';
+import { desktop, expectText, findRed, submitToken } from '../dashboard/harness.ts';
 import { installPacked } from '../packaging/install.ts';
 import { type Programs, type SecureShop, startSecureShop } from './secure-shop.ts';
 
@@ -51,6 +51,7 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
         for (const name of instances) await production.restart(name);
       };
       await Promise.all([deploy(), restartMember(shop, 1 + (round % 3))]);
+      await awaitRecovery(page);
       await assertNothingIsRed(page);
       assert.deepEqual(shop.errors, [], `round ${round + 1}`);
       await nextRound;
@@ -109,6 +110,14 @@ async function restartMember({ ca, cluster, onCall }: SecureShop, id: number): P
   const env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join(), CONCLAVE_CA: ca, CONCLAVE_TOKEN: onCall.token };
   const { code, stderr, stdout } = await runConclave(['check', '--wait'], { env });
   assert.equal(code, 0, stdout + stderr);
+}
+
+/** The dashboard polls, so it can still show a member as down when `conclave check` has passed. */
+async function awaitRecovery(page: Page): Promise<void> {
+  const cluster = page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Cluster' });
+  await cluster.click();
+  await expectText(page, 'Voters online: 3 of 3');
+  await cluster.locator('.bad').waitFor({ state: 'detached' });
 }
 
 async function assertNothingIsRed(page: Page): Promise<void> {
