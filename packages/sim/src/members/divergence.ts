@@ -108,7 +108,8 @@ export class DivergencePhase {
       [400, 20],
     ] as const);
     this.#write(world, count, pauseMs);
-    const deadlineMs = scheduler.now + recoveryMs;
+    // The writer may be connected to the bystander, and open its session with that member's lag.
+    const deadlineMs = scheduler.now + troubleMs + recoveryMs;
     while (victim.divergedAt === null) {
       assertInvariant(scheduler.now < deadlineMs, 'liveness', () => `no write is applied: ${describe(victim, world)}`);
       runUntil(scheduler.now + 1);

@@ -232,7 +232,10 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     // The promises about lasting faults assume the limits of production.
     leaseCheckpoints:
       lasting === null ? checkpointSchedule(random.fork('checkpoints'), distanceMs) : defaultTuning.leaseCheckpoints,
-    tuning: lasting === null ? { ...randomTuning(rare), ...(defaultTtl !== null && { defaultTtl }) } : defaultTuning,
+    tuning:
+      lasting === null
+        ? { ...randomTuning(rare, distanceMs), ...(defaultTtl !== null && { defaultTtl }) }
+        : defaultTuning,
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
     fullAtBytes:
       lasting === null ? new Random(seed).fork('memory').pick([32_000, 96_000, ...Array(10).fill(null)]) : null,

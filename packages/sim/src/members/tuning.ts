@@ -2,7 +2,7 @@ import { defaultTuning, type Tuning } from '@conclave/member';
 import type { Random } from '@conclave/member/in-memory';
 
 /** Shrinks a random subset of a member's limits to extreme values, as in swarm testing. Some runs shrink none. */
-export function randomTuning(random: Random): Tuning {
+export function randomTuning(random: Random, distanceMs: number): Tuning {
   const share = random.pick([0, 0.1, 0.3, 0.6]);
   const some = <T>(extremes: { readonly [Name in keyof T]?: readonly T[Name][] }): Partial<T> => {
     const chosen = Object.entries(extremes).filter(() => random.chance(share));
@@ -13,7 +13,8 @@ export function randomTuning(random: Random): Tuning {
     maxAppendBytes: [1, 1_000],
     maxInFlightAppends: [2, 8],
     maxUnappliedEntries: [2, 16],
-    maxLogWindowBytes: [1, 10_000],
+    // One entry for each round trip of 100 ms is less than the clients' retries and their expiring leases need.
+    maxLogWindowBytes: [distanceMs < 50 ? 1 : 10_000, 10_000],
     maxWaitingReads: [2, 8],
     maxReadRounds: [1, 2],
   });
