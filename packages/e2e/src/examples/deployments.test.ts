@@ -114,10 +114,10 @@ async function restartMember({ ca, cluster, onCall }: SecureShop, id: number): P
 
 /** The dashboard polls, so it can still show a member as down when `conclave check` has passed. */
 async function awaitRecovery(page: Page): Promise<void> {
-  const cluster = page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Cluster' });
-  await cluster.click();
+  const pages = page.getByRole('navigation', { name: 'Pages' });
+  await pages.getByRole('link', { name: 'Overview' }).click();
   await expectText(page, 'Voters online: 3 of 3');
-  await cluster.locator('.bad').waitFor({ state: 'detached' });
+  await pages.locator('.bad').waitFor({ state: 'detached' });
 }
 
 async function assertNothingIsRed(page: Page): Promise<void> {
