@@ -15,6 +15,8 @@ export type RaftInbox = Pick<RaftDriver, 'push'>;
 
 /** A timer that fires later than this indicates that the process was paused. */
 const lateTickMs = 20;
+/** Node.js rounds down both the start and the delay of a timer. One that fires early wakes an idle member twice. */
+const timerRoundingMs = 2;
 
 /**
  * The loop that steps the Raft node.
@@ -94,7 +96,8 @@ export class RaftDriver {
     this.#timerAtMs = deadlineMs;
     if (deadlineMs === Number.POSITIVE_INFINITY) return;
     const { clock, timers } = this.#context;
-    this.#timer = timers.after(Math.max(0, deadlineMs - clock.nowMs()), () => {
+    const leftMs = deadlineMs - clock.nowMs();
+    this.#timer = timers.after(leftMs > 0 ? leftMs + timerRoundingMs : 0, () => {
       this.#timer = null;
       const dueMs = this.#node.nextDeadline();
       if (dueMs > clock.nowMs()) return this.#armTimer(dueMs);

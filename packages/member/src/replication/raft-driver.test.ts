@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Input, RaftNode } from '@conclave/core';
+import { stubContext } from '../../testing/stubs.ts';
+import { RaftDriver } from './raft-driver.ts';
+
+test('one timer is enough for a deadline, although timers round down', () => {
+  const deadlineMs = 100.8;
+  let nowMs = 0.9;
+  const pending: (() => void)[] = [];
+  let timerCount = 0;
+  const timers = {
+    soon: (run: () => void) => void pending.push(run),
+    // The earliest time at which Node.js fires a timer.
+    after: (delayMs: number, run: () => void) => {
+      timerCount++;
+      pending.push(() => {
+        nowMs = Math.floor(nowMs) + Math.max(1, Math.floor(delayMs));
+        run();
+      });
+      return () => {};
+    },
+  };
+  const inputs: Input[] = [];
+  const node = {
+    step: (input: Input) => void inputs.push(input),
+    takeOutput: () => {},
+    nextDeadline: () => (inputs.length === 0 ? deadlineMs : Number.POSITIVE_INFINITY),
+  } as unknown as RaftNode;
+  const context = stubContext({ timers, clock: { nowMs: () => nowMs, wallMs: () => 0 } });
+  const handler = { beginTurn: () => {}, takeProposals: () => [], handleOutput: () => {}, endTurn: () => {} };
+
+  new RaftDriver(context, node, handler).wake();
+  for (const run of pending) run();
+
+  assert.deepEqual(inputs, [{ type: 'tick' }]);
+  assert.equal(timerCount, 1);
+});
