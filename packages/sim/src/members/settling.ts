@@ -1,4 +1,5 @@
 import { emptyConfiguration, membersOf } from '@conclave/core';
+import { memberBounds } from '@conclave/member';
 import type { VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import type { Checkers } from './checkers.ts';
@@ -39,8 +40,11 @@ export function runUntilSettled(
   let idleIndex: number | null = null;
   for (;;) {
     idleIndex = isDone() && areClientsIdle(world) ? (idleIndex ?? oracle.index) : null;
-    if (idleIndex !== null && haveAllApplied(hosts, idleIndex)) return;
-    assertInvariant(scheduler.now < deadline, invariant, () => [...context(), ...describe(world)].join('; '));
+    const isCaughtUp = idleIndex !== null && haveAllApplied(hosts, idleIndex);
+    if (isCaughtUp && presentHosts(hosts).every(({ member }) => member?.stats.counts.pending === 0)) return;
+    // A forwarded write whose response was dropped waits for its deadline, if sending it again could apply it twice.
+    const isInTime = scheduler.now < deadline + (isCaughtUp ? memberBounds.defaultDeadlineMs : 0);
+    assertInvariant(isInTime, invariant, () => [...context(), ...describe(world)].join('; '));
     runUntil(scheduler.now + electionMs / 2);
   }
 }
@@ -76,9 +80,7 @@ function areClientsIdle({ checkers, clients }: World): boolean {
 }
 
 function haveAllApplied(hosts: readonly MemberHost[], index: number): boolean {
-  return presentHosts(hosts).every(
-    ({ member }) => member !== null && member.applied >= index && member.stats.counts.pending === 0,
-  );
+  return presentHosts(hosts).every(({ member }) => member !== null && member.applied >= index);
 }
 
 /** Returns the cluster's members according to the most advanced host, excluding lost machines. */

@@ -9,12 +9,13 @@ export function randomTuning(random: Random, distanceMs: number): Tuning {
     return Object.fromEntries(chosen.map(([name, values]) => [name, random.pick(values as unknown[])])) as Partial<T>;
   };
   const waits = [20, 100].map((ms) => ({ perWriteMs: 0, minMs: ms, maxMs: ms }));
+  // One write for each round trip of 100 ms is less than the clients' retries and their expiring leases need.
+  const tinyWindowBytes = distanceMs < 50 ? 1 : 10_000;
   const raft = some<Tuning['raft']>({
     maxAppendBytes: [1, 1_000],
     maxInFlightAppends: [2, 8],
     maxUnappliedEntries: [2, 16],
-    // One entry for each round trip of 100 ms is less than the clients' retries and their expiring leases need.
-    maxLogWindowBytes: [distanceMs < 50 ? 1 : 10_000, 10_000],
+    maxLogWindowBytes: [tinyWindowBytes, 10_000],
     maxWaitingReads: [2, 8],
     maxReadRounds: [1, 2],
   });
@@ -29,7 +30,7 @@ export function randomTuning(random: Random, distanceMs: number): Tuning {
     maxApplySliceMs: [0],
     checkpointBytes: [1, 2_000],
     checkpointIntervalMs: [10, 5_000],
-    maxDirtyBytes: [1, 2_000],
+    maxDirtyBytes: [tinyWindowBytes, 2_000],
     sweptPerTurn: [1],
     snapshotWindowChunks: [1],
     windowRequests: [2, 8],
