@@ -3,19 +3,19 @@ import type { Random } from '@conclave/member/in-memory';
 
 /** Shrinks a random subset of a member's limits to extreme values, as in swarm testing. Some runs shrink none. */
 export function randomTuning(random: Random, distanceMs: number): Tuning {
+  // Many extremes allow one write per round trip. At 100 ms, the clients' retries and expiring leases need more.
+  if (distanceMs >= 50) return defaultTuning;
   const share = random.pick([0, 0.1, 0.3, 0.6]);
   const some = <T>(extremes: { readonly [Name in keyof T]?: readonly T[Name][] }): Partial<T> => {
     const chosen = Object.entries(extremes).filter(() => random.chance(share));
     return Object.fromEntries(chosen.map(([name, values]) => [name, random.pick(values as unknown[])])) as Partial<T>;
   };
   const waits = [20, 100].map((ms) => ({ perWriteMs: 0, minMs: ms, maxMs: ms }));
-  // One write for each round trip of 100 ms is less than the clients' retries and their expiring leases need.
-  const tinyWindowBytes = distanceMs < 50 ? 1 : 10_000;
   const raft = some<Tuning['raft']>({
     maxAppendBytes: [1, 1_000],
     maxInFlightAppends: [2, 8],
     maxUnappliedEntries: [2, 16],
-    maxLogWindowBytes: [tinyWindowBytes, 10_000],
+    maxLogWindowBytes: [1, 10_000],
     maxWaitingReads: [2, 8],
     maxReadRounds: [1, 2],
   });
@@ -30,7 +30,7 @@ export function randomTuning(random: Random, distanceMs: number): Tuning {
     maxApplySliceMs: [0],
     checkpointBytes: [1, 2_000],
     checkpointIntervalMs: [10, 5_000],
-    maxDirtyBytes: [tinyWindowBytes, 2_000],
+    maxDirtyBytes: [1, 2_000],
     sweptPerTurn: [1],
     snapshotWindowChunks: [1],
     windowRequests: [2, 8],
