@@ -3,7 +3,8 @@ import type { Random } from '@conclave/member/in-memory';
 
 /** Shrinks a random subset of a member's limits to extreme values, as in swarm testing. Some runs shrink none. */
 export function randomTuning(random: Random, distanceMs: number): Tuning {
-  // Many extremes allow one write per round trip. At 100 ms, the clients' retries and expiring leases need more.
+  // Many extreme values allow only one write per round trip. With 50 ms each way, that is ten writes per second, which
+  // is too few for the clients' retries and the expiry of their leases.
   if (distanceMs >= 50) return defaultTuning;
   const share = random.pick([0, 0.1, 0.3, 0.6]);
   const some = <T>(extremes: { readonly [Name in keyof T]?: readonly T[Name][] }): Partial<T> => {
