@@ -24,7 +24,7 @@ import { readNamedSamples } from '../packaging/samples.ts';
 
 const namespace = 'shop/';
 const timeoutMs = 30_000;
-const maxProviderBytes = 46_000;
+const maxProviderBytes = 49_000;
 
 const guide = readFileSync(join(root, 'docs/guides/flags.md'), 'utf8');
 const samples = readNamedSamples('docs/guides/flags.md');

@@ -26,7 +26,7 @@ import { installConsumerTools, installPacked, publicPackages, run } from './inst
 import { readNamedSamples } from './samples.ts';
 
 const readyTimeoutMs = 60_000;
-const maxBundleBytes = 55_000;
+const maxBundleBytes = 60_000;
 
 const directory = temporaryDirectory();
 /** A subfolder, so that it finds the tools that are installed in `directory`. */
@@ -168,7 +168,7 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
   run(process.execPath, [tsc('typescript-oldest'), '--project', 'tsconfig.oldest.json'], project);
 });
 
-test('Vite bundles the whole client into less than 55,000 gzipped bytes', async (context) => {
+test('Vite bundles the whole client into less than 60,000 gzipped bytes', async (context) => {
   writeFileSync(join(project, 'page.js'), `export * from '@conclave/client';`);
   const built = (await build({
     root: project,

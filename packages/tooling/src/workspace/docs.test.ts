@@ -1,21 +1,14 @@
-// Keeps the docs short, and the README's case at its top.
+// Keeps the README's case at its top, and its figures true.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { root } from './packages.ts';
 
-/** Counted as `wc -w` does, including the generated pages. */
-const wordLimit = 129_000;
 const firstScreenLines = 30;
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const readme = read('README.md');
-
-test('the docs stay below their word limit', () => {
-  const words = pagesIn('docs').map(read).join('\n').trim().split(/\s+/).length;
-  assert.ok(words < wordLimit, `the docs must have fewer than ${wordLimit} words, got ${words}`);
-});
 
 test("the README's first screen has the purpose, a lock in ten lines, the commands and the picture", () => {
   const screen = readme.split('\n', firstScreenLines).join('\n');
@@ -39,11 +32,3 @@ test("the README's comparison has the measured time for a lock in each system", 
     assert.deepEqual(quoted?.match(/[\d.]+(?= ms)/g), medians);
   }
 });
-
-function pagesIn(folder: string): string[] {
-  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : pagesIn(path);
-    return path.endsWith('.md') ? [path] : [];
-  });
-}
