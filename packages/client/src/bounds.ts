@@ -87,12 +87,6 @@ export const bounds = {
   cacheAfterMs: 1_000,
   /** Maximum number of handles per owner of a reentrant lock. */
   maxReentries: 65_536,
-  /** A call that waits this long for a lock held by its own client causes a warning. */
-  selfWaitWarningMs: 2_000,
-  /** Stacks that a process captures for that warning. Capturing all would make locking 25% more expensive. */
-  maxLockStacksPerSecond: 20,
-  /** Call sites per client that get such a warning. */
-  maxSelfWaitWarnings: 100,
   /** A signed fence is reused for this long. It is short, because a proof stops working if its signer is removed. */
   proofReuseMs: 60_000,
   /** Cached signed fences per hold. */

@@ -28,7 +28,6 @@ import { AnnouncedState } from './link/announced-state.ts';
 import { CredentialSource, type Credentials } from './link/credentials.ts';
 import { type ClientState, Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
-import { SelfWaitMonitor } from './lock/self-wait-monitor.ts';
 import type { SessionIdentity } from './session/identity.ts';
 import { Sessions } from './session/sessions.ts';
 import { SleepDetector } from './session/sleep-detector.ts';
@@ -67,11 +66,12 @@ export class ClientCore {
   readonly exchange: Exchange;
   readonly sessions: Sessions;
   readonly watches: Watches;
-  readonly selfWaits: SelfWaitMonitor;
   readonly waitForReady: boolean;
   readonly author: string | null;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
+  /** Number of `cron` and `runAsLeader` loops, by their lock's kind and name. */
+  readonly loops: Map<string, number> = new Map();
   /** `close()` runs these first, while the client still works. */
   readonly closeTasks: Set<() => Promise<void>> = new Set();
   readonly #usesImplicitSession: boolean;
@@ -145,7 +145,6 @@ export class ClientCore {
     this.sessions = new Sessions(environment, this.link, this.exchange, SleepDetector.of(base), metadata, () =>
       this.livenessProbe.reschedule(),
     );
-    this.selfWaits = new SelfWaitMonitor(environment, () => this.sessions.holds);
     this.watches = new Watches(environment, this.link, this.exchange);
     for (const listener of [this.state, this.livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);

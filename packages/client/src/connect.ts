@@ -91,7 +91,7 @@ export interface ConnectOptions extends CallOptions {
    * no connection or quorum for 15 seconds. Default: `console.error`, which also takes over if this function fails.
    */
   readonly onError?: (error: unknown, where: string) => void;
-  /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */
+  /** Receives warnings about probable mistakes, such as a job that is started twice. Default: `console.warn`. */
   readonly onWarning?: (message: string) => void;
   /**
    * An OpenTelemetry tracer, such as `trace.getTracer('my-service')`. Each request becomes a span. Default: no tracing.

@@ -6,7 +6,6 @@ import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
 import { TestNetwork } from '../testing/network.ts';
-import { bounds } from './bounds.ts';
 import { connect, createClient } from './connect.ts';
 import type { OpenSocket } from './environment.ts';
 import type { ConclaveErrorCode } from './error.ts';
@@ -145,52 +144,16 @@ test('expired lock: withLock rejects and names the lock, however the work ends',
   for (const options of [{}, { owner: {} }]) await client.withLock('deploy', (lock) => lock.release(), options);
 });
 
-test('double lock: the second call queues, and one warning shows the first call', async (context) => {
-  const { client, network } = await (await Harness.start(context, 1)).client();
-  const takeFirst = () => client.lock('deploy');
-  const first = await takeFirst();
+test('double lock: the second call fails with DEADLOCK if it lists the first in heldLocks', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  const first = await client.lock('deploy');
   await assertFails(context, client.lock('deploy', { heldLocks: [first] }), 'DEADLOCK', /deploy/);
-  const second = client.lock('deploy');
-  await until(() => network.warnings.length > 0);
-  await sleep(network, 5_000);
-  const [warning = '', ...others] = network.warnings;
-  context.diagnostic(warning);
-  assert.match(warning, /^lock deploy: .*already holds it.*\n +at takeFirst .*mistakes.test.ts/);
-  assert.deepEqual(others, []);
-  await first.release();
-  (await second).assertHeld();
 });
 
-test('double lock in a busy process: its clients share one budget for stack traces', async (context) => {
-  const { cluster } = await Harness.start(context, 1);
-  const network = new TestNetwork(cluster);
-  await using busy = await createClient(network.environment, { endpoints: cluster.endpoints });
-  await using client = await createClient(network.environment, { endpoints: cluster.endpoints });
-  const others = Array.from({ length: bounds.maxLockStacksPerSecond }, (_, i) => busy.lock(`job/${i}`));
-  const [first] = await Promise.all([client.lock('deploy'), ...others]);
-  const second = client.lock('deploy');
-  await until(() => network.warnings.length > 0);
-  assert.match(network.warnings[0] ?? '', /already holds it.*\n +at an unrecorded location/);
-  await first.release();
-  await second;
-});
-
-test('tasks that take turns, or wait for another client, cause no warning', async (context) => {
-  const harness = await Harness.start(context, 1);
-  const { client, network } = await harness.client();
-  const foreign = await (await harness.client()).client.lock('deploy');
-  const tasks = Array.from({ length: 5 }, () => client.withLock('deploy', () => sleep(network, 1_000)));
-  await sleep(network, 4_000);
-  await foreign.release();
-  await Promise.all(tasks);
-  assert.deepEqual(network.warnings, []);
-});
-
-test('a tryLock that an outage delays causes no warning', async (context) => {
+test('two slow requests of one client take turns without a warning', async (context) => {
   const { client, network } = await (await Harness.start(context, 1)).client();
-  await client.lock('deploy');
-  network.cutOff();
-  await assert.rejects(client.tryLock('deploy', { timeoutMs: 4_000 }), { code: 'DEADLINE_EXCEEDED' });
+  const pay = () => client.withLock('orders/1', () => sleep(network, 10_000));
+  await Promise.all([pay(), pay()]);
   assert.deepEqual(network.warnings, []);
 });
 

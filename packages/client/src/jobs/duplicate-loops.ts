@@ -10,7 +10,7 @@ import type { Cancel } from '../environment.ts';
  */
 export function registerLoop(core: ClientCore, lock: string, label: string, stopping?: AbortSignal): Cancel {
   if (stopping?.aborted === true) return () => {};
-  const { loops } = core.selfWaits;
+  const { loops } = core;
   const others = loops.get(lock) ?? 0;
   loops.set(lock, others + 1);
   if (others > 0) {

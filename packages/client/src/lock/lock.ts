@@ -139,8 +139,6 @@ export async function acquireHold(
   const operation: LockAcquire = { type: 'lockAcquire', claims, wait, value, lockDelayMs, heldLocks: [], priority };
   // Encoding validates the claims. Do it first, so that an invalid request opens no session.
   encode(operation);
-  const call = core.selfWaits.begin(claims, wait);
-  let grant: Grant | null = null;
   try {
     for (;;) {
       core.checkDeadlines();
@@ -148,9 +146,7 @@ export async function acquireHold(
       const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
       try {
         const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
-        if (result === 'retry') continue;
-        if (result !== 'busy') grant = result;
-        return grant;
+        if (result !== 'retry') return result === 'busy' ? null : result;
       } catch (error) {
         // If an implicit session expires during the wait, a new one joins the end of the queue.
         const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
@@ -160,8 +156,6 @@ export async function acquireHold(
   } catch (error) {
     await waitUntilSent(core.environment);
     throw error;
-  } finally {
-    if (call !== null) core.selfWaits.end(call, grant?.hold ?? null);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Fence, HoldRef, LockClaim, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
+import type { Fence, HoldRef, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
 import type { Deadline } from '../call.ts';
 import { Emitter } from '../emitter.ts';
 import type { Environment } from '../environment.ts';
@@ -28,15 +28,6 @@ export type HoldEvents = {
 /** An unsolicited message from the member about a lock request. */
 export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 'revoked' }>;
 
-/** One call that acquires locks. */
-export interface LockCall {
-  readonly claims: readonly LockClaim[];
-  /** Holds the call's stack, which is formatted only for a warning. `null` if it was not captured. */
-  readonly site: Error | null;
-  /** When the call started or, once it is granted, when that happened. */
-  sinceMs: number;
-}
-
 /** The part of a session that its holds use. */
 export interface HoldOwner {
   readonly ttl: SessionTtl;
@@ -63,8 +54,6 @@ export class Hold {
   isConverting = false;
   /** Set while a failed mode change is being undone. */
   reverting: Promise<void> | null = null;
-  /** The call that acquired the hold, if it is monitored. */
-  call: LockCall | null = null;
   /** Why the hold passed its own deadline, or `null` if it has not. */
   loss: string | null = null;
   readonly #owner: HoldOwner;

@@ -5,7 +5,6 @@ import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Link, LinkListener } from '../link/link.ts';
-import type { Hold } from './hold.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
 import type { LocalLease } from './local-lease.ts';
@@ -55,10 +54,6 @@ export class Sessions implements LinkListener {
     return false;
   }
 
-  get holds(): readonly Hold[] {
-    return [...this.#sessions].flatMap(({ liveness }) => [...liveness.holds]);
-  }
-
   get shortestTtlMs(): number {
     return this.#keepalives.shortestTtlMs;
   }
@@ -79,7 +74,8 @@ export class Sessions implements LinkListener {
     const sessions = [...this.#sessions];
     const nowMs = this.#environment.clock.nowMs();
     let leftMs = Math.min(...sessions.map(({ liveness, ttlMs }) => Math.min(ttlMs, liveness.remainingMs())));
-    for (const hold of this.holds) leftMs = Math.min(leftMs, hold.remainingMs(nowMs));
+    for (const { liveness } of sessions)
+      for (const hold of liveness.holds) leftMs = Math.min(leftMs, hold.remainingMs(nowMs));
     return Math.max(0, leftMs - limits.defaultTtlMs);
   }
 
