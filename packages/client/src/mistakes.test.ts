@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { Harness, until } from '../testing/harness.ts';
+import { Harness } from '../testing/harness.ts';
 import { TestNetwork } from '../testing/network.ts';
 import { connect, createClient } from './connect.ts';
 import type { OpenSocket } from './environment.ts';
