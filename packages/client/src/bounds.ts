@@ -7,6 +7,8 @@ export const bounds = {
   requestTimeoutMs: 30_000,
   /** Time reserved before a deadline for the member's own timeout error to arrive. */
   responseMarginMs: 500,
+  /** How long a session waits for its next mutation before it acknowledges large results with a write of its own. */
+  acknowledgeAfterMs: 250,
   /** Default `timeoutMs` of `connect`. */
   connectTimeoutMs: 10_000,
   /** How long `connect` without a `timeoutMs` keeps trying while every address refuses the connection. */

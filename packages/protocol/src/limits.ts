@@ -60,6 +60,8 @@ export const limits = {
   /** Unacknowledged mutations per session. */
   maxSessionWindow: 1_024,
   maxSessions: 200_000,
+  /** Plain leases. They have a table of their own, so that they cannot keep a session from opening. */
+  maxLeases: 200_000,
   maxLeasesPerCheckpoint: 4_096,
   sessionSecretHashBytes: 32,
   maxSessionMetadataBytes: 1_024,

@@ -250,7 +250,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   },
   writesRefused: {
     title: 'Writes rejected',
-    effect: 'Writes that add data fail with NO_SPACE. Reads, deletes, rollbacks and lock releases still work.',
+    effect: 'Writes that add data fail with NO_SPACE, for all clients or the one named. Reads and releases still work.',
     remedy: 'Free or add disk space or memory. Writes then resume automatically.',
     runbook: 'writes-refused',
   },

@@ -123,14 +123,21 @@ export const revisionsPerIncarnation: number = 2 ** 40;
 
 /** Per-client usage of the shared tables. It is derived from the records, so it is the same on every member. */
 export class Shares {
-  readonly leases: FlowShare = new FlowShare(limits.maxSessions);
+  readonly sessions: FlowShare = new FlowShare(limits.maxSessions);
+  readonly leases: FlowShare = new FlowShare(limits.maxLeases);
   /** Requests that wait for locks. */
   readonly waiting: FlowShare = new FlowShare(limits.maxWaitingRequests);
   /** Revoked holds with a running lock delay, charged to the client that revoked them. */
   readonly delayed: FlowShare = new FlowShare(maxDelayedHolds);
-  /** Estimated memory of everything but keys. Only the leader limits it, before it proposes a command. */
-  readonly memory: FairShare = new FairShare(Number.POSITIVE_INFINITY);
+  /** Estimated memory of sessions, their locks and their results. Only the leader limits it, before it proposes. */
+  readonly sessionMemory: FairShare = new FairShare(Number.POSITIVE_INFINITY);
+  /** The same for plain leases and idempotency keys. */
+  readonly dataMemory: FairShare = new FairShare(Number.POSITIVE_INFINITY);
 }
+
+/** Ends every error that refuses a plain lease for lack of room. */
+export const leaseAdvice =
+  'Each key with a TTL takes a lease, so let keys that expire at about the same time share one';
 
 /** Placeholder for commands without a client. Members always set the client on commands that use a quota. */
 export const unknownFlow: Flow = { client: '', connection: 0 };

@@ -2,7 +2,7 @@ export type { AccessRules } from './access/rules.ts';
 export { validateIssuer } from './access/validation.ts';
 export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
-export { maxCachedResponseBytes, maxComparedBytes, maxTxnResponseBytes } from './bounds.ts';
+export { leaseAdvice, maxCachedResponseBytes, maxComparedBytes, maxTxnResponseBytes } from './bounds.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
 export type { Digest } from './encoding/digest.ts';
 export { fromLatin1, toLatin1 } from './encoding/key-bytes.ts';
@@ -27,6 +27,7 @@ export type { RestrictedLostHoldList } from './locks/lost-holds.ts';
 export type { LockTransition } from './locks/transitions.ts';
 export type { Membership } from './members.ts';
 export {
+  describePayer,
   estimateKeyMemory,
   estimateMemory,
   estimateResponseMemory,

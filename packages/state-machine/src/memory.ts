@@ -17,14 +17,28 @@ export interface MemoryUse {
 }
 
 export function estimateMemory({ keys, rules, shares }: MemoryCounts): MemoryUse {
-  const liveBytes = keys.liveBytes + shares.memory.taken + rules.current.memoryBytes;
+  const liveBytes = keys.liveBytes + shares.sessionMemory.taken + shares.dataMemory.taken + rules.current.memoryBytes;
   return { liveBytes, historyBytes: keys.totalBytes - keys.liveBytes };
 }
 
-/** Returns the client that pays for a command, and the memory of its leases, sessions, locks and cached responses. */
-export function findPayer(counts: MemoryCounts, { flow, identity }: Command): { client: string; bytes: number } {
+/** A client, and the memory that is charged to it. */
+export interface Payer {
+  readonly client: string;
+  /** Its sessions with their locks and results, its plain leases and its idempotency keys. */
+  readonly bytes: number;
+  /** Its sessions with their locks and results. */
+  readonly sessionBytes: number;
+}
+
+export function describePayer({ shares }: MemoryCounts, client: string): Payer {
+  const sessionBytes = shares.sessionMemory.heldBy(client);
+  return { client, bytes: sessionBytes + shares.dataMemory.heldBy(client), sessionBytes };
+}
+
+/** Returns the client that pays for a command. */
+export function findPayer(counts: MemoryCounts, { flow, identity }: Command): Payer {
   const { client } = (identity.by === 'session' ? counts.leases.get(identity.session)?.flow : flow) ?? unknownFlow;
-  return { client, bytes: counts.shares.memory.heldBy(client) };
+  return describePayer(counts, client);
 }
 
 /** The results of this many steps without keys or values fit into `smallResponseBytes`. */

@@ -53,6 +53,8 @@ export interface State {
   readonly clusterQuotas: ClusterQuotas;
   /** Usage by owner. Like `shares`, it is derived from the records. */
   readonly owned: Readonly<Record<'sessions' | 'waiters', PrincipalCounter>>;
+  /** Leaves out the plain leases, which `owned.sessions` includes. */
+  readonly ownedSessionsOnly: PrincipalCounter;
   readonly tracker: ChangeTracker;
 }
 
@@ -75,7 +77,7 @@ export function emptyState(source: ValueSource): State {
     delayed: new Map(),
     lostHolds: new LostHolds(),
     incidents: new Map(),
-    idempotencyKeys: new IdempotencyKeys(shares.memory),
+    idempotencyKeys: new IdempotencyKeys(shares.dataMemory),
     cluster: new ClusterRecord(),
     rules: new RulesRecord(),
     members: new Map(),
@@ -85,6 +87,7 @@ export function emptyState(source: ValueSource): State {
     principalQuotas: new PrincipalQuotas(),
     clusterQuotas: new ClusterQuotas(),
     owned: { sessions: new PrincipalCounter('sessions'), waiters: new PrincipalCounter('waiters') },
+    ownedSessionsOnly: new PrincipalCounter('sessions', { noun: 'sessions' }),
     tracker,
   };
 }

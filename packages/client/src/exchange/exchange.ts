@@ -212,9 +212,8 @@ export class Exchange implements LinkListener {
           emergency: emergency ?? null,
         };
       },
-      hasSequence: slot.sequence !== null,
-      isUnnumbered: slot.isUnnumbered === true,
       session,
+      slot,
       retryWhile,
     });
   }
@@ -425,7 +424,8 @@ export class Exchange implements LinkListener {
       const result = message.type === 'result' ? codec.decode(message.result) : message;
       if (result.type !== resultType) throw new Error(`expected ${resultType}, got ${result.type}`);
       if ('revision' in result && !isHistorical) this.observeRevision(result.revision);
-      request.complete(result, message.type === 'result' ? message.stalenessMs : null);
+      if (message.type === 'result') request.complete(result, message.result.length, message.stalenessMs);
+      else request.complete(result, 0, null);
     } catch (cause) {
       request.fail(new ConclaveError('PROTOCOL', `${label}: invalid response`, { outcome: request.outcome, cause }));
     }

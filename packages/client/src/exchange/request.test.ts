@@ -52,18 +52,17 @@ test('resends go first and are not blocked by a full session window', () => {
   const queue = new RequestQueue(({ isResend }) => isResend);
   const fresh = createRequest({ queue, label: 'fresh' });
   const rejected = createRequest({ queue, label: 'rejected' });
-  const repeated = createRequest({ queue, label: 'repeated', hasSequence: true });
   const lost = createRequest({ queue, label: 'lost' });
   rejected.markSent(1, 0);
   lost.markSent(2, 0);
-  for (const request of [fresh, rejected, repeated]) queue.add(request);
+  for (const request of [fresh, rejected]) queue.add(request);
   queue.prepend([lost]);
-  assert.deepEqual([queue.length, queue.bytes], [4, 4]);
+  assert.deepEqual([queue.length, queue.bytes], [3, 3]);
   assert.deepEqual(
     queue.toArray().map(({ spec }) => spec.label),
-    ['lost', 'rejected', 'repeated', 'fresh'],
+    ['lost', 'rejected', 'fresh'],
   );
-  for (const expected of [lost, rejected, repeated]) {
+  for (const expected of [lost, rejected]) {
     assert.equal(queue.next, expected);
     queue.remove(expected);
   }

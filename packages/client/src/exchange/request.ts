@@ -18,6 +18,8 @@ import type { RequestSpan } from './trace.ts';
 /** A successful response. Times are monotonic milliseconds. */
 export interface Reply<R> {
   readonly result: R;
+  /** Size of the encoded result. 0 for a control request. */
+  readonly bytes: number;
   /** How stale a local read may be. `null` for every other request. */
   readonly stalenessMs: number | null;
   /** When the successful attempt was sent. */
@@ -31,9 +33,10 @@ export interface Reply<R> {
  * the queue do not use up the session's window.
  */
 export interface SequenceSlot {
+  /** Starts as `null`, or as `unnumbered` for a mutation that is harmless to repeat. */
   sequence: number | null;
-  /** Whether the mutation is harmless to repeat, and gets no number. */
-  readonly isUnnumbered?: boolean;
+  /** What the latest attempt has acknowledged. */
+  acknowledgedBelow?: number;
   /** Called before the mutation is sent, and therefore before any server notification can refer to the number. */
   assigned?(sequence: number): void;
 }
@@ -41,8 +44,13 @@ export interface SequenceSlot {
 /** The part of a session that the exchange uses to send its mutations. */
 export interface MutationSession {
   readonly queue: RequestQueue;
-  /** Returns the identity for one attempt. The sequence number stays the same, but the epoch may change. */
+  /** Returns the identity for one attempt. A retry keeps its sequence number, but the epoch may change. */
   identify(slot: SequenceSlot): Identity;
+  /**
+   * Takes the number back from a mutation that was certainly not applied. While it waits for its retry, it would
+   * otherwise make the cluster keep all later results.
+   */
+  withdraw(slot: SequenceSlot): void;
   /** Attaches the session to the current connection. */
   resume(): Promise<void>;
   ended(cause: 'expired'): void;
@@ -64,10 +72,8 @@ export interface RequestSpec {
   readonly toMessage: (id: number, deadlineMs: number | null) => ClientMessage;
   /** Whether the request reads a past revision. */
   readonly isHistorical?: boolean;
-  /** Whether the mutation reuses the sequence number of an earlier request. */
-  readonly hasSequence?: boolean;
-  readonly isUnnumbered?: boolean;
   readonly session?: MutationSession | undefined;
+  readonly slot?: SequenceSlot;
   readonly retryWhile?: (() => boolean) | undefined;
   /** A queue that waits for this request. */
   readonly blocks?: RequestQueue | undefined;
@@ -140,9 +146,13 @@ export class OutgoingRequest {
     return this.spec.mutates && this.#attemptsInDoubt > 0 ? 'unknown' : 'not-applied';
   }
 
-  /** Whether the request was sent before, in which case it needs no new sequence number. */
+  get needsSequence(): boolean {
+    return this.spec.session !== undefined && this.spec.slot?.sequence === null;
+  }
+
+  /** Whether the request was sent before, and does not have to wait for room in its session's window. */
   get isResend(): boolean {
-    return this.attempts > 0 || this.spec.hasSequence === true;
+    return this.attempts > 0 && !this.needsSequence;
   }
 
   markSent(id: number, nowMs: number): void {
@@ -162,16 +172,18 @@ export class OutgoingRequest {
   /** Records a rejection that will be retried. */
   markRejected(error: ErrorBody): void {
     if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
+    const { session, slot } = this.spec;
+    if (this.#attemptsInDoubt === 0 && slot !== undefined) session?.withdraw(slot);
     this.rejections++;
     this.trace?.recordRejection(error.code);
     this.#lastError = fromBody(error);
     if (this.spec.blocks !== undefined) this.spec.blocks.lastError = this.#lastError;
   }
 
-  complete(result: unknown, stalenessMs: number | null): void {
+  complete(result: unknown, bytes: number, stalenessMs: number | null): void {
     if (!this.#settle()) return;
     this.trace?.end(null);
-    this.#resolve({ result, stalenessMs, sentMs: this.sentMs, firstSentMs: this.#firstSentMs });
+    this.#resolve({ result, bytes, stalenessMs, sentMs: this.sentMs, firstSentMs: this.#firstSentMs });
   }
 
   /** Fails the request with the member's error. The reported outcome covers all attempts (P4). */

@@ -3,14 +3,15 @@
 // A request that fails or is abandoned must not leave a grant behind. The client undoes it, and retries the undo until
 // it commits or the session ends.
 
-import type {
-  ClientMutation,
-  Fence,
-  LockAcquire,
-  LockClaim,
-  LockConvert,
-  LockRequestId,
-  LockState,
+import {
+  type ClientMutation,
+  type Fence,
+  type LockAcquire,
+  type LockClaim,
+  type LockConvert,
+  type LockRequestId,
+  type LockState,
+  unnumbered,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call.ts';
@@ -92,13 +93,9 @@ class GrantWaiter implements GrantListener {
    * A busy lock and an outage are equally silent. At the deadline, `query` therefore gets a moment to ask a quorum. If
    * that succeeds, the result may still be `queued`.
    */
-  async waitForGrant(
-    status: Status,
-    query: Poll,
-    { heldFence = 0, poll = query }: { readonly heldFence?: Fence; readonly poll?: Poll },
-  ): Promise<Status> {
+  async waitForGrant(status: Status, query: Poll, heldFence: Fence = 0): Promise<Status> {
     try {
-      return await this.#followQueue(status, poll, heldFence);
+      return await this.#followQueue(status, query, heldFence);
     } catch (error) {
       const { clock, linkError } = this.#environment;
       if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || linkError?.()) throw error;
@@ -134,22 +131,16 @@ export async function requestLock(
   const mutation = encode(operation);
   const waiter = new GrantWaiter(environment, options, session.liveness.signal);
   const slot: SequenceSlot = { sequence: null, assigned: (sequence) => session.grantWaiters.set(sequence, waiter) };
-  const send = async (): Promise<Status> => {
-    const { result, sentMs } = await session.mutate(mutation, options, slot);
-    // V8 is slow to add a property after a spread.
-    return { sentMs, ...result };
-  };
   const cancel = (loss: string | null = null): void => {
     if (slot.sequence !== null)
       void cleanUp(session, { type: 'lockCancel', sequence: slot.sequence, loss }, options.label);
   };
   try {
-    const initial = await send();
+    const { result, sentMs } = await session.mutate(mutation, options, slot);
     const holder = { session: session.id, sequence: slot.sequence as number };
     const query: Poll = (deadline) => queryStatus(requester, holder, { ...options, deadline });
-    // Repeating the acquire returns its current state, as long as its sequence number is still open.
-    const poll: Poll = (deadline) => (session.ledger.isOpen(holder.sequence) ? send() : query(deadline));
-    const status = await waiter.waitForGrant(initial, query, { poll });
+    // V8 is slow to add a property after a spread.
+    const status = await waiter.waitForGrant({ sentMs, ...result }, query);
     if (status.state === 'queued') {
       cancel();
       await waitUntilSent(environment);
@@ -176,10 +167,7 @@ export async function requestLock(
     cancel();
     throw toNotApplied(asConclaveError(error), session);
   } finally {
-    if (slot.sequence !== null) {
-      session.grantWaiters.delete(slot.sequence);
-      session.ledger.settle(slot.sequence);
-    }
+    if (slot.sequence !== null) session.grantWaiters.delete(slot.sequence);
   }
 }
 
@@ -248,7 +236,7 @@ export async function convertLock(
         const current = await queryStatus(requester, hold.holder, { ...options, deadline });
         return current.state === 'held' && current.fence <= fence ? { state: 'queued', sentMs } : current;
       };
-      const status = await waiter.waitForGrant({ state: 'queued', sentMs }, query, { heldFence: fence });
+      const status = await waiter.waitForGrant({ state: 'queued', sentMs }, query, fence);
       if (status.state === 'queued') throw busyError(options.label);
       applyConversion(hold, status.state === 'held' ? status.fence : null);
     } else if (outcome !== 'refused') {
@@ -323,14 +311,10 @@ async function cleanUp<M extends ClientMutation>(
 ): Promise<ResultOf<M['type']> | null> {
   const retryWhile = (): boolean => !session.liveness.hasEnded;
   // Without a sequence number, a release stores no response, so the cluster accepts it even if memory is full.
-  const slot = { sequence: null, isUnnumbered: true };
+  const slot = { sequence: mutation.type === 'lockConvert' ? null : unnumbered };
   const options = { label, deadline: noDeadline, retryWhile };
   try {
-    const { result } = await session.mutate(
-      encode(mutation),
-      options,
-      mutation.type === 'lockConvert' ? undefined : slot,
-    );
+    const { result } = await session.mutate(encode(mutation), options, slot);
     return result;
   } catch {
     return null;

@@ -9,7 +9,7 @@ import {
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { createDeferred, type Deadline, noDeadline, startTimeout } from '../call.ts';
-import type { Environment } from '../environment.ts';
+import type { Cancel, Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError } from '../error.ts';
 import {
   type ControlOptions,
@@ -24,6 +24,7 @@ import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
 import type { LocalLease } from './local-lease.ts';
 import type { Loss } from './loss.ts';
+import { maxKeptBytes, SequenceLedger } from './sequence-ledger.ts';
 import { SessionTtl } from './session-ttl.ts';
 
 export interface SessionOptions {
@@ -58,12 +59,12 @@ export class SessionIdentity implements MutationSession {
   readonly metadata: SessionOptions['metadata'];
   readonly liveness: SessionLiveness;
   readonly queue: RequestQueue;
-  readonly ledger: SequenceLedger = new SequenceLedger();
   /** Pending lock requests, by the sequence number of their acquire. */
   readonly grantWaiters: Map<number, GrantListener> = new Map();
   readonly #environment: Environment;
   readonly #exchange: Exchange;
   readonly #owner: SessionOwner;
+  readonly #ledger = new SequenceLedger();
   readonly #opening = new AbortController();
   readonly #closed = createDeferred();
   #phase: 'opening' | 'open' | 'closing' | 'closed' = 'opening';
@@ -74,6 +75,8 @@ export class SessionIdentity implements MutationSession {
   #isAttached = false;
   #isResuming = false;
   #isExtending = false;
+  /** Set from when an acknowledgement is scheduled until it has been applied. */
+  #cancelAcknowledgement: Cancel | null = null;
   #disconnects = 0;
   #pendingMutations = 0;
   /** Why the session passed its local deadline, if the cluster may have had holds for it then. */
@@ -94,10 +97,7 @@ export class SessionIdentity implements MutationSession {
       },
       expired: () => this.#handleLocalExpiry(),
     });
-    this.queue = new RequestQueue(
-      (request) =>
-        this.#isAttached && (request.isResend || request.spec.isUnnumbered === true || this.ledger.makeRoom()),
-    );
+    this.queue = new RequestQueue((request) => this.#isAttached && (!request.needsSequence || this.#ledger.hasRoom));
     exchange.addQueue(this.queue);
   }
 
@@ -179,40 +179,57 @@ export class SessionIdentity implements MutationSession {
     return { label: 'session', deadline, urgent: true, blocks: this.queue };
   }
 
-  /**
-   * Applies a mutation exactly once. A caller that passes `retainedSlot` may repeat the mutation under the same
-   * sequence number, and must settle that number in the ledger when it is done.
-   */
+  /** Applies a mutation exactly once. A caller that passes `slot` finds the mutation's sequence number there. */
   async mutate<T extends string>(
     mutation: Encoded<T>,
     options: MutateOptions,
-    retainedSlot?: SequenceSlot,
+    slot: SequenceSlot = { sequence: null },
   ): Promise<Reply<ResultOf<T>>> {
     this.liveness.checkDeadlines();
     if (this.liveness.hasEnded) throw this.liveness.endedError();
-    const slot = retainedSlot ?? { sequence: null };
-    if (slot.sequence !== null) this.ledger.pin(slot.sequence);
     this.#pendingMutations++;
+    let resultBytes = 0;
     try {
       const reply = await this.#exchange.mutate(mutation, options, this, slot);
       // A committed mutation renews the session like a keepalive (docs/internals/lock-safety.md).
       this.liveness.lease.confirm(reply.sentMs);
+      this.#ledger.dropped(slot.acknowledgedBelow ?? 0);
+      resultBytes = reply.bytes;
       return reply;
     } catch (error) {
+      // The cluster may have cached a result of any size.
+      if (ConclaveError.is(error) && error.outcome === 'unknown') resultBytes = maxKeptBytes;
       if (this.#id === 0 && ConclaveError.is(error, 'PERMISSION_DENIED'))
         return await this.#mutateWithoutSession(mutation, options, error);
       if (!ConclaveError.is(error, 'SESSION_EXPIRED') || error.outcome === 'not-applied') throw error;
       throw new ConclaveError('OUTCOME_UNKNOWN', error.message, { outcome: 'unknown', cause: error });
     } finally {
-      if (slot.sequence !== null) {
-        if (slot === retainedSlot) this.ledger.retain(slot.sequence);
-        else this.ledger.settle(slot.sequence);
-      }
-      // A queued mutation may be waiting for room in the ledger.
-      if (this.queue.length > 0) this.#exchange.scheduleFlush();
+      if (slot.sequence !== null) this.#settle(slot.sequence, resultBytes);
       this.#pendingMutations--;
       this.#closeIfDrained();
     }
+  }
+
+  #settle(sequence: number, resultBytes: number): void {
+    this.#ledger.settle(sequence, resultBytes);
+    // A queued mutation may be waiting for room in the ledger.
+    if (this.queue.length > 0) this.#exchange.scheduleFlush();
+    this.#scheduleAcknowledgement();
+  }
+
+  /** Each mutation acknowledges earlier results, but there may be no further one, or the cluster may reject it. */
+  #scheduleAcknowledgement(): void {
+    if (this.#cancelAcknowledgement !== null || this.liveness.hasEnded || !this.#ledger.owesAcknowledgement) return;
+    this.#cancelAcknowledgement = this.#environment.timers.after(bounds.acknowledgeAfterMs, () => {
+      void this.#acknowledge();
+    });
+  }
+
+  async #acknowledge(): Promise<void> {
+    // A TTL never shrinks, so this mutation has no effect but the acknowledgement that it carries.
+    const isDone = !this.#ledger.owesAcknowledgement || (await this.#extend(limits.minTtlMs));
+    this.#cancelAcknowledgement = null;
+    if (isDone) this.#scheduleAcknowledgement();
   }
 
   /** A reader gets no session. Without one, the member names the permission that the mutation lacks. */
@@ -230,13 +247,20 @@ export class SessionIdentity implements MutationSession {
   }
 
   identify(slot: SequenceSlot): Identity {
-    if (slot.sequence === null && slot.isUnnumbered !== true) {
-      slot.sequence = this.ledger.take();
+    if (slot.sequence === null) {
+      slot.sequence = this.#ledger.take();
       slot.assigned?.(slot.sequence);
     }
-    const { acknowledgedBelow } = this.ledger;
-    const sequence = slot.sequence ?? unnumbered;
-    return { by: 'session', session: this.#id, sequence, acknowledgedBelow, epoch: this.#epoch };
+    const { acknowledgedBelow } = this.#ledger;
+    slot.acknowledgedBelow = acknowledgedBelow;
+    return { by: 'session', session: this.#id, sequence: slot.sequence, acknowledgedBelow, epoch: this.#epoch };
+  }
+
+  withdraw(slot: SequenceSlot): void {
+    if (slot.sequence === null || slot.sequence === unnumbered) return;
+    this.grantWaiters.delete(slot.sequence);
+    this.#settle(slot.sequence, 0);
+    slot.sequence = null;
   }
 
   /** Starts a new epoch and returns the claim that attaches the session to a connection. `null` if it is not open. */
@@ -258,17 +282,21 @@ export class SessionIdentity implements MutationSession {
   renewed(ttlMs: number, defaultTtlMs: number, sentMs: number): void {
     this.liveness.confirm(sentMs);
     this.ttl.reported(ttlMs, this.#environment.clock.nowMs());
-    if (this.ttl.requestedMs === null && ttlMs < defaultTtlMs && !this.#isExtending) void this.#extend(defaultTtlMs);
+    this.#scheduleAcknowledgement();
+    if (this.ttl.requestedMs !== null || ttlMs >= defaultTtlMs || this.#isExtending) return;
+    this.#isExtending = true;
+    void this.#extend(defaultTtlMs).then(() => (this.#isExtending = false));
   }
 
-  async #extend(ttlMs: number): Promise<void> {
-    this.#isExtending = true;
+  /** Returns false after a failure. The next keepalive then tries again. */
+  async #extend(ttlMs: number): Promise<boolean> {
+    const options = { label: 'session.extend', deadline: noDeadline };
     try {
-      await this.mutate(encode({ type: 'sessionExtend', ttlMs }), { label: 'session.extend', deadline: noDeadline });
+      await this.mutate(encode({ type: 'sessionExtend', ttlMs }), options, { sequence: unnumbered });
+      return true;
     } catch {
-      // The next keepalive tries again.
+      return false;
     }
-    this.#isExtending = false;
   }
 
   disconnected(): void {
@@ -347,7 +375,7 @@ export class SessionIdentity implements MutationSession {
     const mutation = encode({ type: 'sessionClose', session: this.#id, loss: this.#loss });
     const options = { label: 'session.close', deadline: noDeadline, retryWhile: () => this.#mayExistInCluster };
     try {
-      await this.#exchange.mutate(mutation, options, this, { sequence: null, isUnnumbered: true });
+      await this.#exchange.mutate(mutation, options, this, { sequence: unnumbered });
     } catch {
       // The session has already expired, or the client is closed and the session will expire.
     }
@@ -356,6 +384,7 @@ export class SessionIdentity implements MutationSession {
 
   #dispose(): void {
     this.#phase = 'closed';
+    this.#cancelAcknowledgement?.();
     this.#isAttached = false;
     this.#exchange.removeQueue(this.queue, ({ attempts, spec }) => {
       const cause = this.liveness.endedError();
@@ -365,59 +394,5 @@ export class SessionIdentity implements MutationSession {
     });
     this.#owner.closed();
     this.#closed.resolve();
-  }
-}
-
-/**
- * Tracks the sequence numbers whose results the cluster must remember. They span at most `maxSessionWindow`.
- *
- * A queued lock request retains its number, because repeating the acquire returns its current state. The wait can
- * outlast thousands of other mutations, so a full window evicts retained numbers. The waiter then uses a query instead.
- */
-export class SequenceLedger {
-  #next = 1;
-  #oldest = 1;
-  readonly #open = new Set<number>();
-  readonly #retained = new Set<number>();
-
-  /** The cluster may forget all results below this sequence number. Never decreases. */
-  get acknowledgedBelow(): number {
-    while (this.#oldest < this.#next && !this.#open.has(this.#oldest)) this.#oldest++;
-    return this.#oldest;
-  }
-
-  /** Returns whether another number fits in the window, after evicting retained ones if necessary. */
-  makeRoom(): boolean {
-    while (this.#next >= this.acknowledgedBelow + limits.maxSessionWindow) {
-      const oldest = this.acknowledgedBelow;
-      if (!this.#retained.delete(oldest)) return false;
-      this.#open.delete(oldest);
-    }
-    return true;
-  }
-
-  take(): number {
-    const sequence = this.#next++;
-    this.#open.add(sequence);
-    return sequence;
-  }
-
-  /** Keeps a number open after its response, for as long as the window has room. */
-  retain(sequence: number): void {
-    if (this.#open.has(sequence)) this.#retained.add(sequence);
-  }
-
-  /** Protects a retained number from eviction while its mutation is in flight again. */
-  pin(sequence: number): void {
-    this.#retained.delete(sequence);
-  }
-
-  isOpen(sequence: number): boolean {
-    return this.#open.has(sequence);
-  }
-
-  settle(sequence: number): void {
-    this.#open.delete(sequence);
-    this.#retained.delete(sequence);
   }
 }

@@ -5,7 +5,6 @@ import { Harness, until } from '../../testing/harness.ts';
 import { getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { perform } from '../internal.ts';
-import { SequenceLedger } from './identity.ts';
 import { driftMarginMs, LocalLease } from './local-lease.ts';
 import { SessionTtl } from './session-ttl.ts';
 
@@ -27,29 +26,6 @@ test('the deadline counts from when a confirmed request was sent, less a margin'
   assert.equal(lease.isInJeopardy(3_001), true);
   lease.confirm(3_000);
   assert.equal(lease.isInJeopardy(3_001), false);
-});
-
-test('a full session window evicts retained sequence numbers, but not pinned ones', () => {
-  const ledger = new SequenceLedger();
-  const acquire = ledger.take();
-  ledger.retain(acquire);
-  for (let n = 0; n < 1_023; n++) ledger.settle(ledger.take());
-  assert.equal(ledger.acknowledgedBelow, acquire);
-  assert.equal(ledger.makeRoom(), true);
-  assert.equal(ledger.isOpen(acquire), false);
-  assert.equal(ledger.acknowledgedBelow, 1_025);
-  const again = ledger.take();
-  ledger.retain(again);
-  ledger.pin(again);
-  for (let n = 0; n < 1_023; n++) ledger.settle(ledger.take());
-  assert.equal(ledger.makeRoom(), false, 'a pinned number was evicted');
-  ledger.retain(again);
-  assert.equal(ledger.makeRoom(), true);
-  const inFlight = ledger.take();
-  for (let n = 0; n < 1_023; n++) ledger.take();
-  assert.equal(ledger.makeRoom(), false);
-  ledger.settle(inFlight);
-  assert.equal(ledger.makeRoom(), true);
 });
 
 test('a session survives reconnects, and closing it deletes its keys', async (context) => {

@@ -123,7 +123,7 @@ test('a principal that may only read gets no session, lease or idempotency key',
 
 test('abandoned-locks: expired holds are charged until their lock delay ends, also after a restart', () => {
   const member = new MachineMember();
-  const chargedBytes = (): number => member.machine.memoryCounts.shares.memory.heldBy('@eve');
+  const chargedBytes = (): number => member.machine.memoryCounts.shares.sessionMemory.heldBy('@eve');
   const open = {
     type: 'sessionOpen',
     ttlMs: 1_000,

@@ -16,7 +16,7 @@ const maxWrites = 2_000;
 
 const stateIsFull =
   /NO_SPACE memory is low: the state takes 0\.2 MiB, and the limit on member \d is 0\.2 MiB\. Delete keys/;
-const shareIsFull = /NO_SPACE memory is low: this client's sessions, leases, locks and results take/;
+const shareIsFull = /NO_SPACE memory is low: the sessions, locks, leases and results of client \S+ take/;
 const grant: Operation = { type: 'leaseGrant', ttlMs: limits.maxLeaseTtlMs };
 
 function remove(key: string, end: string, returnPrevious = false): Operation {
@@ -102,7 +102,6 @@ test('a client that fills the tables gets half of the memory, and can still free
     repeat(async () => write(greedy, grant)),
     shareIsFull,
   );
-  await assert.rejects(greedy.openSession(limits.maxTtlMs), shareIsFull);
   await greedy.call(remove('a', 'b'), { session, sequence: 1 });
 
   const other = connect('10.0.0.2');
@@ -111,6 +110,37 @@ test('a client that fills the tables gets half of the memory, and can still free
 
   for (let lease = session; lease < session + 30; lease++) await greedy.call({ type: 'leaseRevoke', lease });
   await write(greedy, grant);
+});
+
+test('leases that fill the share of a client raise an alarm, and leave room for its sessions and locks', async (context) => {
+  const { cluster, connect, leader } = await setUp(context);
+  const greedy = connect('10.0.0.1');
+  await assert.rejects(
+    repeat(async () => write(greedy, grant)),
+    /let keys that expire at about the same time share one/,
+  );
+  const session = await greedy.openSession(limits.maxTtlMs);
+  await greedy.call(acquire('orders/1'), { session, sequence: 1 });
+  const alarm = () => leader().stats.alarms.find(({ kind }) => kind === 'writesRefused');
+  await until(() => alarm() !== undefined);
+  assert.match(alarm()!.detail, /of client 10\.0\.0\.1 take/);
+  await assert.rejects(
+    repeat(async () => connect('10.0.0.1').openSession(limits.maxTtlMs)),
+    shareIsFull,
+  );
+  await cluster.sleep(62_000);
+  assert.equal(alarm(), undefined);
+});
+
+test('a full state rejects leases together with puts, and before sessions', async (context) => {
+  const { connect } = await setUp(context);
+  const client = connect('10.0.0.1');
+  await assert.rejects(
+    repeat(async (index) => write(client, longKey(index))),
+    stateIsFull,
+  );
+  await assert.rejects(write(client, grant), stateIsFull);
+  await client.openSession(limits.maxTtlMs);
 });
 
 /** Returns a client of a cluster that enforces access rules, which apply to the leader's compactions too. */
@@ -275,10 +305,11 @@ test('a member whose stored state does not fit says how much memory it needs, an
 });
 
 test('upgrades that list held locks count as growth', async (context) => {
-  const greedy = (await setUp(context)).connect('10.0.0.1');
+  const { connect } = await setUp(context);
+  const greedy = connect('10.0.0.1');
   const session = await greedy.openSession(limits.maxTtlMs);
   await assert.rejects(
-    repeat(async () => write(greedy, grant)),
+    repeat(async () => connect('10.0.0.1').openSession(limits.maxTtlMs)),
     shareIsFull,
   );
   const upgrade = { type: 'lockConvert', sequence: 1, mode: 'exclusive', wait: true, heldLocks: [2] } as const;
@@ -318,7 +349,7 @@ test('history that is not compacted yet leaves room for the sessions of others',
   };
   await succeeds(repeat(churn));
   await assert.rejects(
-    repeat(async () => write(greedy, grant)),
+    repeat(async () => greedy.openSession(limits.maxTtlMs)),
     shareIsFull,
   );
   await connect('10.0.0.2').openSession(limits.maxTtlMs);

@@ -1,10 +1,12 @@
 import { type MemberId, votersOf } from '@conclave/core';
 import { type Command, fairShare, isEmergencyWrite, type Operation } from '@conclave/protocol';
 import {
+  describePayer,
   estimateKeyMemory,
   estimateMemory,
   estimateResponseMemory,
   findPayer,
+  leaseAdvice,
   type MemoryUse,
 } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
@@ -24,8 +26,11 @@ const headroomShares = { ofFree: 1 / 4, min: 1 / 64 };
 /** Shorter history is compacted only if nothing else helps, because that frees little and can end watches. */
 const minHalvedRevisions = 100;
 
-/** The growing operations that add a record for their client instead of a key. */
-const addsRecord: ReadonlySet<Operation['type']> = new Set(['leaseGrant', 'sessionOpen', 'lockAcquire', 'lockConvert']);
+/** The alarm lasts this long after a client was rejected for exceeding its share. */
+const clientAlarmMs = 60_000;
+
+/** The growing operations that add no data. They are the last to be rejected. */
+const forLocks: ReadonlySet<Operation['type']> = new Set(['sessionOpen', 'lockAcquire', 'lockConvert']);
 
 /** Keeps the replicated state within the memory that every voter has for it (docs/internals/overload.md#the-state). */
 export class MemoryGuard {
@@ -39,6 +44,8 @@ export class MemoryGuard {
   readonly #reserve = new MemoryReserve();
   /** Whether a command was rejected since the last `upkeep`. */
   #hasRejected = false;
+  /** The latest rejection of a client that had exceeded its share. */
+  #clientRefusal: { readonly message: string; readonly atMs: number } | null = null;
 
   constructor(context: MemberContext, reports: MemberReports) {
     this.#context = context;
@@ -63,9 +70,12 @@ export class MemoryGuard {
     }
   }
 
-  /** Why all clients' puts are rejected, or `null` if they are not. */
+  /** Why all clients' puts are rejected, or why one client was a moment ago. Otherwise `null`. */
   get shortage(): string | null {
-    return this.#describeShortage(estimateMemory(this.#context.machine.memoryCounts));
+    const { clock, machine } = this.#context;
+    const refusal = this.#clientRefusal;
+    const recent = refusal !== null && clock.nowMs() - refusal.atMs < clientAlarmMs ? refusal.message : null;
+    return this.#describeShortage(estimateMemory(machine.memoryCounts)) ?? recent;
   }
 
   /** Memory that the writes in flight may add at worst. `refusal` knows nothing of them until they are applied. */
@@ -91,7 +101,7 @@ export class MemoryGuard {
     const use = estimateMemory(memoryCounts);
     const isShort = this.#describeShortage(use) !== null;
     this.#reserve.settle((client) => {
-      const bytes = memoryCounts.shares.memory.heldBy(client);
+      const { bytes } = describePayer(memoryCounts, client);
       return isShort || bytes >= this.#shareBytes(use, false) ? bytes : null;
     });
     const hasRejected = this.#hasRejected;
@@ -121,25 +131,31 @@ export class MemoryGuard {
     const payer = findPayer(counts, command);
     const shortage = this.#describeShortage(use);
     const shareBytes = this.#shareBytes(use, shortage !== null);
-    const isWithinShare = payer.bytes < shareBytes;
-    if (shortage === null && isWithinShare) return null;
+    if (shortage === null && payer.bytes < shareBytes) return null;
 
     const operation = decodeKnown(command.operation);
     if (operation === null) return shortage;
     const isExhausted = use.liveBytes + use.historyBytes >= this.#capacityBytes;
-    const addsKeys = growsState(operation) && !addsRecord.has(operation.type);
-    const isStoppedForAll = addsKeys ? shortage !== null : isExhausted;
+    const addsData = growsState(operation) && !forLocks.has(operation.type);
+    const isStoppedForAll = addsData ? shortage !== null : isExhausted;
     const responseBytes = estimateResponseMemory(counts, command, operation);
+    // A client's leases and idempotency keys count only against further ones, so they never keep its sessions out.
+    const isChargedAsData = operation.type === 'leaseGrant' || command.identity.by === 'key';
+    const usedBytes = isChargedAsData ? payer.bytes : payer.sessionBytes;
     // Keys belong to no client, so a put needs a share only for its response.
-    if (!isStoppedForAll && (isWithinShare || (addsKeys && responseBytes === 0))) return null;
+    const isFree = addsData && !isChargedAsData && responseBytes === 0;
+    if (!isStoppedForAll && (usedBytes < shareBytes || isFree)) return null;
 
-    const isWayOut = addsKeys ? !isExhausted && isEmergencyWrite(command.emergency, operation) : !growsState(operation);
+    const isWayOut = addsData ? !isExhausted && isEmergencyWrite(command.emergency, operation) : !growsState(operation);
     const needed = { responseBytes, keyBytes: estimateKeyMemory(operation) };
     const reserveBytes = Math.max(minReserveBytes, this.#capacityBytes * reserveShare);
     if (isWayOut && this.#reserve.take(payer, needed, reserveBytes)) return null;
     if (isStoppedForAll) return shortage;
-    const subject = "this client's sessions, leases, locks and results take";
-    return this.#describe(subject, payer.bytes, shareBytes, 'Release some');
+    const subject = `the sessions, locks, leases and results of client ${payer.client} take`;
+    const remedy = operation.type === 'leaseGrant' ? leaseAdvice : 'Release some';
+    const message = this.#describe(subject, usedBytes, shareBytes, remedy);
+    this.#clientRefusal = { message, atMs: this.#context.clock.nowMs() };
+    return message;
   }
 
   /** History that is within its bounds takes nothing from the shares, because compaction gives way to them. */

@@ -13,8 +13,9 @@ const deadlineMs = nullable(integer(0, wireLimits.maxDeadlineMs));
 const encodedOperation = bytes(1, limits.maxRaisedOperationBytes);
 
 /**
- * The `sequence` of a session's mutation that is not deduplicated. Only `lockRelease`, `lockCancel` and `sessionClose`
- * may use it, because applying them twice is harmless. A full cluster accepts them, because it stores no response.
+ * The `sequence` of a session's mutation that is not deduplicated. Only `lockRelease`, `lockCancel`, `sessionExtend`
+ * and `sessionClose` may use it, because applying them twice is harmless. A full cluster accepts them, because it
+ * stores no response.
  */
 export const unnumbered: number = 0x1f_ffff_ffff_ffff;
 
@@ -26,7 +27,7 @@ export const Identity = union('identity', [
   variantBy('by', 'session', 1, {
     /** A session that this connection opened or resumed. */
     session: LeaseId,
-    /** Numbers the session's mutations, from 1. With 2^53 - 1, a release, cancel or close is not deduplicated. */
+    /** Numbers the session's mutations, from 1. With 2^53 - 1, a release, cancel, extend or close is not deduplicated. */
     sequence,
     /** The lowest sequence still awaiting a response. The cluster may drop cached responses below it. */
     acknowledgedBelow: sequence,

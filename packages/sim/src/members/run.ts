@@ -18,6 +18,7 @@ import { DivergencePhase } from './divergence.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { CoveredClaims } from './invariants/covered-claims.ts';
+import { QuietSessions } from './invariants/quiet-sessions.ts';
 import { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
 import { WaysOut } from './invariants/ways-out.ts';
 import { type Joiner, joinSettings } from './joiner.ts';
@@ -53,6 +54,7 @@ export class MemberRun {
   readonly #delays: Delays;
   readonly #rareStates: RareStates;
   readonly #waysOut = new WaysOut();
+  readonly #quietSessions = new QuietSessions();
   readonly #hosts: MemberHost[] = [];
   readonly #hostRandom: Random;
   readonly #print: ((line: string) => void) | null;
@@ -112,7 +114,7 @@ export class MemberRun {
     this.#checkers = new Checkers(this.#observers, clients, this.#oracle, electionNames(settings.clients.locks));
     const { history, keys, watches } = this.#checkers;
     this.#rareStates = new RareStates(this.#hosts, settings.tuning.maxProposalsPerTurn);
-    this.#observers.push(new CoveredClaims(scheduler, this.#hosts, history), this.#rareStates);
+    this.#observers.push(new CoveredClaims(scheduler, this.#hosts, history), this.#rareStates, this.#quietSessions);
     this.#calls = new Calls(this.#observers, random.fork('calls'), () => this.#oracle.index);
     this.#holders = new Holders({
       settings: settings.clients,
@@ -375,6 +377,10 @@ export class MemberRun {
     this.#runOnAllClients(async (client) => this.#workload.writeAndRead(client));
     // The sessions of dead clients can block the locks until now, so this step gets its own time limit.
     this.#runOnAllClients(async (client) => this.#adapters.writeAndLock(client));
+    const quiet = this.#clients.find(({ identity, isRestricted }) => identity === 'session' && !isRestricted);
+    this.#runOnAllClients(async (client) => {
+      if (client === quiet) await this.#quietSessions.check(client, async () => this.#workload.writeAndRead(client));
+    });
     const config = this.#config;
     if (config !== undefined)
       this.#runUntilSettled(

@@ -212,11 +212,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   const electionMs = heartbeatMs * random.pick([4, 8, 10]);
   const lasting = lastingSettings(random.fork('lasting'));
   const rare = new Random(seed).fork('rare');
-  const fullAtBytes =
-    lasting === null ? new Random(seed).fork('memory').pick([32_000, 96_000, ...Array(10).fill(null)]) : null;
-  // Sessions keep their last results, and a few large ones would fill the clients' share of a tiny capacity for good.
-  const largeBytes = fullAtBytes === null ? 65_536 : 8_000;
-  const maxValueBytes = random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, largeBytes]);
+  const maxValueBytes = random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, 65_536]);
   const defaultTtl = lasting === null ? defaultTtlSettings(new Random(seed).fork('default TTL')) : null;
   const adapterShare = new Random(seed).fork('adapters').pick([0, 0, 0, 0.2, 0.7]);
   // The pools must still hold a list of all keys, and a few etcd calls of each client.
@@ -241,7 +237,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
         ? { ...randomTuning(rare, distanceMs), ...(defaultTtl !== null && { defaultTtl }) }
         : defaultTuning,
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
-    fullAtBytes,
+    fullAtBytes:
+      lasting === null ? new Random(seed).fork('memory').pick([32_000, 96_000, ...Array(10).fill(null)]) : null,
     delays: {
       siteShare: isFaultFree ? 0 : rare.pick([0, 0.25, 0.25, 1]),
       everyMs: rare.pick([300, 3_000]),

@@ -4,7 +4,6 @@ import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, maxWaitingRequestsPerSession } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
-import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import type { Lock, LockRequest, Requester } from './lock.ts';
 
@@ -18,7 +17,8 @@ export function checkWaiterQuota(state: State, { flow, owner, session }: Request
   if (session.waiting >= maxWaitingRequestsPerSession) {
     throw limitExceeded('the session has too many waiting lock requests', maxWaitingRequestsPerSession);
   }
-  checkOwnerQuota(state, owner, 'waiters');
+  const refusal = state.owned.waiters.refusal(owner, state.principalQuotas);
+  if (refusal !== null) throw refusal;
   checkShare(state.shares.waiting, flow, 'waiting lock requests', claims.length);
 }
 
@@ -55,11 +55,11 @@ function memoryOf({ claims, heldLocks, value }: LockRequest): number {
 }
 
 export function takeLockMemory({ shares }: State, request: LockRequest): void {
-  shares.memory.take(request.chargedClient, memoryOf(request));
+  shares.sessionMemory.take(request.chargedClient, memoryOf(request));
 }
 
 export function releaseLockMemory({ shares }: State, request: LockRequest): void {
-  shares.memory.release(request.chargedClient, memoryOf(request));
+  shares.sessionMemory.release(request.chargedClient, memoryOf(request));
 }
 
 /** Replaces the `heldLocks` of a registered request, which count toward its memory. */

@@ -81,9 +81,3 @@ export function queryQuotas(state: State, query: QuotasQuery): QuotasResult {
   const cluster = resources.map((resource) => ({ resource, limit: state.clusterQuotas[resource] }));
   return { type: 'quotas', prefixes: prefixQuotas.describe(), principals, cluster };
 }
-
-/** Throws LIMIT_EXCEEDED if the principal may not own one more session or waiting request. */
-export function checkOwnerQuota(state: State, principal: string | null, resource: keyof State['owned']): void {
-  const refusal = state.owned[resource].refusal(principal, state.principalQuotas);
-  if (refusal !== null) throw refusal;
-}

@@ -1,5 +1,6 @@
 import { type PrincipalLimit, type PrincipalResource, ProtocolError } from '@conclave/protocol';
 import { isHostAdmin } from '../access/host-admin.ts';
+import { leaseAdvice } from '../bounds.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import { list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
@@ -10,11 +11,17 @@ export const principalResources: readonly PrincipalResource[] = ['connections', 
 /** The wildcard name that holds the default limits. */
 export const everyPrincipal = '*';
 
+/** How an error names what is counted, and what it tells the client to do. */
+interface Wording {
+  readonly noun: string;
+  readonly advice?: string;
+}
+
 /** These affect the result of applying an entry, so changing one requires a new command version. */
-const builtIn: Readonly<Record<PrincipalResource, { readonly limit: number; readonly noun: string }>> = {
+const builtIn: Readonly<Record<PrincipalResource, Wording & { readonly limit: number }>> = {
   connections: { limit: 2_000, noun: 'connections to this member' },
   watches: { limit: 20_000, noun: 'watches on this member' },
-  sessions: { limit: 10_000, noun: 'sessions and leases' },
+  sessions: { limit: 10_000, noun: 'sessions and leases', advice: leaseAdvice },
   waiters: { limit: 10_000, noun: 'waiting lock requests' },
 };
 
@@ -75,10 +82,12 @@ const maxGaugedPrincipals = 10;
 /** Counts one resource by principal. Clients without credentials (`null`) are limited only by fair shares. */
 export class PrincipalCounter {
   readonly #resource: PrincipalResource;
+  readonly #wording: Wording;
   readonly #used = new Map<string, number>();
 
-  constructor(resource: PrincipalResource) {
+  constructor(resource: PrincipalResource, wording: Wording = builtIn[resource]) {
     this.#resource = resource;
+    this.#wording = wording;
   }
 
   usedBy(principal: string): number {
@@ -110,7 +119,9 @@ export class PrincipalCounter {
     const resource = this.#resource;
     const [used, limit] = [this.usedBy(principal), quotas.limitOf(principal, resource)];
     if (limit === null || used < limit) return null;
-    const message = `${principal} would have ${used + 1} ${builtIn[resource].noun}; the quota is ${limit}`;
+    const { advice, noun } = this.#wording;
+    const problem = `${principal} would have ${used + 1} ${noun}; the quota is ${limit}`;
+    const message = advice === undefined ? problem : `${problem}. ${advice}`;
     return new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { resource, used, limit });
   }
 }

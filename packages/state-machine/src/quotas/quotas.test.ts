@@ -154,14 +154,17 @@ test("sessions and leases count by owner, and a principal's own limit replaces t
   member.do(limitPrincipal('*', 'sessions', 1));
   member.do(sessionOpen(1), by('ana'));
   reload(member);
-  assert.equal(outcome(member.do(grant, by('ana'))), 'ana would have 2 sessions and leases; the quota is 1');
+  assert.match(
+    outcome(member.do(grant, by('ana'))),
+    /^ana would have 2 sessions and leases; the quota is 1\. Each key/,
+  );
   assert.equal(outcome(member.do(sessionOpen(1), by('ana'))), 'ok', 'a retry takes no slot');
   for (const header of [by('bo'), by('host/1'), by('host/1'), { author: 'ana' }, {}]) {
     assert.equal(outcome(member.do(grant, header)), 'ok');
   }
   member.do(limitPrincipal('ana', 'sessions', 2));
   assert.equal(outcome(member.do(grant, by('ana'))), 'ok');
-  assert.match(outcome(member.do(sessionOpen(2), by('ana'))), /the quota is 2/);
+  assert.match(outcome(member.do(grant, by('ana'))), /the quota is 2/);
   member.do(expire(1, 1));
   assert.equal(outcome(member.do(grant, by('ana'))), 'ok');
 });
@@ -193,4 +196,14 @@ test('metrics name only the ten principals that are closest to their limits', ()
   for (let limit = 100; limit >= 0; limit--) counter.add(`${limit}`, 50);
   const names = counter.gauges({ limitOf: Number }).map(({ name }) => name);
   assert.equal(names.join(' '), '0 1 2 3 4 5 6 7 8 9');
+});
+
+test('leases that use up the quota leave all of it to sessions', () => {
+  const member = new MachineMember();
+  member.do(limitPrincipal('*', 'sessions', 2));
+  for (let lease = 0; lease < 2; lease++) assert.equal(outcome(member.do(grant, by('ana'))), 'ok');
+  assert.match(outcome(member.do(grant, by('ana'))), /share one$/);
+  reload(member);
+  for (const secret of [1, 2]) assert.equal(outcome(member.do(sessionOpen(secret), by('ana'))), 'ok');
+  assert.equal(outcome(member.do(sessionOpen(3), by('ana'))), 'ana would have 3 sessions; the quota is 2');
 });

@@ -69,9 +69,12 @@ export function findDuplicate(
   return null;
 }
 
+/** The operations that are harmless to apply twice. */
+const repeatable = new Set<Operation['type']>(['lockRelease', 'lockCancel', 'sessionExtend', 'sessionClose']);
+
 /** Throws INVALID_ARGUMENT if the operation needs deduplication, but its command has none. */
 export function checkNumbered(sequence: number, { type }: Operation): void {
-  if (sequence !== unnumbered || type === 'lockRelease' || type === 'lockCancel' || type === 'sessionClose') return;
+  if (sequence !== unnumbered || repeatable.has(type)) return;
   throw new ProtocolError('INVALID_ARGUMENT', `${type} needs a sequence number below ${unnumbered}`);
 }
 
@@ -122,7 +125,7 @@ export function addResponse(
   };
   addToRing(state, lease, sequence, record);
   session.cachedBytes += bytes;
-  if (memoryBytes > 0) state.shares.memory.take(flow.client, memoryBytes);
+  if (memoryBytes > 0) state.shares.sessionMemory.take(flow.client, memoryBytes);
   return record;
 }
 
@@ -136,7 +139,7 @@ export function addToRing(
   const { capacity } = session.responses;
   session.responses.set(sequence, entry);
   const addedSlots = session.responses.capacity - capacity;
-  if (addedSlots > 0) shares.memory.take(flow.client, addedSlots * itemBytes.responseSlot);
+  if (addedSlots > 0) shares.sessionMemory.take(flow.client, addedSlots * itemBytes.responseSlot);
 }
 
 /** Changes the response that a retry of the request's acquire gets, unless the client has acknowledged it. */
@@ -150,7 +153,10 @@ export function replaceResponse(state: State, { owner, sequence }: LockRequest, 
 function acknowledge(state: State, lease: SessionLease, below: number): void {
   const { responses } = lease.session;
   if (below <= responses.start) return;
+  const { capacity } = responses;
   responses.advance(below, (record) => releaseResponse(state, lease, record));
+  const freedSlots = capacity - responses.capacity;
+  if (freedSlots > 0) state.shares.sessionMemory.release(lease.flow.client, freedSlots * itemBytes.responseSlot);
   state.tracker.markDirty(responses);
 }
 
@@ -163,6 +169,6 @@ export function releaseResponses(state: State, lease: SessionLease): void {
 
 function releaseResponse(state: State, { flow, session }: SessionLease, record: ResponseRecord): void {
   session.cachedBytes -= record.bytes;
-  if (record.memoryBytes > 0) state.shares.memory.release(flow.client, record.memoryBytes);
+  if (record.memoryBytes > 0) state.shares.sessionMemory.release(flow.client, record.memoryBytes);
   state.tracker.markDeleted(record);
 }

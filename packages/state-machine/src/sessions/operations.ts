@@ -23,10 +23,9 @@ import {
 } from '@conclave/protocol';
 import { checkOwner, isForeign } from '../access/checks.ts';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
-import { checkShare, overheadBytes } from '../bounds.ts';
+import { checkShare, leaseAdvice, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { publishedKey } from '../locks/lock.ts';
-import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
 import { bytesOfLease, isSession, Lease, type SessionFields } from './lease.ts';
@@ -88,12 +87,13 @@ function attach(state: State, context: ApplyContext, { epoch, secretHash, sessio
 }
 
 /** Gives a session that was opened without credentials to the first principal that presents its secret. */
-function adopt({ owned, tracker }: State, session: Lease, principal: string | null): void {
+function adopt({ owned, ownedSessionsOnly, tracker }: State, session: Lease, principal: string | null): void {
   if (session.owner !== null || principal === null) return;
   session.owner = principal;
   tracker.markDirty(session);
   // This may exceed a quota, but a rejection would make the client lose its locks.
   owned.sessions.add(principal, 1);
+  ownedSessionsOnly.add(principal, 1);
   owned.waiters.add(principal, session.session?.waiting ?? 0);
 }
 
@@ -122,9 +122,7 @@ export function restoreFullTtl(state: State, lease: Lease): boolean {
 
 function createLease(state: State, context: ApplyContext, ttlMs: number, session: SessionFields | null): Lease {
   const { flow, principal: owner } = context;
-  // Plain leases share the session quota, because the leader runs a timer for each.
-  checkOwnerQuota(state, owner, 'sessions');
-  checkShare(state.shares.leases, flow, 'sessions and leases');
+  checkRoom(state, context, session === null);
   const id = state.counters.nextLease++;
   const lease = addLease(state, new Lease({ id, ttlMs, remainingMs: null, flow, owner, session }));
   state.tracker.markDirty(lease);
@@ -132,14 +130,46 @@ function createLease(state: State, context: ApplyContext, ttlMs: number, session
   return lease;
 }
 
+/** A plain lease must fit beside its owner's sessions, but a session ignores the leases, so data cannot keep it out. */
+function checkRoom(state: State, { flow, principal }: ApplyContext, isPlain: boolean): void {
+  const counter = isPlain ? state.owned.sessions : state.ownedSessionsOnly;
+  const refusal = counter.refusal(principal, state.principalQuotas);
+  if (refusal !== null) throw refusal;
+  if (isPlain) checkShare(state.shares.leases, flow, `leases. ${leaseAdvice}`);
+  else checkShare(state.shares.sessions, flow, 'sessions');
+}
+
 /** Adds a new or loaded lease to the state, and charges it to its quotas. */
-export function addLease({ leases, owned, secrets, shares }: State, lease: Lease): Lease {
+export function addLease({ leases, owned, ownedSessionsOnly, secrets, shares }: State, lease: Lease): Lease {
+  const { flow, owner } = lease;
   leases.set(lease.id, lease);
-  shares.leases.take(lease.flow);
-  shares.memory.take(lease.flow.client, bytesOfLease(lease));
-  owned.sessions.add(lease.owner, 1);
-  if (isSession(lease)) secrets.set(toLatin1(lease.session.secretHash), lease);
+  owned.sessions.add(owner, 1);
+  if (isSession(lease)) {
+    secrets.set(toLatin1(lease.session.secretHash), lease);
+    ownedSessionsOnly.add(owner, 1);
+    shares.sessions.take(flow);
+    shares.sessionMemory.take(flow.client, bytesOfLease(lease));
+  } else {
+    shares.leases.take(flow);
+    shares.dataMemory.take(flow.client, bytesOfLease(lease));
+  }
   return lease;
+}
+
+/** Undoes `addLease`. */
+export function removeLease({ leases, owned, ownedSessionsOnly, secrets, shares }: State, lease: Lease): void {
+  const { flow, owner } = lease;
+  leases.delete(lease.id);
+  owned.sessions.add(owner, -1);
+  if (isSession(lease)) {
+    secrets.delete(toLatin1(lease.session.secretHash));
+    ownedSessionsOnly.add(owner, -1);
+    shares.sessions.release(flow);
+    shares.sessionMemory.release(flow.client, bytesOfLease(lease));
+  } else {
+    shares.leases.release(flow);
+    shares.dataMemory.release(flow.client, bytesOfLease(lease));
+  }
 }
 
 export function queryLease(state: State, { lease: id }: LeaseQuery): LeaseQueryResult {

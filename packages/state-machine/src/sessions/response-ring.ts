@@ -11,10 +11,11 @@ import type { ResponseRecord } from './cached-response.ts';
 export type RingEntry = Revision | ResponseRecord;
 
 const firstSequence = 1;
+const minCapacity = 4;
 
 /**
  * The responses to a session's commands that the client may still retry. They are indexed by sequence number modulo the
- * capacity, which is a power of two and grows up to `limits.maxSessionWindow`.
+ * capacity, which is a power of two and grows up to `limits.maxSessionWindow`. An empty ring shrinks again.
  *
  * It is stored apart from its session, because one command can resume hundreds of sessions, and must not make a
  * checkpoint rewrite all their rings.
@@ -23,7 +24,7 @@ export class ResponseRing implements StoredRecord {
   readonly table = 'rings';
   checksum: Hash64 | null = null;
   readonly session: LeaseId;
-  #slots: (RingEntry | undefined)[] = [undefined, undefined, undefined, undefined];
+  #slots: (RingEntry | undefined)[] = Array.from({ length: minCapacity });
   #start = firstSequence;
   /** Distance from `start` to just past the highest cached sequence number. */
   #length = 0;
@@ -73,6 +74,7 @@ export class ResponseRing implements StoredRecord {
       if (typeof entry === 'object') onEvicted(entry);
     }
     this.#start = start;
+    if (this.#length === 0 && this.capacity > minCapacity) this.#slots = this.#slots.slice(0, minCapacity);
   }
 
   /** Returns the entries from `start` on, with `undefined` for a sequence number that has no response. */

@@ -2,14 +2,14 @@
 // and at most one revision. `checkLeaseCapacity` bounds the work in advance.
 import type { LeaseExpire, LeaseRevoke, LeaseRevokeResult, SessionClose } from '@conclave/protocol';
 import type { ApplyContext, SessionEnd } from '../apply-context.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import { deleteKey } from '../keys/write.ts';
 import { cancelWaiting, endHold, grantWaiting, locksOf, stopUpgrading } from '../locks/grant.ts';
 import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
 import { checkDelayQuota } from '../locks/quotas.ts';
 import type { State } from '../state.ts';
 import { releaseResponses } from './deduplication.ts';
-import { bytesOfLease, isSession, type Lease, type SessionLease } from './lease.ts';
+import { isSession, type Lease, type SessionLease } from './lease.ts';
+import { removeLease } from './operations.ts';
 
 /**
  * Ignores an expiry that was decided in another term. A deposed leader must not expire a lease that its successor
@@ -55,14 +55,10 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
   if (isSession(lease)) releaseLocks(state, context, lease, end);
   const versions = [...lease.keys].toSorted((a, b) => (state.keys.key(a) < state.keys.key(b) ? -1 : 1));
   for (const version of versions) deleteKey(state, context, version, 'lease');
-  state.leases.delete(lease.id);
-  state.shares.leases.release(lease.flow);
-  state.shares.memory.release(lease.flow.client, bytesOfLease(lease));
-  state.owned.sessions.add(lease.owner, -1);
+  removeLease(state, lease);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });
   if (!isSession(lease)) return;
-  state.secrets.delete(toLatin1(lease.session.secretHash));
   releaseResponses(state, lease);
   context.notify({ type: 'sessionEnded', session: lease.id, cause: end });
 }

@@ -3,6 +3,32 @@ import type { Bug } from '../bug.ts';
 /** Bugs above the consensus layer: in the member, the state machine and the SDK. */
 const planted: readonly Bug[] = [
   {
+    name: 'waiting-request-pins-results',
+    what: 'a queued acquire keeps its sequence number open, so the cluster keeps all later results',
+    seenIn: 'Conclave before 1.0',
+    edits: [
+      {
+        file: 'client/src/session/identity.ts',
+        find: 'if (slot.sequence !== null) this.#settle(slot.sequence, resultBytes);',
+        replace:
+          'const { sequence } = slot;\n' +
+          'if (sequence !== null && !this.grantWaiters.has(sequence)) this.#settle(sequence, resultBytes);',
+      },
+    ],
+  },
+  {
+    name: 'quiet-session-keeps-results',
+    what: 'only the next write of a session acknowledges its last results',
+    seenIn: 'Conclave before 1.0',
+    edits: [
+      {
+        file: 'client/src/session/sequence-ledger.ts',
+        find: 'this.#keptBytes > maxKeptBytes &&',
+        replace: 'this.#keptBytes < 0 &&',
+      },
+    ],
+  },
+  {
     name: 'repeated-command-applied-again',
     what: 'a duplicate request is applied again',
     seenIn: 'Raft dissertation §6.3',
