@@ -30,14 +30,13 @@ import {
   acquireLock,
   acquireLocks,
   type HoldOptions,
-  type LockChoice,
   type LockOptions,
   type Semaphore,
   SemaphoreHandle,
   type SemaphoreOptions,
-  type WithLockOptions,
   withLock,
 } from './lock/lock.ts';
+import type { LockChoice } from './lock/name-list.ts';
 import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
 import { openSession, type Session, type SessionOptions } from './session/session.ts';
 import type { ClusterStatus } from './status.ts';
@@ -182,8 +181,12 @@ export class ClientHandle implements Client {
     return new SemaphoreHandle(this.#core, this.#space.lockName(name), options);
   }
 
-  async withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options: WithLockOptions = {}): Promise<T> {
-    return withLock(this.#core, this.#space.lockName(name), work, options);
+  async withLock<T>(
+    name: Key | readonly LockChoice[],
+    work: (lock: Lock) => Promise<T>,
+    options: LockOptions = {},
+  ): Promise<T> {
+    return withLock(this.#core, this.#space, name, work, options);
   }
 
   election(name: Key, options?: never): Election {

@@ -13,14 +13,8 @@ import type { TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
 import type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 import type { ClientState } from './link/link.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
-import type {
-  HoldOptions,
-  LockChoice,
-  LockOptions,
-  Semaphore,
-  SemaphoreOptions,
-  WithLockOptions,
-} from './lock/lock.ts';
+import type { HoldOptions, LockOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
+import type { LockChoice } from './lock/name-list.ts';
 import type { Mirror, MirrorOptions } from './mirror/mirror.ts';
 import type { Session, SessionOptions } from './session/session.ts';
 import type { ClusterStatus } from './status.ts';
@@ -115,16 +109,19 @@ export interface Client extends AsyncDisposable {
   /** Acquires a lock without waiting. Returns `null` if it is not available. */
   tryLock(name: Key, options?: LockOptions): Promise<SingleLock | null>;
   /**
-   * Acquires a lock, runs `work` and releases the lock, even if `work` throws. Returns the result of `work`. The wait
-   * has no default timeout. Pass `lock.signal` on to stop the work if the lock is lost. Once `work` has begun, every
-   * `ConclaveError` from this call has the outcome `unknown`.
+   * Acquires a lock, runs `work` and releases the lock, even if `work` throws. Returns the result of `work`.
+   * `signal` and `timeoutMs` apply only to the wait, which has no default timeout. Pass `lock.signal` on to stop the
+   * work if the lock is lost. Once `work` has begun, every `ConclaveError` from this call has the outcome `unknown`.
    * @throws `LOCK_LOST` after `work` ends, if the lock was lost meanwhile. An exception from `work` is its `cause`.
    * @throws `LOCK_LOST` after `maxHoldMs`, even if `work` is still running.
    */
-  withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options?: WithLockOptions): Promise<T>;
+  withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options?: LockOptions): Promise<T>;
+  /** Runs `work` under several locks, which it acquires like `lockAll`. */
+  withLock<T>(names: readonly LockChoice[], work: (lock: Lock) => Promise<T>, options?: HoldOptions): Promise<T>;
   /**
-   * Acquires up to 64 locks atomically under one fence. While it waits, later requests for any of them queue behind it.
-   * There is no default timeout.
+   * Acquires several locks atomically under one fence. While it waits, later requests for any of them queue behind it.
+   * There is no default timeout. A repeated name counts once, in its stronger mode. An empty list succeeds at once.
+   * @throws `TOO_LARGE` if there are more than 512 different names.
    */
   lockAll(names: readonly LockChoice[], options?: HoldOptions): Promise<Lock>;
   /** Acquires several locks atomically without waiting. Returns `null` if any of them is not available. */

@@ -32,13 +32,12 @@ export type { ClientState } from './link/link.ts';
 export type { Held, Lock, LockMode, SingleLock } from './lock/handle.ts';
 export type {
   HoldOptions,
-  LockChoice,
   LockOptions,
   PermitOptions,
   Semaphore,
   SemaphoreOptions,
-  WithLockOptions,
 } from './lock/lock.ts';
+export type { LockChoice } from './lock/name-list.ts';
 export type { MirrorChange, MirrorEvent } from './mirror/change.ts';
 export type { Mirror, MirrorOptions } from './mirror/mirror.ts';
 export type { MirrorView } from './mirror/view.ts';

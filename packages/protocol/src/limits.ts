@@ -44,8 +44,8 @@ export const limits = {
   /** Lock waiters in the whole cluster. One log entry may grant all of them. */
   maxWaitingRequests: 50_000,
   maxLockPriority: 255,
-  /** Locks in one acquire. */
-  maxLockClaims: 64,
+  /** Locks in one acquire. The time that one log entry can take to grant waiters grows with it. */
+  maxLockClaims: 512,
   /** Length of `heldLocks`. */
   maxHeldLocks: 64,
   /** Length of a holder's `waitsFor`. */

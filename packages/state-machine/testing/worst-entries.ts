@@ -2,7 +2,7 @@
 //   node --import tsx --conditions=conclave-source packages/state-machine/testing/worst-entries.ts [part of a name]
 import { readFileSync } from 'node:fs';
 import { clusterQuotas, type LockClaim, limits, type Operation, type TxnOperation } from '@conclave/protocol';
-import { maxComparedBytes } from '../src/bounds.ts';
+import { maxComparedBytes, maxContendedNotifications } from '../src/bounds.ts';
 import { MachineMember } from './member.ts';
 import {
   acquire,
@@ -81,6 +81,14 @@ const longest = 9_500;
 /** An empty state is at revision 1. */
 const firstFence = 2;
 
+const { maxLockClaims } = limits;
+/** As many requests for the longest list as can wait, with room for each client's share. */
+const waitingLists = Math.floor(38_400 / maxLockClaims);
+
+function listOf(mode: 'exclusive' | 'shared', nameOf: (i: number) => string = String): LockClaim[] {
+  return Array.from({ length: maxLockClaims }, (_, i) => ({ mode, name: lock(nameOf(i)) }));
+}
+
 for (const count of [1_000, longest]) {
   measure(`release with ${count} shared waiters`, () => {
     const all = new Sessions();
@@ -91,13 +99,80 @@ for (const count of [1_000, longest]) {
   });
 }
 
-measure('release with 600 waiters for 64 shared locks, ahead of one that stays blocked', () => {
+measure('release with full queues of shared lists, ahead of one that stays blocked', () => {
   const all = new Sessions();
-  const first = all.open(2 + Math.ceil(601 / 5));
-  const claims = Array.from({ length: 64 }, (_, i) => share(lock(`${i}`)).claims[0]!);
-  const blocked = [...claims.slice(0, -1), ...acquire(lock('63')).claims];
+  const first = all.open(2 + waitingLists);
+  const claims = listOf('shared');
+  const blocked = [...claims.slice(0, -1), ...listOf('exclusive').slice(-1)];
   all.do(first, acquire(lock('0')));
-  for (let i = 0; i <= 600; i++) all.do(first + 1 + Math.floor(i / 5), acquireAll(i === 600 ? blocked : claims));
+  for (let i = 0; i <= waitingLists; i++) all.do(first + 1 + i, acquireAll(i === waitingLists ? blocked : claims));
+  return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
+});
+
+measure('acquire of a list with the longest names', () => {
+  const all = new Sessions();
+  const first = all.open();
+  const claims = listOf('exclusive', (i) => `${i}`.padStart(limits.maxLockNameBytes, 'n'));
+  return () => all.do(first, acquireAll(claims));
+});
+
+measure('acquire of a list that notifies the most holders', () => {
+  const all = new Sessions();
+  const first = all.open(1 + maxContendedNotifications);
+  for (let i = 1; i <= maxContendedNotifications; i++) all.do(first + i, acquireAll(listOf('shared')));
+  return () => all.do(first, acquireAll(listOf('exclusive')));
+});
+
+measure('deadlock search through full queues of lists', () => {
+  const all = new Sessions();
+  const first = all.open(2 + waitingLists);
+  for (let i = 0; i <= waitingLists; i++) all.do(first + 1 + i, acquireAll(listOf('exclusive')));
+  all.do(first, acquire(lock('kept')));
+  return () => all.do(first, acquireAll(listOf('exclusive'), { heldLocks: [1] }));
+});
+
+measure('revoke the shared lists that one release has granted', () => {
+  const all = new Sessions();
+  const first = all.open(1 + waitingLists);
+  all.do(first, acquire(lock('0')));
+  for (let i = 0; i < waitingLists; i++) all.do(first + 1 + i, acquireAll(listOf('shared')));
+  all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
+  return () => all.do(first, { type: 'lockRevoke', name: lock('0'), fence: firstFence + 1, holder: null, now: true });
+});
+
+// Each lock that becomes free makes the state machine check the list of its first waiter again.
+measure('end of a session whose locks pass through shared lists that overlap', () => {
+  const all = new Sessions();
+  const [groups, layers] = [Math.floor(4_990 / maxLockClaims), 8];
+  const first = all.open(1 + 2 * groups * layers);
+  let waiter = first;
+  for (let group = 0; group < groups; group++) {
+    const claims = listOf('shared', (i) => `${group}/${i}`);
+    for (const { name } of claims) all.do(first, acquire(name));
+    // Alternating halves keep two blocked lists at the front of the queues.
+    const halves = [0, 1].map((half) => claims.filter((_, i) => i % 2 === half));
+    for (let layer = 0; layer < layers; layer++)
+      for (const list of layer % 2 === 0 ? [claims] : halves) all.do(++waiter, acquireAll(list));
+  }
+  return () => all.do(first, { type: 'sessionClose', session: first, loss: null });
+});
+
+// Two lists are first in alternate queues, and each is blocked only by its last lock.
+measure('release that grants lists, each ahead of two lists that stay blocked', () => {
+  const all = new Sessions();
+  const groups = Math.floor(waitingLists / 2);
+  const first = all.open(1 + 3 * groups);
+  all.do(first, acquire(lock('a')));
+  all.do(first, acquire(lock('kept')));
+  let waiter = first;
+  for (let group = 0; group < groups; group++) {
+    const claims = listOf('shared', (i) => (i === 0 ? 'a' : `${group}/${i}`));
+    all.do(++waiter, acquireAll(claims));
+    for (const half of [0, 1]) {
+      const own = claims.filter((_, i) => i > 0 && i % 2 === half);
+      all.do(++waiter, acquireAll([...own, ...acquire(lock('kept')).claims]));
+    }
+  }
   return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: firstFence, successor: null });
 });
 
@@ -143,14 +218,14 @@ measure('end of a session with 2,200 waits for one lock', () => {
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1, loss: null });
 });
 
-measure('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', () => {
+measure('end of a session that waits for lists of 4,800 locks, ahead of four times as many', () => {
   const all = new Sessions();
-  const names = Array.from({ length: 64 }, (_, i): LockClaim => ({ mode: 'exclusive', name: lock(`${i}`) }));
-  const shared = names.map(({ name }): LockClaim => ({ mode: 'shared', name }));
+  const lists = Math.floor(4_800 / maxLockClaims);
   const first = all.open(8);
-  all.do(first, acquireAll(shared));
-  for (let i = 0; i < 75; i++) all.do(first + 1, acquireAll(names));
-  for (let offset = 2; offset < 6; offset++) for (let i = 0; i < 75; i++) all.do(first + offset, acquireAll(shared));
+  all.do(first, acquireAll(listOf('shared')));
+  for (let i = 0; i < lists; i++) all.do(first + 1, acquireAll(listOf('exclusive')));
+  for (let offset = 2; offset < 6; offset++)
+    for (let i = 0; i < lists; i++) all.do(first + offset, acquireAll(listOf('shared')));
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1, loss: null });
 });
 

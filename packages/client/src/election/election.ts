@@ -116,7 +116,7 @@ export class ElectionHandle implements Election {
       planWait(this.#core.environment, true, options),
       options,
     );
-    return new LeadershipHandle(this.#core, orBusy(grant, true, label), this.name);
+    return new LeadershipHandle(this.#core, orBusy(grant, true, label), this.name, options.maxHoldMs);
   }
 
   async leader(options: ReadOptions = {}): Promise<LeaderInfo | null> {

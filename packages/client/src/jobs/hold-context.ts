@@ -1,10 +1,10 @@
 import { onAbort } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
-import type { Held } from '../lock/handle.ts';
-import type { Limitable } from '../lock/work.ts';
+import { type Held, markAsLost } from '../lock/handle.ts';
+import type { Limited } from '../lock/work.ts';
 import { type Guard, lostError } from '../session/hold.ts';
-import type { Loss } from '../session/loss.ts';
+import { startLimit, type TimeLimit } from '../session/time-limit.ts';
 
 /** The lock or leadership under which a function runs. It can be destructured. */
 export interface HoldContext {
@@ -24,28 +24,37 @@ export interface HoldContext {
  * A function's view of a hold. It can end first, so that a job that has exceeded its time can still be recorded under
  * the lock. Until `detach` is called, its signal follows later aborts of the hold's signal and of the caller's.
  */
-export class HoldScope implements Limitable {
+export class HoldScope implements Limited {
   readonly context: HoldContext;
-  limitAtMs: number = Number.POSITIVE_INFINITY;
+  readonly limit: TimeLimit | null;
   readonly #controller = new AbortController();
-  readonly #listeners: readonly Cancel[];
-  readonly #guard: Guard;
+  readonly #listeners: Cancel[];
   #abortError: ConclaveError | null = null;
 
   /** Throws LOCK_LOST if the hold has ended. */
-  constructor({ clock }: Environment, held: Held, signal: AbortSignal | undefined) {
-    this.#guard = held.guard();
+  constructor(environment: Environment, held: Held, signal: AbortSignal | undefined, maxHoldMs?: number) {
+    const granted = held.guard();
     this.#listeners = [held.signal, signal].map((source) =>
       onAbort(source, () => this.#controller.abort(source?.reason)),
     );
+    this.limit = startLimit(environment, maxHoldMs);
+    if (this.limit !== null) {
+      const stopListening = this.limit.onReached((loss) => {
+        markAsLost(held, loss);
+        this.#abortError = lostError(granted, loss);
+        this.#controller.abort(this.#abortError);
+      });
+      this.#listeners.push(stopListening);
+    }
     const guard = (): Guard => {
+      this.limit?.check();
       if (this.#abortError !== null) throw this.#abortError;
       return held.guard();
     };
     this.context = {
       signal: this.signal,
       fence: held.fence,
-      remainingMs: () => Math.min(held.remainingMs(), Math.max(0, this.limitAtMs - clock.nowMs())),
+      remainingMs: () => Math.min(held.remainingMs(), this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY),
       assertHeld: () => void guard(),
       guard,
     };
@@ -53,11 +62,6 @@ export class HoldScope implements Limitable {
 
   get signal(): AbortSignal {
     return this.#controller.signal;
-  }
-
-  abort(loss: Loss): void {
-    this.#abortError = lostError(this.#guard, loss);
-    this.#controller.abort(this.#abortError);
   }
 
   detach(): void {

@@ -24,7 +24,7 @@ export interface LeaderContext extends HoldContext {
 }
 
 /** Options for `runAsLeader`. */
-export interface LeaderOptions extends Pick<HoldOptions, 'lockDelayMs' | 'priority'> {
+export interface LeaderOptions extends Pick<HoldOptions, 'lockDelayMs' | 'maxHoldMs' | 'priority'> {
   /** Shuts down: aborts the function, waits for it to end, and then resigns. */
   readonly signal?: AbortSignal;
   /** The value that observers see while this process leads, such as its address. Default: empty. */
@@ -43,6 +43,7 @@ const leaderRules: Rules<LeaderOptions> = {
   ttlMs: holdRules.ttlMs,
   priority: holdRules.priority,
   lockDelayMs: holdRules.lockDelayMs,
+  maxHoldMs: holdRules.maxHoldMs,
   value: textOrBytes,
   onError: callback,
 };

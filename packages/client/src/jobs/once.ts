@@ -74,10 +74,10 @@ export async function once<T>(
   checkClient(client);
   check('run', run, callback);
   checkOptions(options, onceRules);
-  const { session, signal, timeoutMs, ttlMs } = options;
+  const { session, signal, ttlMs } = options;
   const key = recordKey(name);
   const { environment } = getCore(client);
-  const { deadline } = planWait(environment, true, options);
+  const { waitUntilMs } = planWait(environment, true, options);
   const call = (): CallOptions => toCallOptions(environment, planWait(environment, false, options).deadline);
   const read = async (): Promise<Entry | null> => client.get(key, call());
   const isFinal = async (outcome: JobOutcome): Promise<boolean> =>
@@ -86,8 +86,7 @@ export async function once<T>(
   const recorded = stored && parseOutcome(stored);
   if (recorded !== null && (await isFinal(recorded))) return { ...recorded, ran: false, cause: null };
   const lock = await client.lock(key, {
-    ...toCallOptions(environment, deadline),
-    ...(timeoutMs === 0 && { timeoutMs }),
+    ...toCallOptions(environment, { atMs: waitUntilMs, signal }),
     ...(ttlMs !== undefined && { ttlMs }),
     ...(session !== undefined && { session }),
   });

@@ -161,10 +161,10 @@ async function callJob(client: Client, plan: RunPlan, attempt: number): Promise<
   const { label, lock, name, run } = plan;
   const { maxHoldMs, signal } = plan.options;
   const { environment } = getCore(client);
-  const scope = new HoldScope(environment, lock, signal);
+  const scope = new HoldScope(environment, lock, signal, maxHoldMs);
   try {
     const work = async (): Promise<unknown> => run({ ...scope.context, name, attempt });
-    const returned = await runWithinLimit(environment, scope, maxHoldMs, work);
+    const returned = await runWithinLimit(environment, scope, work);
     // A job may react to its signal by returning early, so a return after an abort does not prove that it has finished.
     scope.signal.throwIfAborted();
     return toJobResult(returned);

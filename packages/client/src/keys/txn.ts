@@ -24,7 +24,7 @@ import {
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
-import type { Guard } from '../session/hold.ts';
+import { emptyGuard, type Guard } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { toValue } from '../text.ts';
@@ -154,7 +154,9 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
     steps.map((step, index) => toOperation(step, `${name}[${index}]`, core, space));
   const operation: Txn = {
     type: 'txn',
-    compares: (request.if ?? []).map((compare, index) => toCompare(compare, `if[${index}]`, space)),
+    compares: (request.if ?? []).flatMap((compare, index) =>
+      compare === emptyGuard ? [] : toCompare(compare, `if[${index}]`, space),
+    ),
     then: toOperations(request.then, 'then'),
     else: toOperations(request.else ?? [], 'else'),
   };

@@ -7,11 +7,13 @@ import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUnti
 import type { ClientCore } from '../client-core.ts';
 import { sharedWeakMap } from '../copies.ts';
 import type { Unsubscribe } from '../emitter.ts';
+import type { Cancel } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import { makeLoggable } from '../loggable.ts';
 import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { type Loss, revoked } from '../session/loss.ts';
+import { startLimit, type TimeLimit } from '../session/time-limit.ts';
 import { toBytes } from '../text.ts';
 import { type Conversion, convertLock, type Grant, releaseLock } from './request.ts';
 import { busyError, planWait } from './wait.ts';
@@ -21,11 +23,11 @@ import { busyError, planWait } from './wait.ts';
  * seconds for the cluster, and never throws.
  */
 export interface Held extends AsyncDisposable {
-  /** The full name, including any namespace prefix. For `lockAll`, the names joined by commas. */
+  /** The full name, including any namespace prefix. For a list, its first five names joined by commas. */
   readonly name: string;
   /**
    * The fencing token, which increases from one holder to the next. Send it with writes to other systems, so that they
-   * can reject a smaller one.
+   * can reject a smaller one. It is 0 for an empty list of locks.
    */
   readonly fence: Fence;
   /**
@@ -106,7 +108,8 @@ export interface SingleLock extends Lock {
   downgrade(options?: CallOptions): Promise<void>;
 }
 
-const grants = sharedWeakMap<Held, Grant>('locks');
+/** The lock of an empty list has no grant. */
+const grants = sharedWeakMap<Held, Grant | null>('locks');
 
 export const heldLocksRule: Rule = {
   expected: 'an array of locks',
@@ -117,9 +120,10 @@ const upgradeRules: Rules<UpgradeOptions> = { ...callRules, heldLocks: heldLocks
 
 /** Converts the `heldLocks` option to sequence numbers. Throws unless `session` still holds every lock. */
 export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[] = []): readonly number[] {
-  return heldLocks.map((held) => {
+  return heldLocks.flatMap((held) => {
     held.assertHeld();
     const grant = grants.get(held);
+    if (grant === null) return [];
     if (grant?.session === session) return grant.hold.holder.sequence;
     const message = `heldLocks must list locks of the same session, but ${held.name} belongs to another`;
     throw new ConclaveError('INVALID_ARGUMENT', message);
@@ -128,6 +132,17 @@ export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[]
 
 export function sessionOf(held: Held): SessionIdentity | undefined {
   return grants.get(held)?.session;
+}
+
+/** Lets `heldLocks` accept the lock of an empty list. */
+export function registerEmptyLock(held: Held): void {
+  grants.set(held, null);
+}
+
+/** Makes the cluster record the coming release as a loss. The lock stays usable until then. */
+export function markAsLost(held: Held, { reason }: Loss): void {
+  const hold = grants.get(held)?.hold;
+  if (hold?.hasEnded === false) hold.loss = reason;
 }
 
 interface CachedProof {
@@ -140,17 +155,20 @@ const proofsByHold = new WeakMap<Hold, Map<string, CachedProof>>();
 
 export class LockHandle implements Lock {
   readonly name: string;
-  limitAtMs: number = Number.POSITIVE_INFINITY;
+  readonly limit: TimeLimit | null;
   protected readonly core: ClientCore;
   protected readonly grant: Grant;
   protected readonly hold: Hold;
+  protected readonly liftLimit: Cancel | null;
   #released: Promise<boolean> | null = null;
 
-  constructor(core: ClientCore, grant: Grant, name: string) {
+  constructor(core: ClientCore, grant: Grant, name: string, maxHoldMs: number | undefined) {
     this.name = name;
     this.core = core;
     this.grant = grant;
     this.hold = grant.hold;
+    this.limit = startLimit(core.environment, maxHoldMs);
+    this.liftLimit = this.limit && this.hold.addLimit(this.limit);
     grants.set(this, grant);
   }
 
@@ -168,13 +186,7 @@ export class LockHandle implements Lock {
 
   remainingMs(): number {
     this.core.checkDeadlines();
-    const nowMs = this.core.environment.clock.nowMs();
-    return Math.min(this.hold.remainingMs(nowMs), Math.max(0, this.limitAtMs - nowMs));
-  }
-
-  /** Ends the hold locally, for all its handles. It must still be released. */
-  abort(loss: Loss): void {
-    this.hold.end(loss);
+    return this.hold.remainingMs(this.core.environment.clock.nowMs());
   }
 
   assertHeld(): void {
@@ -274,7 +286,7 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
   async #convert({ heldLocks, mode, wait: mayWait }: Conversion, options: CallOptions): Promise<boolean> {
     const { environment } = this.core;
     const label = `${mode} lock ${this.name}`;
-    const { deadline, wait } = planWait(environment, mayWait, options);
+    const { deadline, wait, waitUntilMs } = planWait(environment, mayWait, options);
     const conversion = { mode, wait, heldLocks: wait ? heldLocks : [] };
     if (this.hold.reverting !== null) {
       // The undoing ends in shared mode, so it may still complete a downgrade.
@@ -290,7 +302,7 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     // The cluster may admit other holders before the response to a downgrade arrives.
     this.grant.isShared = true;
     try {
-      const isConverted = await convertLock(this.core, this.grant, conversion, { label, deadline });
+      const isConverted = await convertLock(this.core, this.grant, conversion, { label, deadline, waitUntilMs });
       if (isConverted) this.grant.isShared = mode === 'shared';
       return isConverted;
     } catch (error) {

@@ -332,7 +332,6 @@ test('withLock releases the lock if the work throws, and concurrent calls run on
 test('invalid lock arguments are rejected with the right error code', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
-  const tooMany = Array.from({ length: 65 }, (_, n) => `n${n}`);
   const long = 'x'.repeat(1_025);
   const cases: readonly (readonly [() => Promise<unknown>, ConclaveErrorCode])[] = [
     [() => client.lock(''), 'INVALID_ARGUMENT'],
@@ -340,9 +339,8 @@ test('invalid lock arguments are rejected with the right error code', async (con
     [() => client.tryLock(''), 'INVALID_ARGUMENT'],
     [() => client.lock('l', { lockDelayMs: -1 }), 'INVALID_ARGUMENT'],
     [() => client.lock('l', { mode: 'none' as 'shared' }), 'INVALID_ARGUMENT'],
-    [() => client.lockAll([]), 'INVALID_ARGUMENT'],
-    [() => client.lockAll(['a', 'a']), 'INVALID_ARGUMENT'],
-    [() => client.lockAll(tooMany), 'TOO_LARGE'],
+    [() => client.lockAll('ab' as never), 'INVALID_ARGUMENT'],
+    [() => client.withLock(['a'], async () => {}, { owner: {} } as object), 'INVALID_ARGUMENT'],
     [async () => client.semaphore('s', { permits: 0 }).acquire(), 'INVALID_ARGUMENT'],
     [() => client.semaphore('s', { permits: 2 }).tryAcquire({ count: 3 }), 'INVALID_ARGUMENT'],
     [async () => client.election('').campaign('v'), 'INVALID_ARGUMENT'],

@@ -1,26 +1,16 @@
 // The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
 
-import { isBytes, type LockAcquire, type LockClaim, type LockName, limits } from '@conclave/protocol';
-import {
-  array,
-  callback,
-  check,
-  checkedLater,
-  checkOptions,
-  checkPart,
-  integer,
-  oneOf,
-  type Rule,
-  type Rules,
-} from '../argument.ts';
+import { type LockAcquire, type LockName, limits } from '@conclave/protocol';
+import { callback, check, checkedLater, checkOptions, integer, type Rule, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError, canceledError, clientClosedError } from '../error.ts';
 import { encode } from '../exchange/exchange.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
 import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
 import { roundTtl } from '../session/sessions.ts';
 import { toLatin1, toText } from '../text.ts';
+import { EmptyLock } from './empty-lock.ts';
 import {
   type Held,
   heldLocksRule,
@@ -30,19 +20,25 @@ import {
   SingleLockHandle,
   toHeldLocks,
 } from './handle.ts';
+import { describeClaims, type LockChoice, modeRule, toClaims } from './name-list.ts';
 import { acquireReentrant } from './reentrant.ts';
 import { type Grant, requestLock } from './request.ts';
 import { type Acquired, orBusy, planWait, type WaitPlan } from './wait.ts';
-import { maxHoldRule, runWithLock, type WorkOptions } from './work.ts';
+import { type Limited, maxHoldRule, runWithLock } from './work.ts';
 
 /** Options for acquiring a lock, a permit or a leadership. */
 export interface HoldOptions extends CallOptions {
   /**
    * How long to wait, in milliseconds, 0 to `Infinity`. The call then rejects with `LOCK_BUSY` if others are still
-   * ahead, or with `DEADLINE_EXCEEDED` if the cluster does not respond. 0 makes one attempt, which may take five
-   * seconds. Default: no limit for calls that wait, and 30,000 for `try…` calls.
+   * ahead, or with `DEADLINE_EXCEEDED` if the cluster does not respond. Even 0 makes one attempt, for which the
+   * cluster gets five seconds. Default: no limit for calls that wait, and 30,000 for `try…` calls.
    */
   readonly timeoutMs?: number;
+  /**
+   * How long the lock may be held, in milliseconds from its grant, 1 to about 24 days. Its signal then aborts, the next
+   * waiter gets it, and it is recorded as lost. Default: no limit, so a lock that is never released stays held.
+   */
+  readonly maxHoldMs?: number;
   /** The session that holds the lock. Default: a session that the client manages. */
   readonly session?: Session;
   /**
@@ -55,7 +51,7 @@ export interface HoldOptions extends CallOptions {
    * in arrival order. Default: 0.
    */
   readonly priority?: number;
-  /** Milliseconds before the next grant if the lock is lost rather than released, 0 to 60,000. Default: 0. */
+  /** Milliseconds before the next grant if the session expires or the lock is revoked, 0 to 60,000. Default: 0. */
   readonly lockDelayMs?: number;
   /**
    * Locks of the same session that the caller keeps while it waits. The cluster rejects a request that would complete a
@@ -75,12 +71,6 @@ export interface LockOptions extends HoldOptions {
    */
   readonly owner?: object;
 }
-
-/** Options for `Client.withLock`. `signal` and `timeoutMs` apply only to the wait. */
-export interface WithLockOptions extends LockOptions, WorkOptions {}
-
-/** One lock in a call to `lockAll`: a name, or a name and a mode. The default mode is `exclusive`. */
-export type LockChoice = Key | { readonly name: Key; readonly mode?: LockMode };
 
 /** Options for `Client.semaphore`. */
 export interface SemaphoreOptions {
@@ -109,6 +99,7 @@ export interface Semaphore {
 
 export const holdRules: Rules<HoldOptions> = {
   ...callRules,
+  maxHoldMs: maxHoldRule,
   session: sessionRule,
   ttlMs: ttlRule,
   priority: integer(0, limits.maxLockPriority),
@@ -119,23 +110,25 @@ const ownerRule: Rule = {
   expected: 'an object',
   accepts: (value) => (typeof value === 'object' && value !== null) || typeof value === 'function',
 };
-const lockRules: Rules<LockOptions> = { ...holdRules, mode: oneOf('exclusive', 'shared'), owner: ownerRule };
-const withLockRules: Rules<WithLockOptions> = { ...lockRules, maxHoldMs: maxHoldRule };
-const choiceRules: Rules<Exclude<LockChoice, Key>> = { name: checkedLater, mode: lockRules.mode };
+const lockRules: Rules<LockOptions> = { ...holdRules, mode: modeRule, owner: ownerRule };
 const permitRules: Rules<PermitOptions> = { ...holdRules, count: integer(1, limits.maxPermits) };
+
+function checkSessionChoice({ session, ttlMs }: HoldOptions): void {
+  if (session !== undefined && ttlMs !== undefined) {
+    throw new ConclaveError('INVALID_ARGUMENT', 'ttlMs must not be combined with session, which has its own TTL');
+  }
+}
 
 /** Repeats the request until it yields a usable hold. Returns `null` if the lock is busy at the end of the wait. */
 export async function acquireHold(
   core: ClientCore,
   label: string,
   { claims, value }: Pick<LockAcquire, 'claims' | 'value'>,
-  { deadline, wait }: WaitPlan,
+  { deadline, wait, waitUntilMs }: WaitPlan,
   options: HoldOptions,
 ): Promise<Grant | null> {
   const { lockDelayMs = 0, priority = 0, session, ttlMs } = options;
-  if (session !== undefined && ttlMs !== undefined) {
-    throw new ConclaveError('INVALID_ARGUMENT', 'ttlMs must not be combined with session, which has its own TTL');
-  }
+  checkSessionChoice(options);
   const operation: LockAcquire = { type: 'lockAcquire', claims, wait, value, lockDelayMs, heldLocks: [], priority };
   // Encoding validates the claims. Do it first, so that an invalid request opens no session.
   encode(operation);
@@ -145,7 +138,7 @@ export async function acquireHold(
       const identity = session === undefined ? core.sessions.getImplicit(ttlMs) : getIdentity(core, session);
       const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
       try {
-        const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
+        const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline, waitUntilMs });
         if (result !== 'retry') return result === 'busy' ? null : result;
       } catch (error) {
         // If an implicit session expires during the wait, a new one joins the end of the queue.
@@ -166,7 +159,7 @@ export async function acquireLock<MayWait extends boolean>(
   options: LockOptions,
 ): Promise<Acquired<SingleLockHandle, MayWait>> {
   checkOptions(options, lockRules);
-  const { mode = 'exclusive', owner, session, ttlMs } = options;
+  const { maxHoldMs, mode = 'exclusive', owner, session, ttlMs } = options;
   const text = toText(name);
   const label = `lock ${text}`;
   const claims = [{ mode, name: { kind: 'lock', name } }] as const;
@@ -174,13 +167,13 @@ export async function acquireLock<MayWait extends boolean>(
   const acquire = (): Promise<Grant | null> => acquireHold(core, label, { claims, value: null }, plan, options);
   if (owner === undefined) {
     const grant = await acquire();
-    return orBusy(grant && new SingleLockHandle(core, grant, text), mayWait, label);
+    return orBusy(grant && new SingleLockHandle(core, grant, text, maxHoldMs), mayWait, label);
   }
   const holder = session === undefined ? `ttl ${ttlMs && roundTtl(ttlMs)}` : `session ${session.id}`;
   // Names are arbitrary bytes, and different names can decode to the same text.
   const key = `${holder} ${toLatin1(name)}`;
   return orBusy(
-    await acquireReentrant(core, { owner, key, name: text, mode, label, acquire, ...plan }),
+    await acquireReentrant(core, { owner, key, name: text, mode, label, maxHoldMs, acquire, ...plan }),
     mayWait,
     label,
   );
@@ -188,14 +181,21 @@ export async function acquireLock<MayWait extends boolean>(
 
 export async function withLock<T>(
   core: ClientCore,
-  name: Uint8Array,
+  space: KeySpace,
+  name: Key | readonly LockChoice[],
   work: (lock: Lock) => Promise<T>,
-  options: WithLockOptions,
+  options: LockOptions,
 ): Promise<T> {
   check('work', work, callback);
-  checkOptions(options, withLockRules);
-  const { maxHoldMs, ...lockOptions } = options;
-  return runWithLock(core.environment, await acquireLock(core, name, true, lockOptions), work, maxHoldMs);
+  const lock = isList(name)
+    ? await acquireLocks(core, space, name, true, options)
+    : await acquireLock(core, space.lockName(name), true, options);
+  return runWithLock(core.environment, lock, work);
+}
+
+/** `Array.isArray` alone does not narrow a readonly array. */
+function isList(name: Key | readonly LockChoice[]): name is readonly LockChoice[] {
+  return Array.isArray(name);
 }
 
 export async function acquireLocks<MayWait extends boolean>(
@@ -204,24 +204,23 @@ export async function acquireLocks<MayWait extends boolean>(
   names: readonly LockChoice[],
   mayWait: MayWait,
   options: HoldOptions,
-): Promise<Acquired<Lock, MayWait>> {
-  check('names', names, array);
-  const claims = names.map((choice, index) => toClaim(space, choice, `names[${index}]`));
+): Promise<Acquired<Lock & Limited, MayWait>> {
+  const claims = toClaims(space, names);
   checkOptions(options, holdRules);
-  const text = claims.map(({ name }) => toText(name.name)).join(', ');
+  if (claims.length === 0) return acquireNothing(core, options);
+  const text = describeClaims(claims);
   const label = `lock ${text}`;
   const plan = planWait(core.environment, mayWait, options);
   const grant = await acquireHold(core, label, { claims, value: null }, plan, options);
-  return orBusy(grant && new LockHandle(core, grant, text), mayWait, label);
+  return orBusy(grant && new LockHandle(core, grant, text, options.maxHoldMs), mayWait, label);
 }
 
-function toClaim(space: KeySpace, choice: LockChoice, path: string): LockClaim {
-  if (typeof choice === 'string' || isBytes(choice)) {
-    return { mode: 'exclusive', name: { kind: 'lock', name: space.lockName(choice, path) } };
-  }
-  checkPart(path, choice, choiceRules);
-  const name = space.lockName(choice.name, `${path}.name`);
-  return { mode: choice.mode ?? 'exclusive', name: { kind: 'lock', name } };
+/** Sends no request, but fails for the same mistakes as a call that does. */
+function acquireNothing(core: ClientCore, options: HoldOptions): EmptyLock {
+  checkSessionChoice(options);
+  if (core.isClosed) throw clientClosedError();
+  if (options.signal?.aborted === true) throw canceledError(options.signal, 'the empty list of locks');
+  return new EmptyLock(core, options.maxHoldMs);
 }
 
 export class SemaphoreHandle implements Semaphore {
@@ -253,6 +252,6 @@ export class SemaphoreHandle implements Semaphore {
     const label = `semaphore ${this.name}`;
     const plan = planWait(this.#core.environment, mayWait, options);
     const grant = await acquireHold(this.#core, label, { claims, value: null }, plan, options);
-    return orBusy(grant && new LockHandle(this.#core, grant, this.name), mayWait, label);
+    return orBusy(grant && new LockHandle(this.#core, grant, this.name, options.maxHoldMs), mayWait, label);
   }
 }

@@ -72,8 +72,6 @@ test('lockAll acquires all locks or none', async (context) => {
   assert.ok(shared !== null);
   await held.release();
   assert.ok((await client.tryLock('a')) !== null);
-  await assert.rejects(client.lockAll([]), { code: 'INVALID_ARGUMENT' });
-  await assert.rejects(client.lockAll(['x', 'x']), { code: 'INVALID_ARGUMENT' });
 });
 
 test('the holder is notified when another request waits', async (context) => {

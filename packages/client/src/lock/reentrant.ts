@@ -1,5 +1,5 @@
 import { bounds } from '../bounds.ts';
-import { type CallOptions, Condition, type Deadline, onAbort } from '../call.ts';
+import { type CallOptions, Condition, onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { sharedWeakMap } from '../copies.ts';
 import { ConclaveError, canceledError } from '../error.ts';
@@ -7,16 +7,16 @@ import { lostError } from '../session/hold.ts';
 import { released } from '../session/loss.ts';
 import { type LockMode, SingleLockHandle } from './handle.ts';
 import type { Grant } from './request.ts';
+import type { WaitPlan } from './wait.ts';
 
-interface ReentrantRequest {
+interface ReentrantRequest extends WaitPlan {
   readonly owner: object;
   /** Identifies the lock and its session among the owner's locks. */
   readonly key: string;
   readonly name: string;
   readonly mode: LockMode;
-  readonly wait: boolean;
   readonly label: string;
-  readonly deadline: Deadline;
+  readonly maxHoldMs: number | undefined;
   /** Requests the lock from the cluster. */
   readonly acquire: () => Promise<Grant | null>;
 }
@@ -36,7 +36,7 @@ const ownersByClient = sharedWeakMap<ClientCore, WeakMap<object, OwnedLocks>>('o
 
 /** Acquires a lock, or returns another handle if the owner already holds it. The cluster sees only one hold. */
 export async function acquireReentrant(core: ClientCore, request: ReentrantRequest): Promise<SingleLockHandle | null> {
-  const { deadline, key, label, name, owner, wait } = request;
+  const { deadline, key, label, owner, wait, waitUntilMs } = request;
   if (deadline.signal?.aborted === true) throw canceledError(deadline.signal, label);
   const owned = getOwnedLocks(core, owner);
   for (;;) {
@@ -45,7 +45,7 @@ export async function acquireReentrant(core: ClientCore, request: ReentrantReque
     if ('until' in entry) {
       if (!wait) return null;
       try {
-        await entry.until(() => owned.get(key) !== entry, deadline);
+        await entry.until(() => owned.get(key) !== entry, { ...deadline, atMs: waitUntilMs });
       } catch (error) {
         // The owner's earlier call is still waiting, and the client knows of no outage.
         if (ConclaveError.is(error, 'DEADLINE_EXCEEDED') && core.link.lastError === null) return null;
@@ -55,7 +55,7 @@ export async function acquireReentrant(core: ClientCore, request: ReentrantReque
       core.checkDeadlines();
       if (entry.grant.hold.hasEnded) return acquireFirst(core, owned, request);
       checkReentry(entry, request);
-      return new ReentrantHandle(core, entry, name);
+      return new ReentrantHandle(core, entry, request);
     }
   }
 }
@@ -71,8 +71,9 @@ function getOwnedLocks(core: ClientCore, owner: object): OwnedLocks {
 async function acquireFirst(
   core: ClientCore,
   owned: OwnedLocks,
-  { acquire, key, label, name }: ReentrantRequest,
+  request: ReentrantRequest,
 ): Promise<SingleLockHandle | null> {
+  const { acquire, key, label } = request;
   const pending = new Condition(core.environment, label);
   owned.set(key, pending);
   try {
@@ -82,7 +83,7 @@ async function acquireFirst(
     owned.set(key, counted);
     // The application need not release a lock that it has lost.
     onAbort(grant.hold.signal, counted.forget);
-    return new ReentrantHandle(core, counted, name);
+    return new ReentrantHandle(core, counted, request);
   } finally {
     if (owned.get(key) === pending) owned.delete(key);
     pending.notify();
@@ -108,8 +109,8 @@ class ReentrantHandle extends SingleLockHandle {
   readonly #stopListening: () => void;
   #released: Promise<boolean> | null = null;
 
-  constructor(core: ClientCore, counted: CountedLock, name: string) {
-    super(core, counted.grant, name);
+  constructor(core: ClientCore, counted: CountedLock, { maxHoldMs, name }: ReentrantRequest) {
+    super(core, counted.grant, name, maxHoldMs);
     this.#counted = counted;
     counted.count++;
     this.#stopListening = onAbort(this.hold.signal, () => this.#controller.abort(this.hold.signal.reason));
@@ -141,13 +142,14 @@ class ReentrantHandle extends SingleLockHandle {
     // A lock that is past its deadline counts as lost, not as released.
     this.core.checkDeadlines();
     this.#stopListening();
+    this.liftLimit?.();
     this.#controller.abort(lostError(this.hold, released));
     this.#released ??= this.#release();
     return this.#released;
   }
 
   async #release(): Promise<boolean> {
-    // After `maxHoldMs`, the other handles may belong to work that never ends.
+    // A lost lock is not kept for the other handles, because they may belong to work that never ends.
     if (--this.#counted.count > 0 && !this.hold.hasEnded) return true;
     this.#counted.forget();
     return super.releaseTo(null);

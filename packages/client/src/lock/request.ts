@@ -22,13 +22,15 @@ import type { SequenceSlot } from '../exchange/request.ts';
 import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.ts';
 import type { GrantListener, SessionIdentity } from '../session/identity.ts';
 import { released, revoked } from '../session/loss.ts';
-import { busyError } from './wait.ts';
+import { busyError, type WaitPlan } from './wait.ts';
 
 /** The part of a client that sends lock requests. */
 interface Requester {
   readonly environment: Environment;
   readonly exchange: Exchange;
 }
+
+type WaitingOptions = RequestOptions & Pick<WaitPlan, 'waitUntilMs'>;
 
 /** A hold, and the session through which it is converted and released. */
 export interface Grant {
@@ -64,14 +66,16 @@ class GrantWaiter implements GrantListener {
   readonly #environment: Environment;
   readonly #changed: Condition;
   readonly #deadline: Deadline;
+  readonly #endOfWait: Deadline;
   #pushedFence: Fence = 0;
   #mustPoll = false;
 
   /** The wait fails when `lost` aborts. */
-  constructor(environment: Environment, { deadline, label }: RequestOptions, lost: AbortSignal) {
+  constructor(environment: Environment, { deadline, label, waitUntilMs }: WaitingOptions, lost: AbortSignal) {
     this.#environment = environment;
     this.#changed = new Condition(environment, label, lost);
     this.#deadline = deadline;
+    this.#endOfWait = { ...deadline, atMs: waitUntilMs };
   }
 
   handlePush(push: LockPush): void {
@@ -90,22 +94,30 @@ class GrantWaiter implements GrantListener {
   /**
    * Waits until the request leaves the queue. An upgrade passes `heldFence` to ignore the grant it already has.
    *
-   * A busy lock and an outage are equally silent. At the deadline, `query` therefore gets a moment to ask a quorum. If
-   * that succeeds, the result may still be `queued`.
+   * A busy lock and an outage are equally silent. At the end of the wait, `query` therefore gets a moment to ask a
+   * quorum. If that succeeds, the result may still be `queued`.
    */
   async waitForGrant(status: Status, query: Poll, heldFence: Fence = 0): Promise<Status> {
+    const wasShorterThanAttempt = this.#environment.clock.nowMs() >= this.#endOfWait.atMs;
     try {
-      return await this.#followQueue(status, query, heldFence);
+      return await this.#followQueue(status, query, heldFence).catch((error) => this.#askQuorum(query, error));
     } catch (error) {
-      const { clock, linkError } = this.#environment;
-      if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || linkError?.()) throw error;
-      return query({ ...this.#deadline, atMs: clock.nowMs() + bounds.busyCheckMs });
+      // The response came after the end of the wait, so it is proof enough that the lock is busy.
+      if (wasShorterThanAttempt && ConclaveError.is(error, 'DEADLINE_EXCEEDED')) return status;
+      throw error;
     }
+  }
+
+  /** Rethrows `error` unless it only says that the wait is over. */
+  async #askQuorum(query: Poll, error: unknown): Promise<Status> {
+    const { clock, linkError } = this.#environment;
+    if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || linkError?.()) throw error;
+    return query({ ...this.#deadline, atMs: Math.max(this.#deadline.atMs, clock.nowMs() + bounds.busyCheckMs) });
   }
 
   async #followQueue(status: Status, poll: Poll, heldFence: Fence): Promise<Status> {
     while (status.state === 'queued') {
-      await this.#changed.until(() => this.#pushedFence > heldFence || this.#mustPoll, this.#deadline);
+      await this.#changed.until(() => this.#pushedFence > heldFence || this.#mustPoll, this.#endOfWait);
       if (this.#pushedFence > heldFence) {
         // The push may have been delayed, but the grant is newer than the last message that found the request queued.
         return { state: 'held', fence: this.#pushedFence, sentMs: status.sentMs, wasPushed: true };
@@ -125,7 +137,7 @@ export async function requestLock(
   requester: Requester,
   session: SessionIdentity,
   operation: LockAcquire,
-  options: RequestOptions,
+  options: WaitingOptions,
 ): Promise<Grant | 'busy' | 'retry'> {
   const { environment } = requester;
   const mutation = encode(operation);
@@ -220,7 +232,7 @@ export async function convertLock(
   requester: Requester,
   grant: Grant,
   conversion: Conversion,
-  options: RequestOptions,
+  options: WaitingOptions,
 ): Promise<boolean> {
   const { hold, session } = grant;
   const { sequence } = hold.holder;

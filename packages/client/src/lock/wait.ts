@@ -7,14 +7,20 @@ import { ConclaveError } from '../error.ts';
 export interface WaitPlan {
   /** Whether the request joins the queue. Otherwise it makes one attempt. */
   readonly wait: boolean;
+  /** The monotonic time at which the call leaves the queue. */
+  readonly waitUntilMs: number;
+  /** The deadline for responses from the cluster. It is later than `waitUntilMs` if the wait is short. */
   readonly deadline: Deadline;
 }
 
-/** `mayWait` is false for the `try…` calls. A `timeoutMs` of 0 leaves out the wait, but not the attempt. */
+/** `mayWait` is false for the `try…` calls. A short `timeoutMs` shortens the wait, but never the attempt. */
 export function planWait(environment: Environment, mayWait: boolean, options: CallOptions): WaitPlan {
-  if (options.timeoutMs === 0)
-    return { wait: false, deadline: toDeadline(environment, { ...options, timeoutMs: bounds.singleAttemptMs }) };
-  return { wait: mayWait, deadline: toDeadline(environment, options, mayWait ? Number.POSITIVE_INFINITY : undefined) };
+  const { atMs, signal } = toDeadline(environment, options, mayWait ? Number.POSITIVE_INFINITY : undefined);
+  return {
+    wait: mayWait && options.timeoutMs !== 0,
+    waitUntilMs: atMs,
+    deadline: { atMs: Math.max(atMs, environment.clock.nowMs() + bounds.singleAttemptMs), signal },
+  };
 }
 
 export type Acquired<T, MayWait extends boolean> = MayWait extends true ? T : T | null;

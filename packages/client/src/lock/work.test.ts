@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
+import { listLostLocks } from '../admin/incidents.ts';
 import type { Client } from '../client.ts';
-import { cron, listCronRuns, once } from '../jobs.ts';
+import { cron, listCronRuns, once, runAsLeader } from '../jobs.ts';
 import type { Held } from './handle.ts';
+import type { HoldOptions } from './lock.ts';
 
 type Context = Pick<Held, 'guard' | 'remainingMs' | 'signal'>;
 type Limited = (client: Client, work: (context: Context) => Promise<void>) => Promise<void>;
@@ -15,6 +17,7 @@ const timeLimit = { code: 'LOCK_LOST', outcome: 'unknown', message: /reached its
 /** By the name of their lock. Each checks how the call reports the limit. */
 const calls: Readonly<Record<string, Limited>> = {
   plain: (client, work) => assert.rejects(client.withLock('plain', work, { maxHoldMs }), timeLimit),
+  listed: (client, work) => assert.rejects(client.withLock(['listed', 'b'], work, { maxHoldMs }), timeLimit),
   reentrant: (client, work) =>
     assert.rejects(
       client.withLock('reentrant', async (outer) => client.withLock('reentrant', () => work(outer), { owner }), {
@@ -45,12 +48,84 @@ for (const [name, call] of Object.entries(calls)) {
     assert.equal(held.signal.reason.details.cause, 'time-limit');
     assert.throws(() => held.guard(), timeLimit);
     await ended;
+    await assertRecordedAsLost(next);
   });
 }
+
+async function assertRecordedAsLost(client: Client): Promise<void> {
+  const losses = (await listLostLocks(client)).map(({ cause, explanation }) => [cause, explanation]);
+  assert.deepEqual(losses, [['expired', 'it reached its maxHoldMs of 3000']]);
+}
+
+const acquires: Readonly<Record<string, (client: Client, options: HoldOptions) => Promise<Held | null>>> = {
+  lock: (client, options) => client.lock('a', options),
+  'a reentrant lock': (client, options) => client.lock('a', { ...options, owner }),
+  tryLock: (client, options) => client.tryLock('a', options),
+  lockAll: (client, options) => client.lockAll(['a', 'b'], options),
+  tryLockAll: (client, options) => client.tryLockAll(['a', 'b'], options),
+  acquire: (client, options) => client.semaphore('a', { permits: 1 }).acquire(options),
+  tryAcquire: (client, options) => client.semaphore('a', { permits: 1 }).tryAcquire(options),
+  campaign: (client, options) => client.election('a').campaign('', options),
+};
+
+for (const [name, acquire] of Object.entries(acquires)) {
+  test(`a forgotten hold from ${name} ends at its maxHoldMs, and is recorded as lost`, async (context) => {
+    const harness = await Harness.start(context, 1);
+    const [{ client }, { client: next }] = [await harness.client(), await harness.client()];
+    const forgotten = (await acquire(client, { maxHoldMs })) as Held;
+    await harness.sleep(maxHoldMs - 100);
+    assert.ok(!forgotten.signal.aborted && forgotten.remainingMs() <= 100, `${forgotten.remainingMs()} ms are left`);
+    await until(async () => (await acquire(next, {})) !== null);
+    assert.equal(forgotten.signal.reason.details.cause, 'time-limit');
+    await assertRecordedAsLost(next);
+  });
+}
+
+test('maxHoldMs ends each term of runAsLeader', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  const stop = new AbortController();
+  const lead = async ({ signal }: Context): Promise<void> => {
+    await until(() => signal.aborted);
+    stop.abort();
+  };
+  await runAsLeader(client, 'a', lead, { maxHoldMs, signal: stop.signal, onError: () => {} });
+  await assertRecordedAsLost(client);
+});
+
+test('maxHoldMs counts from the grant, and takes effect before its timer after a pause', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  await client.lock('a', { maxHoldMs: 2 * maxHoldMs });
+  const lock = await client.lock('a', { maxHoldMs });
+  lock.assertHeld();
+  network.skippedMs += maxHoldMs;
+  assert.throws(() => lock.guard(), timeLimit);
+});
+
+test('the maxHoldMs of a reentrant handle ends the lock for all handles, unless it was released', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const outer = await client.lock('a', { owner });
+  await client.withLock('a', async () => {}, { owner, maxHoldMs });
+  await harness.sleep(2 * maxHoldMs);
+  outer.assertHeld();
+  await client.lock('a', { owner, maxHoldMs });
+  await client.lock('a');
+  assert.throws(() => outer.assertHeld(), timeLimit);
+});
+
+test('withLock stops waiting for hung work at maxHoldMs, even if the lock was lost earlier', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  const session = await client.session();
+  const work = (): Promise<never> => new Promise(() => void session.close());
+  await assert.rejects(client.withLock('a', work, { maxHoldMs, session }), { code: 'LOCK_LOST', message: /closed/ });
+});
 
 test('work that ends in time is not affected, and leaves no timer', async (context) => {
   const { client, network } = await (await Harness.start(context, 1)).client();
   assert.equal(await client.withLock('a', async () => 'result', { maxHoldMs }), 'result');
+  await client.lock('forgotten', { maxHoldMs });
+  assert.deepEqual(await listLostLocks(client), []);
   await client.close();
   assert.equal(network.timersRunning, 0);
 });

@@ -1,16 +1,15 @@
 // Runs the application's function under a lock, within its `maxHoldMs`.
 import { integer, type Rule } from '../argument.ts';
-import { startTimeout } from '../call.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError, withUnknownOutcome } from '../error.ts';
-import { type Loss, timeLimitReached } from '../session/loss.ts';
-import type { Lock, LockHandle } from './handle.ts';
+import type { TimeLimit } from '../session/time-limit.ts';
+import type { Lock } from './handle.ts';
 
-/** The time limit of `withLock`, `once` and each run of `cron`. */
+/** The time limit of `once` and each run of `cron`. */
 export interface WorkOptions {
   /**
-   * Milliseconds that the function may take, from 1 to about 24 days. Its signal then aborts, and the lock is released
-   * without waiting for the function to end. A job's run is recorded as failed. Default: no limit.
+   * Milliseconds that the function may take, from 1 to about 24 days. Its signal then aborts, the run is recorded as
+   * failed, and the lock is given up without waiting for the function to end. Default: no limit.
    */
   readonly maxHoldMs?: number;
 }
@@ -18,39 +17,28 @@ export interface WorkOptions {
 /** The maximum is that of a timer. */
 export const maxHoldRule: Rule = integer(1, 0x7fff_ffff);
 
-/** A function's view of its lock, which can end before the lock is released. */
-export interface Limitable {
+/** A function's view of its lock. Its signal aborts at the limit. */
+export interface Limited {
   readonly signal: AbortSignal;
-  /** The monotonic time at which `remainingMs()` reaches 0 at the latest. */
-  limitAtMs: number;
-  /** Aborts `signal`, after which the function gets no more guards. */
-  abort(loss: Loss): void;
+  readonly limit: TimeLimit | null;
 }
 
-/** Settles like `work`, unless it takes more than `maxHoldMs`. Then aborts `held`, and rejects with its reason. */
-export async function runWithinLimit<T>(
-  environment: Environment,
-  held: Limitable,
-  maxHoldMs: number | undefined,
-  work: () => Promise<T>,
-): Promise<T> {
-  if (maxHoldMs === undefined) return work();
-  held.limitAtMs = environment.clock.nowMs() + maxHoldMs;
+/** Settles like `work`, unless the limit is reached first. Then rejects with the reason of the signal. */
+export async function runWithinLimit<T>(environment: Environment, held: Limited, work: () => Promise<T>): Promise<T> {
+  const { limit } = held;
+  const running = work();
+  if (limit === null) return running;
   return new Promise((resolve, reject) => {
-    const abandon = (): void => {
+    const stopListening = limit.onReached(() => {
       if (wasReleased(held)) return;
-      held.abort(timeLimitReached(maxHoldMs));
       reject(held.signal.reason);
       running.catch((error: unknown) => {
         if (!isAbortError(error, held.signal)) environment.report(error, 'a function that has exceeded maxHoldMs');
       });
-    };
-    const cancelTimer = startTimeout(environment, maxHoldMs, abandon, 0);
-    const running = work();
+    });
     const finish = (): void => {
-      cancelTimer();
-      // Work that blocks the event loop can return before the timer fires, because it has seen no time remaining.
-      if (environment.clock.nowMs() >= held.limitAtMs && !held.signal.aborted) abandon();
+      limit.check();
+      stopListening();
     };
     running.finally(finish).then(resolve, reject);
   });
@@ -66,12 +54,11 @@ export function isAbortError(error: unknown, signal: AbortSignal): boolean {
 /** Runs `work` and releases the lock. Rejects with LOCK_LOST if the lock was lost before `work` finished. */
 export async function runWithLock<T>(
   environment: Environment,
-  lock: LockHandle,
+  lock: Lock & Limited,
   work: (lock: Lock) => Promise<T>,
-  maxHoldMs: number | undefined,
 ): Promise<T> {
   try {
-    const result = await runWithinLimit(environment, lock, maxHoldMs, async () => work(lock));
+    const result = await runWithinLimit(environment, lock, async () => work(lock));
     throwIfLost(lock);
     return result;
   } catch (error) {

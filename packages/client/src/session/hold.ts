@@ -1,13 +1,14 @@
 import type { Fence, HoldRef, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
 import type { Deadline } from '../call.ts';
 import { Emitter } from '../emitter.ts';
-import type { Environment } from '../environment.ts';
+import type { Cancel, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { toText } from '../text.ts';
 import { LocalLease } from './local-lease.ts';
 import type { Loss } from './loss.ts';
 import type { SessionTtl } from './session-ttl.ts';
+import type { TimeLimit } from './time-limit.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
 export interface Guard {
@@ -18,6 +19,17 @@ export interface Guard {
   /** @hidden Not public API. */
   readonly holder: LockRequestId;
 }
+
+/**
+ * The guard of an empty list of locks, which is always true. `txn` recognizes this very object and leaves it out. A
+ * copy is invalid, so damaged data can never pass for it.
+ */
+export const emptyGuard: Guard = {
+  target: 'lock',
+  fence: 0,
+  name: { kind: 'lock', name: new Uint8Array() },
+  holder: { session: 0, sequence: 0 },
+};
 
 /** Events of a lock or leadership. */
 export type HoldEvents = {
@@ -54,10 +66,12 @@ export class Hold {
   isConverting = false;
   /** Set while a failed mode change is being undone. */
   reverting: Promise<void> | null = null;
-  /** Why the hold passed its own deadline, or `null` if it has not. */
+  /** Why the cluster must record the hold as lost, or `null` if its end counts as a release. */
   loss: string | null = null;
   readonly #owner: HoldOwner;
   readonly #onExpired: (loss: string) => void;
+  /** Each limit with the function that stops listening to it. Every handle of a reentrant lock can have one. */
+  #limits: Map<TimeLimit, Cancel> | null = null;
   #fence: Fence;
   #isContended = false;
   /** The controller and the error are created on demand, because most holders never read the signal. */
@@ -112,16 +126,35 @@ export class Hold {
   }
 
   remainingMs(nowMs: number): number {
-    return this.hasEnded ? 0 : Math.max(0, Math.min(this.#owner.lease.deadlineMs, this.lease.deadlineMs) - nowMs);
+    if (this.hasEnded) return 0;
+    let leftMs = Math.min(this.#owner.lease.deadlineMs, this.lease.deadlineMs) - nowMs;
+    for (const limit of this.#limits?.keys() ?? []) leftMs = Math.min(leftMs, limit.remainingMs());
+    return Math.max(0, leftMs);
   }
 
   advanceFence(fence: Fence): void {
     this.#fence = Math.max(this.#fence, fence);
   }
 
+  /** Gives up the hold when `limit` is reached, unless the returned function was called first. */
+  addLimit(limit: TimeLimit): Cancel {
+    if (this.hasEnded) return () => {};
+    const stopListening = limit.onReached((loss) => this.#giveUp(loss));
+    this.#limits ??= new Map();
+    this.#limits.set(limit, stopListening);
+    return () => {
+      stopListening();
+      this.#limits?.delete(limit);
+    };
+  }
+
   checkDeadline(nowMs: number): void {
-    if (!this.lease.isExpired(nowMs)) return;
-    const loss = this.#owner.explainExpiry(this.lease);
+    if (this.lease.isExpired(nowMs)) this.#giveUp(this.#owner.explainExpiry(this.lease));
+    else if (this.#limits !== null) for (const limit of this.#limits.keys()) limit.check();
+  }
+
+  /** Aborts the signal, and only then tells the cluster. */
+  #giveUp(loss: Loss): void {
     this.loss = loss.reason;
     this.end(loss);
     this.#onExpired(loss.reason);
@@ -146,6 +179,7 @@ export class Hold {
     const { fence, name } = this;
     this.#createError = () => lostError({ fence, name }, loss, cause);
     this.#owner.removeHold(this);
+    for (const stopListening of this.#limits?.values() ?? []) stopListening();
     this.#controller?.abort(this.#createError());
   }
 }

@@ -10,10 +10,11 @@ export interface Loss {
 }
 
 export const released: Loss = { reason: 'released', details: { cause: 'released' } };
+export const clientClosed: Loss = { reason: 'the client was closed', details: { cause: 'closed' } };
 export const revoked: Loss = { reason: 'revoked', details: { cause: 'revoked' } };
 
 export function timeLimitReached(maxHoldMs: number): Loss {
-  return { reason: `the work reached its maxHoldMs of ${maxHoldMs}`, details: { cause: 'time-limit', maxHoldMs } };
+  return { reason: `it reached its maxHoldMs of ${maxHoldMs}`, details: { cause: 'time-limit', maxHoldMs } };
 }
 
 /** What the client has seen since the last renewal. */

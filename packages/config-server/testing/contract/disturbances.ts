@@ -20,6 +20,9 @@ export interface Disturbance {
   heal?(stage: Stage, cells: readonly Cell[]): void;
 }
 
+/** A call for a lock gives the cluster this long, even if its timeout is shorter. */
+const timeoutMs = 5_000;
+
 const abort: Disturbance = {
   name: 'an abort',
   codes: ['CANCELLED'],
@@ -55,7 +58,7 @@ export const disturbances: readonly Disturbance[] = [
   {
     name: 'a timeout',
     codes: ['DEADLINE_EXCEEDED'],
-    timeoutMs: 1_000,
+    timeoutMs,
     // One response is slow and the next one is missing. That exposes a call whose requests each get the whole limit.
     strike: (cell) => {
       cell.resume();
@@ -81,7 +84,7 @@ export const disturbances: readonly Disturbance[] = [
     name: 'no quorum',
     codes: ['DEADLINE_EXCEEDED'],
     members: 3,
-    timeoutMs: 1_000,
+    timeoutMs,
     strikeCluster: ({ cluster }) => {
       for (const id of cluster.ids) cluster.isolate(id);
     },

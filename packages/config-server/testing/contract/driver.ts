@@ -9,7 +9,7 @@ import { findSessions, type Stage } from './stage.ts';
 
 /** Enough for any undisturbed call or cleanup. */
 const quietMs = 400;
-const outageMs = 3_000;
+const outageMs = 7_000;
 const recoveryMs = 3_000;
 const closeLimitMs = 2_000;
 const busyCheckMs = 1_000;

@@ -68,16 +68,21 @@ function LossPanel({ error, isCut, losses }: LossPanelProps): JSX.Element {
   );
 }
 
+/** One hold can have hundreds of locks. */
+const maxShownLocks = 5;
+
 function Loss({ loss }: { readonly loss: LostLock }): JSX.Element {
   const lostMs = loss.lostAt.getTime();
+  const hidden = loss.locks.length - maxShownLocks;
   return (
     <li>
       <div>
-        {loss.locks.map(({ kind, name, nameBytes }) => (
+        {loss.locks.slice(0, maxShownLocks).map(({ kind, name, nameBytes }) => (
           <p key={`${kind} ${name}`}>
             <LockLink kind={kind} name={formatKey(nameBytes)} />
           </p>
         ))}
+        {hidden > 0 ? <p class="muted">and {formatCount(hidden)} more</p> : null}
         <p class="muted">
           <Clock timeMs={lostMs} /> · <Ago timeMs={lostMs} />
         </p>

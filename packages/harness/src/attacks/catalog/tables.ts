@@ -154,12 +154,12 @@ export const lockRequests: Attack = {
 
 export const hoardedLocks: Attack = {
   name: 'hoarded-locks',
-  summary: 'takes 64 free locks with each request, with 90 sessions, until the cluster refuses more',
+  summary: 'takes the longest lists of free locks, with 90 sessions, until the cluster refuses more',
   evidence: [{ received: 'lock requests refused: NO_SPACE' }],
   run: async (target) => {
     const namesOf = (sequence: number, session: number): string[] =>
       Array.from({ length: limits.maxLockClaims }, (_, claim) => `hostile/${session}/${sequence}/${claim}`);
-    await waitForLocks(target, 90, namesOf, 8);
+    await waitForLocks(target, 90, namesOf, 1);
   },
 };
 

@@ -79,9 +79,14 @@ const planted: readonly Bug[] = [
     onlyWith: 'tasks',
     edits: [
       {
+        file: 'client/src/jobs/hold-context.ts',
+        find: '        this.#controller.abort(this.#abortError);\n',
+        replace: '',
+      },
+      {
         file: 'client/src/lock/work.ts',
-        find: 'held.abort(timeLimitReached(maxHoldMs));',
-        replace: "reject(new ConclaveError('LOCK_LOST', 'too slow', { cause: timeLimitReached(maxHoldMs) }));",
+        find: 'reject(held.signal.reason);',
+        replace: "reject(held.signal.reason ?? new ConclaveError('LOCK_LOST', 'too slow'));",
       },
     ],
   },

@@ -1,0 +1,81 @@
+import { limits } from '@conclave/protocol';
+import { checkOptions } from '../argument.ts';
+import { type CallOptions, callRules } from '../call.ts';
+import type { ClientCore } from '../client-core.ts';
+import { Emitter, type Unsubscribe } from '../emitter.ts';
+import type { Cancel } from '../environment.ts';
+import { ConclaveError } from '../error.ts';
+import { emptyGuard, type Guard, type HoldEvents } from '../session/hold.ts';
+import { clientClosed, type Loss, released } from '../session/loss.ts';
+import { startLimit, type TimeLimit } from '../session/time-limit.ts';
+import { type Lock, registerEmptyLock } from './handle.ts';
+
+/** The lock for an empty list of names. It excludes nobody, so the cluster never hears of it. */
+export class EmptyLock implements Lock {
+  readonly name = '';
+  /** Smaller than every real fence, so it cannot make a resource reject a real holder. */
+  readonly fence = 0;
+  readonly isContended = false;
+  readonly limit: TimeLimit | null;
+  readonly #core: ClientCore;
+  readonly #controller = new AbortController();
+  readonly #events: Emitter<HoldEvents>;
+  readonly #liftLimit: Cancel | undefined;
+  readonly #close = async (): Promise<void> => this.#end(clientClosed);
+
+  constructor(core: ClientCore, maxHoldMs: number | undefined) {
+    this.#core = core;
+    this.#events = new Emitter(core.environment.report, ['contended']);
+    this.limit = startLimit(core.environment, maxHoldMs);
+    this.#liftLimit = this.limit?.onReached((loss) => this.#end(loss));
+    core.closeTasks.add(this.#close);
+    registerEmptyLock(this);
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  /** Is finite like that of any other lock, because callers pass it to timers. */
+  remainingMs(): number {
+    this.limit?.check();
+    if (this.signal.aborted) return 0;
+    return Math.min(limits.defaultTtlMs, this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY);
+  }
+
+  assertHeld(): void {
+    this.limit?.check();
+    this.signal.throwIfAborted();
+  }
+
+  guard(): Guard {
+    this.assertHeld();
+    return emptyGuard;
+  }
+
+  async proof(): Promise<string> {
+    throw new ConclaveError('INVALID_ARGUMENT', 'proof needs a lock, but the list of names was empty');
+  }
+
+  on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {
+    return this.#events.on(event, listener);
+  }
+
+  async release(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, callRules);
+    this.limit?.check();
+    this.#end(released);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.release();
+  }
+
+  #end({ details, reason }: Loss): void {
+    this.#liftLimit?.();
+    this.#core.closeTasks.delete(this.#close);
+    const message = `the empty list of locks is no longer held: ${reason}`;
+    const { fence, name } = this;
+    this.#controller.abort(new ConclaveError('LOCK_LOST', message, { details: { fence, name, ...details } }));
+  }
+}
