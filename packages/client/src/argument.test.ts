@@ -138,7 +138,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.lock(undefined), 'name must be a string or a Uint8Array, got undefined'],
   [(client) => client.tryLock('n', { mode: 'read' }), 'mode must be one of "exclusive", "shared", got "read"'],
   [(client) => client.tryLock('n', { owner: 'me' }), 'owner must be an object, got "me"'],
-  [(client) => client.lock('n', { heldLocks: ['m'] }), 'heldLocks must be an array of locks, got an array'],
+  [(client) => client.lock('n', { heldLocks: ['m'] }), 'heldLocks must be an array of at most 64 locks, got an array'],
   [(client) => client.withLock('n'), 'work must be a function, got undefined'],
   [(client) => client.lockAll('n'), 'names must be an array, got "n"'],
   [(client) => client.lockAll(['n', undefined]), 'names[1] must be an object, got undefined'],
@@ -166,7 +166,10 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   ],
   [(client) => client.on('stat', () => {}), 'event must be one of "state", "unauthenticated", got "stat"'],
   [(client) => client.on('state'), 'listener must be a function, got undefined'],
-  [(_, client) => transferLeadership(client, '2' as never), 'to must be an integer of at least 1, or null, got "2"'],
+  [
+    (_, client) => transferLeadership(client, '2' as never),
+    'to must be an integer from 1 to 4294967295, or null, got "2"',
+  ],
   [(_, client) => perform(client, undefined as never), 'operation must be an object, got undefined'],
   [(client) => client.status({ timeoutMs: -1 }), 'timeoutMs must be a number of at least 0, got -1'],
   [

@@ -25,6 +25,28 @@ export function check(name: string, value: unknown, { accepts, expected }: Rule)
   if (!accepts(value)) throw invalidArgument(name, expected, value);
 }
 
+/**
+ * Throws INVALID_ARGUMENT if a public call received more than `max` arguments. A wrapper may forward `undefined`. The
+ * message shows no value, because a misplaced argument may be a secret.
+ */
+export function checkArgumentCount(call: string, given: ArrayLike<unknown>, max: number): void {
+  if (given.length <= max || Array.from(given).every((value, index) => index < max || value === undefined)) return;
+  const expected = max === 0 ? 'no arguments' : `at most ${max} argument${max === 1 ? '' : 's'}`;
+  throw new ConclaveError('INVALID_ARGUMENT', `${call}() takes ${expected}, got ${given.length}`);
+}
+
+/** Returns `call` with the check of `checkArgumentCount`, for a synchronous function that is a property. */
+export function limitArguments<Given extends unknown[], Result>(
+  name: string,
+  max: number,
+  call: (...given: Given) => Result,
+): (...given: Given) => Result {
+  return (...given) => {
+    checkArgumentCount(name, given, max);
+    return call(...given);
+  };
+}
+
 /** Throws INVALID_ARGUMENT if an option has an invalid value or an unknown name. */
 export function checkOptions(options: object, rules: RuleTable): void {
   check('options', options, object);
@@ -59,6 +81,13 @@ function listNames(rules: RuleTable): string {
     .join(', ');
 }
 
+/** Checks the ID of a lock request. It may be part of a larger object, such as a holder from `inspectLock`. */
+export function checkRequestId(name: string, id: { readonly session: number; readonly sequence: number }): void {
+  check(name, id, object);
+  check(`${name}.session`, id.session, integer(1));
+  check(`${name}.sequence`, id.sequence, integer(1));
+}
+
 /** Creates the error for an argument of the wrong type or outside its range. `expected` completes "must be …". */
 export function invalidArgument(name: string, expected: string, value: unknown, advice?: string): ConclaveError {
   const problem = `${name} must be ${expected}, got ${describeValue(value)}`;
@@ -70,6 +99,19 @@ export function checkSize(name: string, { length }: Uint8Array, min: number, max
   if (length >= min && length <= max) return;
   const message = `${name} must have ${min === 0 ? 'at most' : `${min} to`} ${max} bytes, got ${length}`;
   if (length < min) throw new ConclaveError('INVALID_ARGUMENT', message);
+  throw new ConclaveError('TOO_LARGE', message, { details: { limit: max } });
+}
+
+/** Converts each element of an array argument, including its holes. Throws TOO_LARGE above `max` elements. */
+export function mapList<T, Result>(
+  name: string,
+  list: readonly T[],
+  max: number,
+  convert: (element: T, path: string) => Result,
+): Result[] {
+  check(name, list, array);
+  if (list.length <= max) return Array.from(list, (element, index) => convert(element, `${name}[${index}]`));
+  const message = `${name} must have at most ${max} elements, got ${list.length}`;
   throw new ConclaveError('TOO_LARGE', message, { details: { limit: max } });
 }
 
@@ -134,6 +176,19 @@ export function shortText(maxBytes: number, minBytes = 0): Rule {
       if (typeof value !== 'string' || value.startsWith('\ufeff')) return false;
       const bytes = utf8Length(value);
       return bytes >= minBytes && bytes <= maxBytes;
+    },
+  };
+}
+
+/** Accepts an object of strings. `maxBytes` limits its names and values together. */
+export function textRecord(maxBytes: number): Rule {
+  const { accepts } = shortText(maxBytes);
+  return {
+    expected: `an object of well-formed strings with at most ${maxBytes} bytes`,
+    accepts: (value) => {
+      if (!object.accepts(value)) return false;
+      const strings = Object.entries(value as object).flat();
+      return strings.every((string) => accepts(string)) && accepts(strings.join(''));
     },
   };
 }

@@ -1,4 +1,4 @@
-import { check, checkOptions, type Rule, type Rules, unsupported } from './argument.ts';
+import { check, checkArgumentCount, checkOptions, type Rule, type Rules, unsupported } from './argument.ts';
 import { type CallOptions, callRules, shareDeadline, type WriteOptions } from './call.ts';
 import type { Client } from './client.ts';
 import type { ClientCore, ClientEvents } from './client-core.ts';
@@ -113,28 +113,32 @@ export class ClientHandle implements Client {
   }
 
   on<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): Unsubscribe {
+    checkArgumentCount('on', arguments, 2);
     return this.#core.events.on(event, listener);
   }
 
   get(key: Key, options?: ReadOptions & { readonly ifModifiedSince?: never }): Promise<Entry | null>;
   get(key: Key, options: ReadSinceOptions): Promise<Entry | null | 'unchanged'>;
-  get(key: Key, options: ReadOptions | ReadSinceOptions = {}): Promise<Entry | null | 'unchanged'> {
+  async get(key: Key, options: ReadOptions | ReadSinceOptions = {}): Promise<Entry | null | 'unchanged'> {
+    checkArgumentCount('get', arguments, 2);
     return get(this.#core, this.#space, key, options);
   }
 
   list(selector: Selector, options: ListOptions = {}): Listing {
-    return list(this.#core, this.#space, selector, options);
+    return list(this.#core, this.#space, selector, options, arguments);
   }
 
   put(key: Key, value: string | Uint8Array, options?: PutOptions & { readonly ifRevision?: never }): Promise<PutDone>;
   put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareFailed>;
-  put(key: Key, value: string | Uint8Array, options: PutOptions = {}): Promise<PutDone | CompareFailed> {
+  async put(key: Key, value: string | Uint8Array, options: PutOptions = {}): Promise<PutDone | CompareFailed> {
+    checkArgumentCount('put', arguments, 3);
     return put(this.#core, this.#space, key, value, options);
   }
 
   delete(selector: Selector, options?: DeleteOptions & { readonly ifRevision?: never }): Promise<DeleteDone>;
   delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareFailed>;
-  delete(selector: Selector, options: DeleteOptions = {}): Promise<DeleteDone | CompareFailed> {
+  async delete(selector: Selector, options: DeleteOptions = {}): Promise<DeleteDone | CompareFailed> {
+    checkArgumentCount('delete', arguments, 2);
     return deleteKeys(this.#core, this.#space, selector, options);
   }
 
@@ -142,43 +146,53 @@ export class ClientHandle implements Client {
     request: TxnRequest<Then, Else>,
     options: WriteOptions = {},
   ): Promise<TxnDone<Then, Else>> {
+    checkArgumentCount('txn', arguments, 2);
     return txn(this.#core, this.#space, request, options);
   }
 
   async watch(selector: Selector | readonly Selector[], options: WatchOptions = {}): Promise<Watcher> {
+    checkArgumentCount('watch', arguments, 2);
     return startWatch(this.#core, this.#space, selector, options);
   }
 
   async mirror(selectors: Selector | readonly Selector[], options: MirrorOptions = {}): Promise<Mirror> {
+    checkArgumentCount('mirror', arguments, 2);
     return openMirror(this.#core, this.#space, selectors, options);
   }
 
   async announce(key: Key, value: string | Uint8Array, options: AnnounceOptions = {}): Promise<Announcement> {
+    checkArgumentCount('announce', arguments, 3);
     return announce(this.#core, this.#space.key(key), toValue(value), options);
   }
 
   async session(options: SessionOptions = {}): Promise<Session> {
+    checkArgumentCount('session', arguments, 1);
     return openSession(this.#core, options);
   }
 
   async lock(name: Key, options: LockOptions = {}): Promise<SingleLock> {
-    return acquireLock(this.#core, this.#space.lockName(name), true, options);
+    checkArgumentCount('lock', arguments, 2);
+    return acquireLock(this.#core, this.#space, name, true, options);
   }
 
   async tryLock(name: Key, options: LockOptions = {}): Promise<SingleLock | null> {
-    return acquireLock(this.#core, this.#space.lockName(name), false, options);
+    checkArgumentCount('tryLock', arguments, 2);
+    return acquireLock(this.#core, this.#space, name, false, options);
   }
 
   async lockAll(names: readonly LockChoice[], options: HoldOptions = {}): Promise<Lock> {
+    checkArgumentCount('lockAll', arguments, 2);
     return acquireLocks(this.#core, this.#space, names, true, options);
   }
 
   async tryLockAll(names: readonly LockChoice[], options: HoldOptions = {}): Promise<Lock | null> {
+    checkArgumentCount('tryLockAll', arguments, 2);
     return acquireLocks(this.#core, this.#space, names, false, options);
   }
 
   semaphore(name: Key, options: SemaphoreOptions): Semaphore {
-    return new SemaphoreHandle(this.#core, this.#space.lockName(name), options);
+    checkArgumentCount('semaphore', arguments, 2);
+    return new SemaphoreHandle(this.#core, this.#space, name, options);
   }
 
   async withLock<T>(
@@ -186,12 +200,14 @@ export class ClientHandle implements Client {
     work: (lock: Lock) => Promise<T>,
     options: LockOptions = {},
   ): Promise<T> {
+    checkArgumentCount('withLock', arguments, 3);
     return withLock(this.#core, this.#space, name, work, options);
   }
 
   election(name: Key, options?: never): Election {
     check('options', options, unsupported('pass them to campaign()'));
-    return new ElectionHandle(this.#core, this.#space.lockName(name));
+    checkArgumentCount('election', arguments, 1);
+    return new ElectionHandle(this.#core, this.#space, name);
   }
 
   config<Input, Output>(
@@ -205,6 +221,7 @@ export class ClientHandle implements Client {
     schemaOrOptions?: StandardSchema<unknown, T> | ConfigSetOptions,
     options: ConfigOptions<T> = {},
   ): Promise<Config<T>> {
+    checkArgumentCount('config', arguments, typeof nameOrDocuments === 'string' ? 3 : 2);
     const owner = { client: this, core: this.#core, space: this.#space };
     if (typeof nameOrDocuments !== 'string')
       return openConfigs(owner, nameOrDocuments, schemaOrOptions as ConfigSetOptions | undefined);
@@ -212,11 +229,13 @@ export class ClientHandle implements Client {
   }
 
   namespace(prefix: Key): Client {
+    checkArgumentCount('namespace', arguments, 1);
     this.#core.checkNamespace(prefix);
     return new ClientHandle(this.#core, this.#space.within(prefix));
   }
 
   async status(options: CallOptions = {}): Promise<ClusterStatus> {
+    checkArgumentCount('status', arguments, 1);
     checkOptions(options, callRules);
     const { status } = await this.#core.control('status', 'statusRequest', {}, options);
     return status;

@@ -6,6 +6,7 @@ import {
   boolean,
   callback,
   check,
+  checkArgumentCount,
   checkedLater,
   checkOptions,
   needsValue,
@@ -126,6 +127,7 @@ const connectRules: Rules<ConnectOptions> = {
  * @throws `INVALID_ARGUMENT` or `UNSUPPORTED_VERSION` if every endpoint rejects the client.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Client> {
+  checkArgumentCount('connect', arguments, 1);
   const advice = explainFakeTimers();
   if (advice !== null) realEnvironment.warn?.(advice);
   return createClient(realEnvironment, options, defaultNamespace);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
-import { check } from './argument.ts';
+import { check, checkArgumentCount } from './argument.ts';
 import type { ConfigCache } from './config/cache.ts';
 import { ConclaveError } from './error.ts';
 
@@ -17,6 +17,7 @@ const magic = 'conclave config cache 1';
  * replaced atomically, has a checksum, and is created with access for its owner only.
  */
 export function fileCache(path: string): ConfigCache {
+  checkArgumentCount('fileCache', arguments, 1);
   check('path', path, {
     expected: 'the path of a file',
     accepts: (value) => typeof value === 'string' && value !== '' && !/^[a-z][\w+.-]+:\/\//i.test(value),

@@ -43,15 +43,18 @@ export {
   boolean,
   callback,
   check,
+  checkArgumentCount,
   checkedLater,
   checkOptions,
   checkPart,
   integer,
   invalidArgument,
+  mapList,
   milliseconds,
   needsValue,
   object,
   oneOf,
+  orNull,
   type Rule,
   type Rules,
   revisionNumber,
@@ -76,6 +79,7 @@ export { documentKey, formatIssues, parseDocument, readDocument, standardSchema 
 export { findShapeProblem } from './config/document-shape.ts';
 export { booleanOperators, expandFlags, otherOperators } from './config/flagd-limits.ts';
 export { spellOutVersions } from './config/flagd-versions.ts';
+export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
@@ -101,4 +105,4 @@ export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { realEnvironment } from './real-environment.ts';
 export { ttlRule } from './session/session.ts';
-export { parseJson, toExactText } from './text.ts';
+export { parseJson, toExactText, toValue } from './text.ts';

@@ -42,9 +42,9 @@ async function propose(client: Client, name: string, force = false): Promise<num
   return (await inspectConfig(client, name)).revisions.release;
 }
 
-async function readHolder({ admin, name, namespace, user }: Scene) {
+async function readHolder({ admin, name, user }: Scene) {
   await admin.lock(name);
-  return (await inspectLock(user, namespace + name)).holders[0] ?? null;
+  return (await inspectLock(user, name)).holders[0] ?? null;
 }
 
 const rows: readonly Row[] = [
@@ -83,11 +83,7 @@ const rows: readonly Row[] = [
   ['force a value', ['owner'], async (s) => propose(s.user, s.name, true)],
   ['delete a managed document', ['owner'], async (s) => deleteConfig(s.user, s.name)],
   ["see a holder's host", ['oncall'], async (s) => /web-1/.test((await readHolder(s))?.process ?? '')],
-  [
-    'revoke',
-    ['oncall'],
-    async (s) => revokeLock(s.user, s.namespace + s.name, { fence: (await s.admin.lock(s.name)).fence }),
-  ],
+  ['revoke', ['oncall'], async (s) => revokeLock(s.user, s.name, { fence: (await s.admin.lock(s.name)).fence })],
   ['delete the namespace', [], async (s) => setNamespace(s.user, s.namespace, null)],
 ];
 

@@ -1,8 +1,10 @@
 // Reviews under access control: the grants of each party, R3 and approval.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { createToken, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
+import { unwrap } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import {
   approveRelease,
@@ -109,9 +111,9 @@ test('the roles of a namespace suffice for a rollout, and let people see the loc
   await app.lock('checkout');
   await cluster.admin.lock('shopping');
   const names: string[] = [];
-  for await (const { name } of listLocks(ana, { prefix: 'shop/' })) names.push(name);
-  assert.deepEqual(names, ['shop/checkout']);
-  await assert.rejects(listLocks(ana, { prefix: 'shop' }).next(), denied);
+  for await (const { name } of listLocks(ana)) names.push(name);
+  assert.deepEqual(names, ['checkout']);
+  await assert.rejects(listLocks(unwrap(ana).root, { prefix: 'shop' }).next(), denied);
 });
 
 test('the roles of a namespace reach no policy and no other namespace, and its application no release', async () => {

@@ -11,18 +11,25 @@ import {
 } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import {
-  array,
   beginCall,
   boolean,
   callback,
   check,
+  checkArgumentCount,
   checkedLater,
   checkPart,
   documentKey,
+  invalidArgument,
+  limits,
+  mapList,
+  needsValue,
+  object,
+  orNull,
   pickCallOptions,
   type Rules,
   revisionNumber,
   toExactText,
+  toValue,
   unwrap,
   writeRules,
 } from '@conclave/client/internal';
@@ -83,7 +90,11 @@ interface Plan {
   readonly proposed: readonly string[];
 }
 
-const changeRules: Rules<DocumentChange> = { name: checkedLater, text: checkedLater, ifRevision: revisionNumber };
+const changeRules: Rules<DocumentChange> = {
+  name: checkedLater,
+  text: checkedLater,
+  ifRevision: needsValue(revisionNumber),
+};
 
 /**
  * Writes documents in one transaction. Those whose policy requires a release are proposed instead, in one release for
@@ -95,6 +106,7 @@ export async function setConfigs(
   changes: readonly DocumentChange[],
   options: SetOptions = {},
 ): Promise<SetResult> {
+  checkArgumentCount('setConfigs', arguments, 3);
   return writeConfigs(client, changes, options, {});
 }
 
@@ -108,15 +120,24 @@ export async function applyConfigs(
   return writeConfigs(client, changes, options, { applied });
 }
 
+function checkChanges(changes: readonly DocumentChange[]): void {
+  const names = new Set<string>();
+  mapList('changes', changes, limits.maxTxnOperations, (change, path) => {
+    checkPart(path, change, changeRules);
+    toValue(change.text, `${path}.text`);
+    if (names.has(change.name)) throw invalidArgument(`${path}.name`, 'unique in changes', change.name);
+    names.add(change.name);
+  });
+}
+
 async function writeConfigs(
   client: Client,
   changes: readonly DocumentChange[],
   options: SetOptions,
   origin: Pick<ReleaseRecord, 'applied'>,
 ): Promise<SetResult> {
-  check('changes', changes, array);
   const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
-  for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
+  checkChanges(changes);
   const write: WriteOptions = force ? { emergency: 'forced', ...call } : call;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) =>
@@ -257,13 +278,16 @@ export async function updatePolicy(
   change: (policy: Policy | null) => Policy | null,
   options: PolicyOptions = {},
 ): Promise<PolicyResult> {
+  checkArgumentCount('updatePolicy', arguments, 4);
   check('change', change, callback);
   const { initialText, ...call } = beginCall(client, options, { ...writeRules, initialText: checkedLater });
+  if (initialText !== undefined) toValue(initialText, 'initialText');
   const { root } = unwrap(client);
   const key = keyOf(client, name);
   return untilCommitted(client, call, async (attempt) => {
     const stored = await readStored(root, key, pickCallOptions(attempt));
     const policy = change(stored.policy);
+    check('the result of change', policy, orNull(object));
     const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: JSON.stringify(policy) };
     const creates = initialText !== undefined && stored.text === null;
     const { ok, revision } = await root.txn(
@@ -289,6 +313,7 @@ export interface DeleteResult {
  * @throws `POLICY_VIOLATION` if a release is open.
  */
 export async function deleteConfig(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
+  checkArgumentCount('deleteConfig', arguments, 3);
   const call = beginCall(client, options, writeRules);
   const { root } = unwrap(client);
   const key = keyOf(client, name);

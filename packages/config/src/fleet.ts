@@ -2,7 +2,7 @@
 
 import type { WriteOptions } from '@conclave/client';
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
-import { beginCall, callRules, pickCallOptions, unwrap } from '@conclave/client/internal';
+import { beginCall, callRules, checkArgumentCount, pickCallOptions, unwrap } from '@conclave/client/internal';
 import { TextMap } from '@conclave/protocol';
 import {
   configLimits,
@@ -71,6 +71,7 @@ const departuresPerInstance = 2;
 
 /** Returns the running instances of a document, in the order of their IDs. */
 export async function listInstances(client: Client, name: string, options: CallOptions = {}): Promise<LiveInstance[]> {
+  checkArgumentCount('listInstances', arguments, 3);
   const call = beginCall(client, options, callRules);
   const key = keyOf(client, name);
   const instances: LiveInstance[] = [];

@@ -3,6 +3,7 @@ import { type HistoryOptions, type KeyHistory, listKeyHistory } from '@conclave/
 import {
   beginCall,
   callRules,
+  checkArgumentCount,
   documentKey,
   needsValue,
   type Rules,
@@ -17,6 +18,7 @@ export async function listConfigHistory(
   name: string,
   options: HistoryOptions = {},
 ): Promise<KeyHistory> {
+  checkArgumentCount('listConfigHistory', arguments, 3);
   return listKeyHistory(client, documentKey(name), options);
 }
 
@@ -49,6 +51,7 @@ export interface DocumentDiff {
  * @throws `NOT_FOUND` if the document existed at neither.
  */
 export async function diffConfig(client: Client, name: string, options: DiffOptions = {}): Promise<DocumentDiff> {
+  checkArgumentCount('diffConfig', arguments, 3);
   const { after, before, from, to } = await readVersions(client, name, options);
   return { from, to, differences: differences(before, after) };
 }

@@ -3,6 +3,7 @@ import { whoami } from '@conclave/client/admin';
 import {
   beginCall,
   check,
+  checkArgumentCount,
   pickCallOptions,
   shortText,
   suggestName,
@@ -45,6 +46,7 @@ export async function switchOffFlag(
   flag: string,
   options: WriteOptions = {},
 ): Promise<SwitchOffResult> {
+  checkArgumentCount('switchOffFlag', arguments, 4);
   check('flag', flag, shortText(configLimits.maxFlagNameBytes));
   const checked = beginCall(client, options, writeRules);
   const { author, root } = unwrap(client);

@@ -5,6 +5,7 @@ import {
   beginCall,
   callRules,
   check,
+  checkArgumentCount,
   needsValue,
   pickCallOptions,
   revisionNumber,
@@ -46,6 +47,7 @@ export type ReleaseResult =
  * @throws `POLICY_VIOLATION` if the caller is the author, lacks the policy's role or is not one of its `people`.
  */
 export async function approveRelease(client: Client, name: string, options: ApproveOptions): Promise<ReleaseResult> {
+  checkArgumentCount('approveRelease', arguments, 3);
   check('ifRevision', options?.ifRevision, revisionNumber);
   const { ifRevision, ...write } = beginCall(client, options, { ...writeRules, ifRevision: revisionNumber });
   return changeRelease(client, name, ifRevision, write, ([{ key, policy, release }], principal) => {
@@ -141,6 +143,7 @@ export async function inspectRelease(
   name: string,
   options: InspectOptions = {},
 ): Promise<ReleaseStatus | null> {
+  checkArgumentCount('inspectRelease', arguments, 3);
   const call = beginCall(client, options, { ...callRules, revision: needsValue(revisionNumber) });
   const { root } = unwrap(client);
   const current = await readStored(root, keyOf(client, name), call);

@@ -3,6 +3,7 @@ import { whoami } from '@conclave/client/admin';
 import {
   beginCall,
   boolean,
+  checkArgumentCount,
   documentKey,
   needsValue,
   pickCallOptions,
@@ -94,6 +95,7 @@ export async function rollbackConfig(
   name: string,
   options: RollbackOptions = {},
 ): Promise<RollbackResult> {
+  checkArgumentCount('rollbackConfig', arguments, 3);
   const call = beginCall(client, options, rollbackRules);
   if (call.force && call.to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
   return untilSuperseded(client, call, async (attempt) => tryRollback(client, name, attempt));

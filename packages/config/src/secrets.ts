@@ -6,7 +6,7 @@ import {
   type SchemaIssue,
   type StandardSchema,
 } from '@conclave/client';
-import { check, standardSchema, unwrap } from '@conclave/client/internal';
+import { check, checkArgumentCount, standardSchema, unwrap } from '@conclave/client/internal';
 import { createDecrypt } from './secrets/encryption.ts';
 import { secretHolders } from './secrets/holders.ts';
 import { decryptSecrets } from './secrets/secret-text.ts';
@@ -32,6 +32,7 @@ export async function secretConfig<T>(
   schema: StandardSchema<unknown, T>,
   options: SecretConfigOptions<NoInfer<T>>,
 ): Promise<Config<T>> {
+  checkArgumentCount('secretConfig', arguments, 4);
   check('schema', schema, standardSchema);
   // The error of `check` would quote the key.
   if (typeof options?.identity !== 'string')

@@ -6,7 +6,7 @@ import {
   type Revision,
   type TxnCompare,
 } from '@conclave/client';
-import { beginCall, callRules, documentKey, unwrap } from '@conclave/client/internal';
+import { beginCall, callRules, checkArgumentCount, documentKey, unwrap } from '@conclave/client/internal';
 import { type Policy, policyKey, type ReleaseRecord, releaseKey } from './records.ts';
 
 /** A document, its policy and its latest release, all at one revision. */
@@ -31,6 +31,7 @@ export type ReadAt = CallOptions & { readonly revision?: Revision };
  * @throws `PERMISSION_DENIED` unless the client may read all three keys.
  */
 export async function inspectConfig(client: Client, name: string, options: CallOptions = {}): Promise<StoredDocument> {
+  checkArgumentCount('inspectConfig', arguments, 3);
   return readStored(unwrap(client).root, keyOf(client, name), beginCall(client, options, callRules));
 }
 

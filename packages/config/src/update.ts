@@ -3,6 +3,7 @@ import {
   beginCall,
   callback,
   check,
+  checkArgumentCount,
   checkedLater,
   documentKey,
   invalidArgument,
@@ -49,6 +50,7 @@ export async function updateConfig<T extends object = Record<string, unknown>>(
   edit: (document: T) => void | Promise<void>,
   options: UpdateOptions<T> = {},
 ): Promise<UpdateResult> {
+  checkArgumentCount('updateConfig', arguments, 4);
   check('edit', edit, callback);
   const { default: initial, ...write } = beginCall(client, options, { ...writeRules, default: checkedLater });
   const key = documentKey(name);

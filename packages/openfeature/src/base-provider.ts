@@ -1,9 +1,11 @@
 import { type Client, ConclaveError, type Config, type ConfigOptions, type ConfigSetOptions } from '@conclave/client';
 import {
   asConclaveError,
+  checkArgumentCount,
   checkedLater,
   checkOptions,
   configSetRules,
+  documentKey,
   type Environment,
   sleep,
   unsupported,
@@ -57,6 +59,8 @@ export abstract class BaseProvider {
    * @throws `INVALID_ARGUMENT` if an option is invalid, or `default` is not a flags document.
    */
   constructor(client: Client, name: string, options: ProviderOptions = {}) {
+    checkArgumentCount('ConclaveProvider', arguments, 3);
+    documentKey(name);
     checkOptions(options, providerRules);
     const { default: document, ...rest } = options;
     this.#client = client;

@@ -20,8 +20,8 @@ export const Fence = integer(1);
 export type LeaseId = Infer<typeof LeaseId>;
 export const LeaseId = integer(1);
 
-export const memberId = integer(1, 0xffff_ffff);
-export const level = integer(1, 0xffff);
+export const memberId = integer(1, limits.maxMemberId);
+export const level = integer(1, limits.maxLevelNumber);
 export const requestId = integer(1, 0xffff_ffff);
 export const sequence = integer(1);
 export const count = integer(0);

@@ -74,6 +74,8 @@ export const limits = {
   maxLearners: 32,
   /** Removed members whose names and addresses are retained. */
   maxRemovedMembers: 64,
+  maxMemberId: 0xffff_ffff,
+  maxLevelNumber: 0xffff,
   maxMemberNameBytes: 128,
   maxMemberUrlBytes: 512,
   joinSecretHashBytes: 32,

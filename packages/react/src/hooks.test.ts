@@ -8,7 +8,7 @@ import { createElement as h, lazy, memo, type ReactNode, Suspense, useEffect, us
 import { renderToString } from 'react-dom/server';
 import { z } from 'zod';
 import { Page } from '../testing/page.ts';
-import { type KeyText, type Live, useClient, useConfig, useKeys, useLeader } from './index.ts';
+import { ConclaveProvider, type KeyText, type Live, useClient, useConfig, useKeys, useLeader } from './index.ts';
 
 const Flags = z.object({ sale: z.boolean() });
 
@@ -167,6 +167,25 @@ test('an invalid or deleted document sets the error and keeps the last valid val
     await writer.put('config/flags', '{"sale":true}');
   }
   await page.shows('[live true]');
+});
+
+test('the hooks refuse an extra argument, and the provider an unknown prop', () => {
+  const calls = [[useClient], [useConfig, 'flags', Flags, {}], [useKeys, 'a/', {}], [useLeader, 'e', {}]] as const;
+  for (const [hook, ...values] of calls)
+    assert.throws(() => Reflect.apply(hook, null, [...values, []]), {
+      code: 'INVALID_ARGUMENT',
+      message: /\(\) takes/,
+    });
+  const props = { connect: () => assert.fail('must not connect'), 'data-source': 'app.tsx', namespace: 'shop/' };
+  assert.throws(() => ConclaveProvider(props), { code: 'INVALID_ARGUMENT', message: /got namespace$/ });
+});
+
+test('a component cannot change a value for the others', async (context) => {
+  const { page, writer } = await start(context);
+  await writer.put('config/flags', '{"sale":true}');
+  const isFrozen = (value: object | undefined): boolean => value !== undefined && Object.isFrozen(value);
+  page.render(h(() => [useConfig('flags', Flags).value, useKeys('config/').value?.[0]].map(isFrozen).join()));
+  await page.shows('true,true');
 });
 
 test('an asynchronous schema is an error', async (context) => {

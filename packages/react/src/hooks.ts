@@ -1,9 +1,11 @@
 import { ConclaveError, type Entry, type Fence, type Revision, type StandardSchema } from '@conclave/client';
 import {
   check,
+  checkArgumentCount,
   documentKey,
   electionKey,
   formatIssues,
+  freezeValue,
   limits,
   parseDocument,
   shortText,
@@ -39,6 +41,7 @@ export function useConfig<T, Initial extends T | undefined = undefined>(
   schema: StandardSchema<unknown, T>,
   options?: LiveOptions<Initial>,
 ): Live<T | Initial> {
+  checkArgumentCount('useConfig', arguments, 3);
   const key = documentKey(name);
   check('schema', schema, standardSchema);
   // `client.config` would bind the watch to one schema, and each component may have its own.
@@ -51,6 +54,7 @@ export function useKeys<Initial extends readonly KeyText[] | undefined = undefin
   prefix: string,
   options?: LiveOptions<Initial>,
 ): Live<readonly KeyText[] | Initial> {
+  checkArgumentCount('useKeys', arguments, 2);
   check('prefix', prefix, shortText(limits.maxKeyBytes));
   const open: Source['open'] = (client, callOptions) => client.mirror({ prefix }, callOptions);
   return useLive({ id: `keys ${prefix}`, open }, (entries) => entries.map(toKeyText), options);
@@ -61,6 +65,7 @@ export function useLeader<Initial extends LeaderText | null | undefined = undefi
   name: string,
   options?: LiveOptions<Initial>,
 ): Live<LeaderText | null | Initial> {
+  checkArgumentCount('useLeader', arguments, 2);
   check('name', name, shortText(limits.maxLockNameBytes, 1));
   // Mirrors the key that `election.observe` watches, because only a mirror knows how stale it is.
   const open: Source['open'] = (client, callOptions) => {
@@ -84,7 +89,7 @@ function validate<T>(
     result.catch(report);
     throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: the schema must be synchronous and must not throw`);
   }
-  if (result.issues === undefined) return result.value;
+  if (result.issues === undefined) return freezeValue(result.value);
   throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: ${formatIssues(result.issues)}`);
 }
 
@@ -93,7 +98,7 @@ const keyTexts = new WeakMap<Entry, KeyText>();
 function toKeyText(entry: Entry): KeyText {
   const keyText = keyTexts.get(entry) ?? { key: entry.key, text: entry.text(), modRevision: entry.modRevision };
   keyTexts.set(entry, keyText);
-  return keyText;
+  return Object.freeze(keyText);
 }
 
 /** Each leader recreates the key, so the key's create revision is the leader's fence. */

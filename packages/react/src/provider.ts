@@ -1,5 +1,5 @@
 import { type Client, ConclaveError } from '@conclave/client';
-import { callback, check } from '@conclave/client/internal';
+import { callback, check, checkArgumentCount, checkedLater, checkPart } from '@conclave/client/internal';
 import {
   createContext,
   createElement,
@@ -27,7 +27,11 @@ export interface ConclaveProviderProps {
 const context = createContext<SharedClient | null>(null);
 
 /** Gives the hooks below it one connection, and closes it on unmount. Never connects during server rendering. */
-export function ConclaveProvider({ connect, children }: ConclaveProviderProps): ReactElement {
+export function ConclaveProvider(props: ConclaveProviderProps): ReactElement {
+  const { connect, children } = props;
+  // Build tools add attributes such as `data-source` to every element.
+  const own = Object.fromEntries(Object.entries(props).filter(([name]) => !name.includes('-')));
+  checkPart('props', own, { connect: checkedLater, children: checkedLater });
   check('connect', connect, callback);
   const [connection] = useState(() => new SharedClient(connect));
   // Keeps the connection open on pages that use no hook.
@@ -37,6 +41,7 @@ export function ConclaveProvider({ connect, children }: ConclaveProviderProps): 
 
 /** Returns the provider's client, for writes and other calls, or `null` until it has connected. Do not close it. */
 export function useClient(): Client | null {
+  checkArgumentCount('useClient', arguments, 0);
   const { store } = useConnection();
   return useSyncExternalStore(
     useCallback((listener) => store.subscribe(listener), [store]),

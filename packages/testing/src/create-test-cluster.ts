@@ -1,4 +1,12 @@
-import { callback, checkOptions, integer, milliseconds, oneOf, type Rules } from '@conclave/client/internal';
+import {
+  callback,
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  milliseconds,
+  oneOf,
+  type Rules,
+} from '@conclave/client/internal';
 import type { TestCluster, TestClusterOptions } from './test-cluster.ts';
 import { TestClusterHandle } from './test-cluster-handle.ts';
 
@@ -18,6 +26,7 @@ const clusterRules: Rules<TestClusterOptions> = {
 
 /** Starts an in-memory cluster, which also enforces policies and runs releases. Resolves once it has a leader. */
 export async function createTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  checkArgumentCount('createTestCluster', arguments, 1);
   checkOptions(options, clusterRules);
   const cluster = new TestClusterHandle(options);
   await cluster.start();

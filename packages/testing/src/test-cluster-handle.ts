@@ -1,5 +1,13 @@
 import type { Client, ConnectOptions } from '@conclave/client';
-import { array, callback, check, integer, milliseconds, realEnvironment } from '@conclave/client/internal';
+import {
+  array,
+  callback,
+  check,
+  checkArgumentCount,
+  integer,
+  milliseconds,
+  realEnvironment,
+} from '@conclave/client/internal';
 import { Controller, review } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Environment } from '@conclave/member';
@@ -68,10 +76,12 @@ export class TestClusterHandle implements TestCluster {
   }
 
   async connect(options: Partial<ConnectOptions> = {}): Promise<Client> {
+    checkArgumentCount('connect', arguments, 1);
     return this.process().connect(options);
   }
 
   process(): TestProcessHandle {
+    checkArgumentCount('process', arguments, 0);
     const isCutOffFrom = (member: number): boolean => this.#isSeparated(process, member);
     const process = new TestProcessHandle(this.#timeline, this.hosts, isCutOffFrom);
     this.#processes.push(process);
@@ -79,11 +89,13 @@ export class TestClusterHandle implements TestCluster {
   }
 
   async sleep(ms: number): Promise<void> {
+    checkArgumentCount('sleep', arguments, 1);
     check('ms', ms, milliseconds);
     await this.#timeline.sleep(ms);
   }
 
   async until(condition: () => boolean | Promise<boolean>): Promise<void> {
+    checkArgumentCount('until', arguments, 1);
     check('condition', condition, callback);
     for (;;) {
       const result = condition();
@@ -94,17 +106,20 @@ export class TestClusterHandle implements TestCluster {
   }
 
   async kill(member: number): Promise<void> {
+    checkArgumentCount('kill', arguments, 1);
     this.#checkMember(member);
     for (const process of this.#processes) process.resetConnections(member);
     await this.hosts.kill(member);
   }
 
   async restart(member: number): Promise<void> {
+    checkArgumentCount('restart', arguments, 1);
     this.#checkMember(member);
     if (this.hosts.member(member) === undefined) await this.hosts.restart(member);
   }
 
   partition(side: Side): void {
+    checkArgumentCount('partition', arguments, 1);
     check('side', side, array);
     for (const [i, node] of side.entries()) {
       if (!this.#processes.some((process) => process === node)) this.#checkMember(node as number, `side[${i}]`);
@@ -121,6 +136,7 @@ export class TestClusterHandle implements TestCluster {
   }
 
   heal(): void {
+    checkArgumentCount('heal', arguments, 0);
     this.#cutOff = new Set();
     for (const member of this.members) this.hosts.rejoin(member);
   }

@@ -1,5 +1,12 @@
 import type { Client, ConnectOptions } from '@conclave/client';
-import { check, createClient, type Environment, milliseconds, realEnvironment } from '@conclave/client/internal';
+import {
+  check,
+  checkArgumentCount,
+  createClient,
+  type Environment,
+  milliseconds,
+  realEnvironment,
+} from '@conclave/client/internal';
 import { type MemberCluster, type Timeline, VirtualProcess } from '@conclave/member/in-memory';
 import { MemorySocket } from './connection.ts';
 import type { TestProcess } from './test-process.ts';
@@ -36,21 +43,25 @@ export class TestProcessHandle implements TestProcess {
   }
 
   async connect(options: Partial<ConnectOptions> = {}): Promise<Client> {
+    checkArgumentCount('connect', arguments, 1);
     const client = await createClient(this.#environment, { endpoints: this.#endpoints, ...options });
     this.clients.push(client);
     return client;
   }
 
   async sleep(ms: number): Promise<void> {
+    checkArgumentCount('sleep', arguments, 1);
     check('ms', ms, milliseconds);
     await this.virtual.sleep(ms);
   }
 
   pause(): void {
+    checkArgumentCount('pause', arguments, 0);
     this.virtual.pause(Number.POSITIVE_INFINITY);
   }
 
   resume(): void {
+    checkArgumentCount('resume', arguments, 0);
     this.virtual.resume();
   }
 
@@ -60,6 +71,7 @@ export class TestProcessHandle implements TestProcess {
   }
 
   kill(): void {
+    checkArgumentCount('kill', arguments, 0);
     this.virtual.kill();
     for (const connection of this.connections) connection.close();
   }

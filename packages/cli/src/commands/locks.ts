@@ -42,7 +42,7 @@ const lockFlags = {
   ...clientFlags,
 };
 
-/** Returns the name with its namespace, because the SDK's administrative functions ignore the client's. */
+/** Returns the name with its namespace, because the history and the scopes of locks use full names. */
 function parseFullName(flags: KeyFlags, name: string): Uint8Array {
   return Buffer.concat([Buffer.from(flags.namespace ?? ''), Buffer.from(parseKey(flags, name))]);
 }
@@ -57,7 +57,11 @@ const list = command({
     const listings: LockListing[] = [];
     const sessions = await withClient(flags, async ({ call, client }) => {
       for (const scope of await listScopes(flags, { call, client }, `${flags.kind}s read`)) {
-        for await (const listing of listLocks(client, { prefix: scope.namespace, kind: flags.kind, ...call })) {
+        for await (const listing of listLocks(unwrap(client).root, {
+          prefix: scope.namespace,
+          kind: flags.kind,
+          ...call,
+        })) {
           if (!flags.all && listing.kind === 'lock' && isJobLock(listing.name)) continue;
           listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
         }
@@ -111,7 +115,7 @@ const inspect = command({
   async run(flags, name) {
     const { kind } = flags;
     await withClient(flags, async ({ call, client }) => {
-      const info = await inspectLock(client, parseFullName(flags, name), { kind, ...call });
+      const info = await inspectLock(unwrap(client).root, parseFullName(flags, name), { kind, ...call });
       const requests = [...info.holders, ...info.queue];
       const history = await fetchHistory({ call, client }, info);
       if (requests.length + history.requests.length + history.lost.length === 0)
@@ -135,7 +139,7 @@ const inspect = command({
 async function warnOfTypo({ call, client }: Connection, { kind, nameBytes }: LockInfo): Promise<void> {
   if (!(await whoami(unwrap(client).root, call)).allows(`${kind}s read`)) return;
   const known: string[] = [];
-  for await (const lock of listLocks(client, { kind, ...call }))
+  for await (const lock of listLocks(unwrap(client).root, { kind, ...call }))
     if (known.push(formatKey(lock.nameBytes)) === maxSuggestedLocks) break;
   const suggestion = suggestName(formatKey(nameBytes), known);
   if (suggestion !== '') warnOnce(`the ${kind} ${formatKey(nameBytes)} is not in use${suggestion}`);
@@ -189,14 +193,14 @@ const revoke = command({
     const fullName = parseFullName(flags, name);
     await withClient(flags, async ({ call, client, write }) => {
       const inspectHolders = async (): Promise<LockInfo> => {
-        const info = await inspectLock(client, fullName, { kind, ...call });
+        const info = await inspectLock(unwrap(client).root, fullName, { kind, ...call });
         if (info.holders.length === 0) await warnOfTypo({ call, client }, info);
         return info;
       };
       const fence = flags.fence ?? (await findOnlyFence({ call, client }, name, await inspectHolders()));
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
       const { delayMs = 0, revoked = false } =
-        fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...write });
+        fence === null ? {} : await revokeLock(unwrap(client).root, fullName, { kind, fence, now, ...write });
       const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
       if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
       if (!revoked) throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);

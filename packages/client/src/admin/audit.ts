@@ -6,7 +6,7 @@ import {
   limits,
   type Revision,
 } from '@conclave/protocol';
-import { integer, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
+import { checkArgumentCount, integer, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { beginCall, ClientHandle, getCore } from '../client-handle.ts';
@@ -44,13 +44,14 @@ export interface ListAuditEntriesOptions extends CallOptions {
 
 const trailRules: Rules<ListAuditEntriesOptions> = {
   ...callRules,
-  subject: oneOf(...auditSubjects),
+  subject: needsValue(oneOf(...auditSubjects)),
   limit: integer(1, limits.maxListEntries),
   before: needsValue(revisionNumber),
 };
 
 /** Returns the administrative actions that have not been compacted, newest first. Requires `admin`. */
 export async function listAuditEntries(client: Client, options: ListAuditEntriesOptions = {}): Promise<AuditEntry[]> {
+  checkArgumentCount('listAuditEntries', arguments, 2);
   const root = new ClientHandle(getCore(client), new KeySpace());
   const checked = beginCall(client, options, trailRules);
   const { limit = 100, subject, ...call } = checked;

@@ -1,10 +1,20 @@
-// Cluster-wide settings and compaction. Every function ignores the client's namespace.
+// Cluster-wide settings and compaction.
 
-import type { Revision } from '@conclave/protocol';
-import { array, boolean, check, checkPart, integer, type Rules } from '../argument.ts';
+import { limits, type Revision } from '@conclave/protocol';
+import {
+  array,
+  boolean,
+  check,
+  checkArgumentCount,
+  checkPart,
+  checkSize,
+  integer,
+  mapList,
+  type Rules,
+} from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { beginCall } from '../client-handle.ts';
+import { beginCall, getInternals } from '../client-handle.ts';
 import { failAfterWrite } from '../error.ts';
 import type { Key } from '../keys/key-space.ts';
 import { toBytes } from '../text.ts';
@@ -33,16 +43,17 @@ export interface ClusterInfo extends ClusterSettings<Uint8Array> {
 
 const settingsRules: Rules<ClusterSettings> = {
   leaseReads: boolean,
-  historyMs: integer(0),
+  historyMs: integer(0, limits.maxRetentionMs),
   historyRevisions: integer(0),
   historyBytes: integer(0),
   extendedPrefixes: array,
-  extendedMs: integer(0),
+  extendedMs: integer(0, limits.maxRetentionMs),
   extendedChanges: integer(0),
 };
 
 /** Returns the cluster-wide settings, as the connected member knows them. Works without a quorum. */
 export async function inspectCluster(client: Client, options: CallOptions = {}): Promise<ClusterInfo> {
+  checkArgumentCount('inspectCluster', arguments, 2);
   const call = beginCall(client, options, callRules);
   const history = { type: 'history', key: null, before: null, limit: 0 } as const;
   const { oldest, retention } = await perform(client, history, { ...call, consistency: 'local' });
@@ -64,14 +75,19 @@ export async function setCluster(
   settings: Partial<ClusterSettings>,
   options: WriteOptions = {},
 ): Promise<boolean> {
+  checkArgumentCount('setCluster', arguments, 3);
   const call = beginCall(client, options, writeRules);
   checkPart('settings', settings, settingsRules);
-  const { leaseReads } = settings;
+  getInternals(client).space.checkIsRoot('setCluster()');
+  const { extendedPrefixes, leaseReads } = settings;
   const retention = {
     ageMs: settings.historyMs ?? null,
     revisions: settings.historyRevisions ?? null,
     bytes: settings.historyBytes ?? null,
-    extendedPrefixes: settings.extendedPrefixes?.map((prefix) => toBytes(prefix, 'extendedPrefixes')) ?? null,
+    extendedPrefixes:
+      extendedPrefixes === undefined
+        ? null
+        : mapList('settings.extendedPrefixes', extendedPrefixes, limits.maxRetentionPrefixes, toPrefix),
     extendedAgeMs: settings.extendedMs ?? null,
     extendedChanges: settings.extendedChanges ?? null,
   };
@@ -83,8 +99,16 @@ export async function setCluster(
   return (await (changed ? setting.catch(failAfterWrite) : setting)).changed || changed;
 }
 
+function toPrefix(prefix: Key, path: string): Uint8Array {
+  const bytes = toBytes(prefix, path);
+  checkSize(path, bytes, 1, limits.maxRetentionPrefixBytes);
+  return bytes;
+}
+
 /** Discards the history before `revision`, including extended history and the audit trail. Keeps current values. */
 export async function compact(client: Client, revision: Revision, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('compact', arguments, 3);
   check('revision', revision, integer(1));
+  getInternals(client).space.checkIsRoot('compact()');
   await perform(client, { type: 'compact', revision, keepExtended: false }, options);
 }

@@ -4,6 +4,7 @@ import type { Incident, LockKind, LostHold } from '@conclave/protocol';
 import type { CallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
 import type { Key } from '../keys/key-space.ts';
+import { KeySpace } from '../keys/key-space.ts';
 import type { ReadOptions } from '../keys/read.ts';
 import { toBytes } from '../text.ts';
 import { type LockInfo, toNameFields } from './locks.ts';
@@ -32,7 +33,7 @@ export async function listLostLocks(client: Client, options: ListLostLocksOption
   const name = lock === undefined ? null : { kind: lock.kind, name: toBytes(lock.name, 'name') };
   const { holds } = await perform(client, { type: 'lostHolds', prefix: toBytes(prefix, 'prefix'), name, limit }, read);
   return holds.map(({ locks, lostWallMs, sinceWallMs, ...hold }) => ({
-    locks: locks.map(toNameFields),
+    locks: locks.map((each) => toNameFields(each, new KeySpace())),
     ...hold,
     since: new Date(sinceWallMs),
     lostAt: new Date(lostWallMs),

@@ -6,10 +6,10 @@ import {
   limits,
   wireLimits,
 } from '@conclave/protocol';
-import { check, checkOptions, integer, type Rules } from '../argument.ts';
+import { check, checkArgumentCount, checkOptions, integer, needsValue, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { beginCall, getCore } from '../client-handle.ts';
+import { beginCall, getCore, getInternals } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { perform } from './perform.ts';
 
@@ -43,13 +43,14 @@ export interface GrantLeaseOptions extends WriteOptions {
 const leaseId = integer(1);
 const ttlRule = integer(limits.minTtlMs, limits.maxLeaseTtlMs);
 const grantRules: Rules<GrantLeaseOptions> = { ...writeRules, ttlMs: ttlRule };
-const listRules: Rules<ListLeasesOptions> = { ...callRules, after: integer(0) };
+const listRules: Rules<ListLeasesOptions> = { ...callRules, after: needsValue(integer(0)) };
 
 /**
  * Creates a lease and returns its ID. Attach keys with the `lease` option of `put`. They are deleted when the lease is
  * revoked or is not renewed for `ttlMs`.
  */
 export async function grantLease(client: Client, options: GrantLeaseOptions): Promise<number> {
+  checkArgumentCount('grantLease', arguments, 2);
   checkOptions(options, grantRules);
   const { ttlMs, ...call } = options;
   check('ttlMs', ttlMs, ttlRule);
@@ -62,6 +63,7 @@ export async function grantLease(client: Client, options: GrantLeaseOptions): Pr
  * @throws `FENCED` if the ID belongs to another client's session.
  */
 export async function renewLease(client: Client, lease: number, options: CallOptions = {}): Promise<number | null> {
+  checkArgumentCount('renewLease', arguments, 3);
   check('lease', lease, leaseId);
   checkOptions(options, callRules);
   const { leases } = await getCore(client).control('lease.renew', 'keepalive', { leases: [lease], holds: [] }, options);
@@ -75,6 +77,7 @@ export async function renewLease(client: Client, lease: number, options: CallOpt
  * lease does not exist.
  */
 export async function revokeLease(client: Client, lease: number, options: WriteOptions = {}): Promise<boolean> {
+  checkArgumentCount('revokeLease', arguments, 3);
   check('lease', lease, leaseId);
   const { existed } = await perform(client, { type: 'leaseRevoke', lease }, options);
   return existed;
@@ -85,6 +88,7 @@ export async function revokeLease(client: Client, lease: number, options: WriteO
  * no session has this ID.
  */
 export async function revokeSession(client: Client, session: number, options: WriteOptions = {}): Promise<boolean> {
+  checkArgumentCount('revokeSession', arguments, 3);
   const checked = beginCall(client, options, writeRules);
   const { reason: _reason, ...call } = checked;
   return (await inspectSession(client, session, call)) !== null && revokeLease(client, session, checked);
@@ -96,6 +100,7 @@ export async function inspectSession(
   session: number,
   options: CallOptions = {},
 ): Promise<LeaseInfo | null> {
+  checkArgumentCount('inspectSession', arguments, 3);
   check('session', session, leaseId);
   const info = await describeLease(client, session, options);
   return info?.isSession === true ? info : null;
@@ -113,6 +118,7 @@ export async function inspectLease(
   lease: number,
   options: CallOptions = {},
 ): Promise<LeaseDetails | null> {
+  checkArgumentCount('inspectLease', arguments, 3);
   const call = beginCall(client, options, callRules);
   const info = await describeLease(client, lease, call);
   if (info === null) return null;
@@ -137,6 +143,7 @@ export async function* listLeases(
   client: Client,
   options: ListLeasesOptions = {},
 ): AsyncGenerator<LeaseInfo, void, void> {
+  checkArgumentCount('listLeases', arguments, 2);
   checkOptions(options, listRules);
   const { after: start = 0, ...call } = options;
   for (let after = start; ; ) {
@@ -153,6 +160,7 @@ export async function* listSessions(
   client: Client,
   options: ListLeasesOptions = {},
 ): AsyncGenerator<LeaseInfo, void, void> {
+  checkArgumentCount('listSessions', arguments, 2);
   for await (const info of listLeases(client, options)) if (info.isSession) yield info;
 }
 
@@ -175,18 +183,23 @@ export async function leaseTimesLeft(
   return times;
 }
 
-/** Yields the keys attached to a lease in key order, fetching 1,000 at a time. Includes election keys. */
+/**
+ * Yields the keys in the namespace that are attached to a lease, in key order, fetching 1,000 at a time. Without a
+ * namespace, that includes election keys.
+ */
 export async function* listLeaseKeys(
   client: Client,
   lease: number,
   options: CallOptions = {},
 ): AsyncGenerator<Uint8Array, void, void> {
+  checkArgumentCount('listLeaseKeys', arguments, 3);
   checkOptions(options, callRules);
   check('lease', lease, leaseId);
+  const { space } = getInternals(client);
   let after: Uint8Array | null = null;
   for (;;) {
     const page: LeaseKeysResult = await perform(client, { type: 'leaseKeys', lease, after, limit: 0 }, options);
-    for (const key of page.keys) yield key.slice();
+    for (const key of page.keys) if (space.contains(key)) yield space.stripPrefix(key);
     const last = page.keys.at(-1);
     if (!page.more || last === undefined) return;
     after = last.slice();

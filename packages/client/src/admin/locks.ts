@@ -10,7 +10,9 @@ import type {
 import {
   boolean,
   check,
+  checkArgumentCount,
   checkOptions,
+  checkRequestId,
   integer,
   needsValue,
   object,
@@ -20,8 +22,9 @@ import {
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import type { Key } from '../keys/key-space.ts';
-import { toBytes, toText } from '../text.ts';
+import { getInternals } from '../client-handle.ts';
+import type { Key, KeySpace } from '../keys/key-space.ts';
+import { toText } from '../text.ts';
 import { perform } from './perform.ts';
 
 /** Identifies a lock request, and the hold that results from it. */
@@ -58,8 +61,8 @@ export interface LockHolderInfo extends LockRequestInfo {
   /** For a lost hold, the milliseconds from `since` until the next grant. `null` while the lock is held. */
   readonly delayMs: number | null;
   /**
-   * Up to eight locks and semaphores that the holder's session is queued for, if you may read them. Only `inspectLock`
-   * fills this in, for the first 16 holders.
+   * Up to eight locks and semaphores that the holder's session is queued for, if they are in the namespace and you
+   * may read them. Only `inspectLock` fills this in, for the first 16 holders.
    */
   readonly waitsFor: readonly { readonly kind: LockKind; readonly name: string }[];
 }
@@ -122,7 +125,11 @@ export interface RevokeLockOptions extends InspectLockOptions, WriteOptions {
 }
 
 const kindRules: Rules<InspectLockOptions> = { ...callRules, kind: oneOf('lock', 'election', 'semaphore') };
-const listRules: Rules<ListLocksOptions> = { ...kindRules, after: textOrBytes, prefix: textOrBytes };
+const listRules: Rules<ListLocksOptions> = {
+  ...kindRules,
+  after: needsValue(textOrBytes),
+  prefix: needsValue(textOrBytes),
+};
 const revokeRules: Rules<RevokeLockOptions> = {
   ...kindRules,
   ...writeRules,
@@ -139,27 +146,31 @@ export interface RevokeLockResult {
   readonly delayMs: number;
 }
 
-/** Returns the holders and waiters of a lock. Takes the full name and ignores the client's namespace. */
+/** Returns the holders and waiters of a lock. */
 export async function inspectLock(client: Client, name: Key, options: InspectLockOptions = {}): Promise<LockInfo> {
+  checkArgumentCount('inspectLock', arguments, 3);
   checkOptions(options, kindRules);
   const { kind = 'lock', ...call } = options;
-  const lockName = { kind, name: toBytes(name, 'name') };
+  const { space } = getInternals(client);
+  const lockName = { kind, name: space.lockName(name) };
   const { lock } = await perform(client, { type: 'lock', name: lockName }, call);
-  return toLockInfo(lock);
+  return toLockInfo(lock, space);
 }
 
-/** Yields every lock that is held, awaited or delayed, in name order, fetching 1,000 at a time. */
+/** Yields every lock in the namespace that is held, awaited or delayed, in name order, fetching 1,000 at a time. */
 export async function* listLocks(
   client: Client,
   options: ListLocksOptions = {},
 ): AsyncGenerator<LockListing, void, void> {
+  checkArgumentCount('listLocks', arguments, 2);
   checkOptions(options, listRules);
   const { after: start, kind = 'lock', prefix: text = '', ...call } = options;
-  const prefix = text.length === 0 ? null : toBytes(text, 'prefix');
-  let after: Uint8Array | null = start === undefined ? null : toBytes(start, 'after');
+  const { space } = getInternals(client);
+  const prefix = text.length === 0 && space.hasReservedKeys ? null : space.lockName(text, 'prefix');
+  let after: Uint8Array | null = start === undefined ? null : space.lockName(start, 'after');
   for (;;) {
     const page: LockListResult = await perform(client, { type: 'locks', kind, after, limit: 0, prefix }, call);
-    for (const summary of page.locks) yield toListing(summary);
+    for (const summary of page.locks) yield toListing(summary, space);
     after = page.locks.at(-1)?.name.name ?? null;
     if (!page.more || after === null) return;
   }
@@ -167,36 +178,41 @@ export async function* listLocks(
 
 /** Revokes a hold. The holder's signal aborts with an error that includes `reason`. */
 export async function revokeLock(client: Client, name: Key, options: RevokeLockOptions): Promise<RevokeLockResult> {
+  checkArgumentCount('revokeLock', arguments, 3);
   checkOptions(options, revokeRules);
   const { fence, holder = null, kind = 'lock', now = false, ...call } = options;
   check('fence', fence, revokeRules.fence);
-  const lock = { kind, name: toBytes(name, 'name') };
+  if (holder !== null) checkRequestId('holder', holder);
+  const lock = { kind, name: getInternals(client).space.lockName(name) };
   const { revoked, delayMs } = await perform(client, { type: 'lockRevoke', name: lock, fence, holder, now }, call);
   return { revoked, delayMs };
 }
 
-function toLockInfo({ holders, holding, limit, name, queue, waiting }: LockDescription): LockInfo {
+function toLockInfo({ holders, holding, limit, name, queue, waiting }: LockDescription, space: KeySpace): LockInfo {
   return {
-    ...toNameFields(name),
+    ...toNameFields(name, space),
     permits: limit,
     holding,
-    holders: holders.map(toHolder),
+    holders: holders.map((holder) => toHolder(holder, space)),
     waiting,
     queue: queue.map((waiter) => ({ ...toRequest(waiter), priority: waiter.priority })),
   };
 }
 
-function toListing({ delayed, holder, holding, name, waiting }: LockSummary): LockListing {
-  const first = holder === null ? null : toHolder(holder);
-  return { ...toNameFields(name), holder: first, holding, waiting, delayed };
+function toListing({ delayed, holder, holding, name, waiting }: LockSummary, space: KeySpace): LockListing {
+  const first = holder === null ? null : toHolder(holder, space);
+  return { ...toNameFields(name, space), holder: first, holding, waiting, delayed };
 }
 
-export function toNameFields({ kind, name }: LockName): Pick<LockInfo, 'kind' | 'name' | 'nameBytes'> {
-  return { kind, name: toText(name), nameBytes: name.slice() };
+export function toNameFields({ kind, name }: LockName, space: KeySpace): Pick<LockInfo, 'kind' | 'name' | 'nameBytes'> {
+  const nameBytes = space.stripPrefix(name);
+  return { kind, name: toText(nameBytes), nameBytes };
 }
 
-function toHolder({ delayMs, fence, waitsFor, ...waiter }: LockHolder): LockHolderInfo {
-  const awaited = waitsFor.map(({ kind, name }) => ({ kind, name: toText(name) }));
+function toHolder({ delayMs, fence, waitsFor, ...waiter }: LockHolder, space: KeySpace): LockHolderInfo {
+  const awaited = waitsFor
+    .filter(({ name }) => space.contains(name))
+    .map(({ kind, name }) => ({ kind, name: toText(space.stripPrefix(name)) }));
   return { ...toRequest(waiter), fence, delayMs, waitsFor: awaited };
 }
 

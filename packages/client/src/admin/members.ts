@@ -2,6 +2,7 @@ import { encodeJoinToken, joinSecretBytes, limits, type MemberDescription, membe
 import { sha256 } from '@noble/hashes/sha2.js';
 import {
   check,
+  checkArgumentCount,
   checkOptions,
   checkPart,
   integer,
@@ -45,6 +46,7 @@ const url: Rule = {
   expected: 'a URL with a valid host and a port, like ws://127.0.0.1:7401',
   accepts: (value) => typeof value === 'string' && memberUrlProblem(value) === null,
 };
+const memberId = integer(1, limits.maxMemberId);
 const memberRules = { clientUrl: url, peerUrl: url, name: shortText(limits.maxMemberNameBytes) };
 const addRules: Rules<AddMemberOptions> = { ...writeRules, ...memberRules, role: oneOf('voter', 'learner') };
 
@@ -63,6 +65,7 @@ export interface AddedMember {
  * recorded the initial members.
  */
 export async function listMembers(client: Client, options: CallOptions = {}): Promise<MemberInfo[]> {
+  checkArgumentCount('listMembers', arguments, 2);
   checkOptions(options, callRules);
   const { members } = await perform(client, { type: 'members' }, options);
   return members.map(toMemberInfo);
@@ -70,6 +73,7 @@ export async function listMembers(client: Client, options: CallOptions = {}): Pr
 
 /** Registers a new member. It joins when a server is started with the returned token. */
 export async function addMember(client: Client, options: AddMemberOptions): Promise<AddedMember> {
+  checkArgumentCount('addMember', arguments, 2);
   const { random } = getCore(client).environment;
   const checked = beginCall(client, options, addRules);
   check('clientUrl', checked.clientUrl, url);
@@ -99,7 +103,8 @@ export async function updateMember(
   changes: Partial<Pick<MemberInfo, 'clientUrl' | 'name' | 'peerUrl'>>,
   options: WriteOptions = {},
 ): Promise<boolean> {
-  check('member', member, integer(1));
+  checkArgumentCount('updateMember', arguments, 4);
+  check('member', member, memberId);
   checkPart('changes', changes, memberRules);
   const { clientUrl = null, name = null, peerUrl = null } = changes;
   const { changed } = await perform(client, { type: 'memberUpdate', member, name, clientUrl, peerUrl }, options);
@@ -108,16 +113,19 @@ export async function updateMember(
 
 /** Makes a learner a voter, in the background, once it has caught up. Returns `false` if that was already requested. */
 export async function promoteMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
+  checkArgumentCount('promoteMember', arguments, 3);
   return recordRole(client, member, 'voter', options);
 }
 
 /** Makes a voter a learner, in the background. Returns `false` if that was already requested. */
 export async function demoteMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
+  checkArgumentCount('demoteMember', arguments, 3);
   return recordRole(client, member, 'learner', options);
 }
 
 /** Removes a member permanently, in the background. Returns `false` if that was already requested. */
 export async function removeMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
+  checkArgumentCount('removeMember', arguments, 3);
   return recordRole(client, member, 'removed', options);
 }
 
@@ -127,7 +135,7 @@ async function recordRole(
   role: MemberInfo['role'],
   options: WriteOptions,
 ): Promise<boolean> {
-  check('member', member, integer(1));
+  check('member', member, memberId);
   const { changed } = await perform(client, { type: 'memberRole', member, role }, options);
   return changed;
 }
@@ -143,8 +151,9 @@ export async function transferLeadership(
   to: number | null = null,
   options: CallOptions = {},
 ): Promise<number> {
+  checkArgumentCount('transferLeadership', arguments, 3);
   const core = getCore(client);
-  check('to', to, orNull(integer(1)));
+  check('to', to, orNull(memberId));
   checkOptions(options, callRules);
   // A retry could move leadership a second time.
   const { leaderId } = await core.control('transferLeadership', 'transferLeadership', { to }, options, {

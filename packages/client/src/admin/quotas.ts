@@ -1,30 +1,30 @@
-// Administration of quotas. Every function ignores the client's namespace.
-
 import { limits, type QuotaSet } from '@conclave/protocol';
 import {
   check,
+  checkArgumentCount,
   checkOptions,
   checkPart,
   checkSize,
   integer,
   invalidArgument,
+  needsValue,
   object,
   orNull,
   type Rule,
   type Rules,
   shortText,
+  unsupported,
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
-import { getCore } from '../client-handle.ts';
+import { getInternals } from '../client-handle.ts';
 import { failAfterWrite } from '../error.ts';
-import { toBytes } from '../text.ts';
 import { mutate, query } from './perform.ts';
 
 /** Limits on the keys under a prefix. `null` removes a limit. */
 export interface PrefixQuota {
-  /** Up to 256 bytes. The empty prefix covers all keys. */
+  /** Up to 256 bytes with the namespace. The empty prefix covers all keys in the namespace. */
   readonly prefix: string | Uint8Array;
   /** Number of keys. Default: unchanged. */
   readonly keys?: number | null;
@@ -87,15 +87,20 @@ const nameRule = shortText(limits.maxPrincipalBytes, 1);
 const prefixRules = { keys: limitRule, bytes: limitRule };
 const principalRules = { connections: limitRule, watches: limitRule, sessions: limitRule, waiters: limitRule };
 const clusterRules = { deleteKeys: limitRule, txnOps: limitRule, requestBytes: limitRule };
-const listRules: Rules<ListQuotasOptions> = { ...callRules, principal: nameRule };
+const listRules: Rules<ListQuotasOptions> = { ...callRules, principal: needsValue(nameRule) };
 const noChanges: QuotaSet = { type: 'quotaSet', prefixes: [], principals: [], cluster: [] };
 
-/** Returns limits and their usage. Requires `cluster read`. */
+/** Returns limits and their usage, with only the prefixes in the namespace. Requires `cluster read`. */
 export async function listQuotas(client: Client, options: ListQuotasOptions = {}): Promise<Quotas> {
+  checkArgumentCount('listQuotas', arguments, 2);
   checkOptions(options, listRules);
   const { principal = null, ...call } = options;
-  const result = await query(getCore(client), 'listQuotas', { type: 'quotas', principal }, call);
-  return { prefixes: result.prefixes, principals: result.principals, cluster: result.cluster };
+  const { core, space } = getInternals(client);
+  const result = await query(core, 'listQuotas', { type: 'quotas', principal }, call);
+  const prefixes = result.prefixes
+    .filter(({ prefix }) => space.contains(prefix))
+    .map((usage) => ({ ...usage, prefix: space.stripPrefix(usage.prefix) }));
+  return { prefixes, principals: result.principals, cluster: result.cluster };
 }
 
 /**
@@ -107,6 +112,7 @@ export async function listQuotas(client: Client, options: ListQuotasOptions = {}
  * @throws `LIMIT_EXCEEDED` if 64 prefixes besides namespaces, or 1,024 principals, already have quotas.
  */
 export async function setQuota(client: Client, quota: Quota, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('setQuota', arguments, 3);
   await change(client, 'setQuota', quota, undefined, options);
 }
 
@@ -116,6 +122,7 @@ export async function deleteQuota(
   quota: Pick<PrefixQuota, 'prefix'> | Pick<PrincipalQuota, 'principal'> | Pick<ClusterQuota, 'cluster'>,
   options: WriteOptions = {},
 ): Promise<void> {
+  checkArgumentCount('deleteQuota', arguments, 3);
   await change(client, 'deleteQuota', quota, null, options);
 }
 
@@ -127,11 +134,13 @@ async function change(
   omitted: null | undefined,
   options: WriteOptions,
 ): Promise<void> {
-  const core = getCore(client);
+  const { core, space } = getInternals(client);
   check('quota', quota, object);
   checkOptions(options, writeRules);
   const changesOf = <R extends string>(given: Partial<Record<NoInfer<R>, number | null>>, rules: Record<R, Rule>) => {
     checkPart('quota', given, rules);
+    for (const [name, limit] of omitted === null ? Object.entries(given) : [])
+      check(`quota.${name}`, limit, unsupported('to change one limit, use setQuota()'));
     return (Object.keys(rules) as R[]).flatMap((resource) => {
       const limit = given[resource] === undefined ? omitted : given[resource];
       return limit === undefined ? [] : [{ resource, limit }];
@@ -139,7 +148,7 @@ async function change(
   };
   if ('prefix' in quota) {
     const { prefix: name, ...given } = quota;
-    const prefix = toBytes(name, 'quota.prefix');
+    const prefix = space.bound(name, 'quota.prefix');
     checkSize('quota.prefix', prefix, 0, limits.maxQuotaPrefixBytes);
     const prefixes = changesOf(given, prefixRules).map((limit) => ({ prefix, ...limit }));
     const { counting } = await mutate(core, label, { ...noChanges, prefixes }, options);

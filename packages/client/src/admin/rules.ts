@@ -1,4 +1,4 @@
-// Administration of the access rules. Every function requires `admin` and ignores the client's namespace.
+// Administration of the access rules. Every function requires `admin`.
 
 import {
   type AccessMode,
@@ -13,19 +13,23 @@ import { bytesToHex } from '@noble/hashes/utils.js';
 import {
   array,
   check,
+  checkArgumentCount,
   checkedLater,
   checkOptions,
   checkPart,
+  checkSize,
   integer,
   invalidArgument,
+  mapList,
   oneOf,
   orNull,
   type Rules,
   shortText,
+  textRecord,
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { beginCall, getCore } from '../client-handle.ts';
+import { beginCall, getCore, getInternals } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { toBytes } from '../text.ts';
 import { toExpiry } from './expiry.ts';
@@ -173,11 +177,13 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
 
 /** Returns all roles, including the built-in ones. */
 export async function listRoles(client: Client, options: CallOptions = {}): Promise<readonly RoleInfo[]> {
+  checkArgumentCount('listRoles', arguments, 2);
   return (await getAccessRules(client, options)).roles;
 }
 
 /** Returns all people and services, and the blocked workloads of issuers, which have no roles of their own. */
 export async function listPrincipals(client: Client, options: CallOptions = {}): Promise<readonly PrincipalInfo[]> {
+  checkArgumentCount('listPrincipals', arguments, 2);
   const rules = await getAccessRules(client, options);
   const roles = new Map(rules.principals.map((principal) => [principal.name, principal.roles]));
   const blocked = new Set(rules.blocked);
@@ -187,16 +193,19 @@ export async function listPrincipals(client: Client, options: CallOptions = {}):
 
 /** Returns all access tokens, without their secrets. Some may have expired. */
 export async function listTokens(client: Client, options: CallOptions = {}): Promise<readonly TokenInfo[]> {
+  checkArgumentCount('listTokens', arguments, 2);
   return (await getAccessRules(client, options)).tokens;
 }
 
 /** Returns all issuers of JWTs. */
 export async function listIssuers(client: Client, options: CallOptions = {}): Promise<readonly IssuerDefinition[]> {
+  checkArgumentCount('listIssuers', arguments, 2);
   return (await getAccessRules(client, options)).issuers;
 }
 
 /** Sets how the rules apply, which `whoami` reports. `enforce` disconnects every client that has no credentials. */
 export async function setAccessMode(client: Client, mode: AccessMode, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('setAccessMode', arguments, 3);
   check('mode', mode, oneOf('off', 'observe', 'enforce'));
   await change(client, 'setAccessMode', [{ type: 'modeSet', mode }], options);
 }
@@ -211,9 +220,13 @@ export async function setRole(
   grants: readonly string[],
   options: WriteOptions = {},
 ): Promise<void> {
+  checkArgumentCount('setRole', arguments, 4);
   check('name', name, nameRule);
-  check('grants', grants, array);
-  await change(client, 'setRole', [{ type: 'roleSet', role: { name, grants: grants.flatMap(parseGrant) } }], options);
+  const parsed = mapList('grants', grants, limits.maxGrantsPerRole, parseGrant).flat();
+  if (parsed.length > limits.maxGrantsPerRole)
+    throw invalidArgument('the number of actions in grants', `at most ${limits.maxGrantsPerRole}`, parsed.length);
+  getInternals(client).space.checkIsRoot('setRole()');
+  await change(client, 'setRole', [{ type: 'roleSet', role: { name, grants: parsed } }], options);
 }
 
 /**
@@ -221,6 +234,7 @@ export async function setRole(
  * @throws `NOT_FOUND` if the role does not exist.
  */
 export async function deleteRole(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('deleteRole', arguments, 3);
   check('name', name, nameRule);
   await change(client, 'deleteRole', [{ type: 'roleDelete', name }], options);
 }
@@ -235,8 +249,9 @@ export async function setPrincipal(
   roles: readonly string[],
   options: WriteOptions = {},
 ): Promise<void> {
+  checkArgumentCount('setPrincipal', arguments, 4);
   check('name', name, nameRule);
-  check('roles', roles, array);
+  checkRoles('roles', roles);
   await change(client, 'setPrincipal', [{ type: 'principalSet', principal: { name, roles } }], options);
 }
 
@@ -245,18 +260,21 @@ export async function setPrincipal(
  * @throws `NOT_FOUND` if the principal does not exist.
  */
 export async function deletePrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('deletePrincipal', arguments, 3);
   check('name', name, nameRule);
   await change(client, 'deletePrincipal', [{ type: 'principalDelete', name }], options);
 }
 
 /** Disconnects a principal, which may be `ISSUER/SUBJECT`, and refuses its credentials until `unblockPrincipal`. */
 export async function blockPrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('blockPrincipal', arguments, 3);
   check('name', name, principalRule);
   await change(client, 'blockPrincipal', [{ type: 'blockSet', principal: name, blocked: true }], options);
 }
 
 /** Accepts the credentials of a blocked principal again. */
 export async function unblockPrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('unblockPrincipal', arguments, 3);
   check('name', name, principalRule);
   await change(client, 'unblockPrincipal', [{ type: 'blockSet', principal: name, blocked: false }], options);
 }
@@ -270,10 +288,12 @@ export async function createToken(
   principal: string,
   options: CreateTokenOptions = {},
 ): Promise<CreatedToken> {
+  checkArgumentCount('createToken', arguments, 3);
   const { clock, random } = getCore(client).environment;
   check('principal', principal, nameRule);
   checkOptions(options, tokenRules);
   const { note = '', roles, ttlMs = 90 * dayMs, ...write } = options;
+  if (roles !== undefined) checkRoles('roles', roles);
   const id = bytesToHex(random.bytes(tokenIdBytes));
   // Secret scanners can match the prefix, and the ID shows which token to revoke after a leak.
   const token = `conclave_${id}_${bytesToHex(random.bytes(tokenSecretBytes))}`;
@@ -290,6 +310,7 @@ export async function createToken(
  * @throws `NOT_FOUND` if no token has this ID.
  */
 export async function revokeToken(client: Client, id: string, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('revokeToken', arguments, 3);
   // The request is stored in the Raft log even if it fails.
   if (/conclave_\w{64}/.test(id)) {
     throw new ConclaveError('INVALID_ARGUMENT', 'id must be the ID between the underscores, got the whole token');
@@ -304,7 +325,10 @@ export async function revokeToken(client: Client, id: string, options: WriteOpti
  * @throws `NOT_FOUND` if a rule names a role that does not exist.
  */
 export async function setIssuer(client: Client, issuer: IssuerDefinition, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('setIssuer', arguments, 3);
   checkPart('issuer', issuer, issuerRules);
+  for (const name of ['name', 'issuer', 'audience'] as const) check(`issuer.${name}`, issuer[name], issuerRules[name]);
+  mapList('issuer.rules', issuer.rules, limits.maxClaimRules, checkClaimRule);
   const call = beginCall(client, options, writeRules);
   const { bearerFile = null, ca = null, keys = null, signInScope = null, subjectClaim = null } = issuer;
   const discoveryUrl = `${issuer.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
@@ -316,6 +340,7 @@ export async function setIssuer(client: Client, issuer: IssuerDefinition, option
       'issuer.keys must be JSON text like {"keys":[…]} with only public keys',
     );
   }
+  if (keys !== null) checkSize('issuer.keys', toBytes(keys, 'issuer.keys'), 0, limits.maxIssuerDocumentBytes);
   if (ca?.includes('PRIVATE KEY') === true)
     throw new ConclaveError('INVALID_ARGUMENT', 'issuer.ca must not contain a private key');
   const record = { ...issuer, bearerFile, ca, keys, keysUrl, signInScope, subjectClaim };
@@ -328,8 +353,19 @@ export async function setIssuer(client: Client, issuer: IssuerDefinition, option
  * @throws `NOT_FOUND` if the issuer does not exist.
  */
 export async function deleteIssuer(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  checkArgumentCount('deleteIssuer', arguments, 3);
   check('name', name, nameRule);
   await change(client, 'deleteIssuer', [{ type: 'issuerDelete', name }], options);
+}
+
+function checkRoles(name: string, roles: readonly string[]): void {
+  mapList(name, roles, limits.maxRolesPerPrincipal, (role, path) => check(path, role, nameRule));
+}
+
+function checkClaimRule(rule: ClaimRule, path: string): void {
+  checkPart(path, rule, { claims: checkedLater, roles: checkedLater });
+  check(`${path}.claims`, rule.claims, textRecord(limits.maxRuleTextBytes));
+  checkRoles(`${path}.roles`, rule.roles);
 }
 
 function isPublicKeySet(text: string): boolean {

@@ -1,4 +1,4 @@
-import { checkOptions } from '../argument.ts';
+import { checkArgumentCount, checkOptions } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
@@ -10,6 +10,7 @@ import type { LinkListener } from '../link/link.ts';
  * @throws `UNAVAILABLE` if the connection is lost. Start the backup again.
  */
 export async function* saveSnapshot(client: Client, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
+  checkArgumentCount('saveSnapshot', arguments, 2);
   const core = getCore(client);
   checkOptions(options, callRules);
   // A backup cannot continue on another connection, so the client neither moves nor retries after the first chunk.

@@ -1,6 +1,7 @@
 // The progress of a rolling upgrade, and its last step.
 
-import { check, integer } from '../argument.ts';
+import { limits } from '@conclave/protocol';
+import { check, checkArgumentCount, integer } from '../argument.ts';
 import type { WriteOptions } from '../call.ts';
 import type { Client } from '../client.ts';
 import type { ClusterStatus, MemberStatus } from '../status.ts';
@@ -13,7 +14,8 @@ import { perform } from './perform.ts';
  * Rejects with `UNSUPPORTED_VERSION` unless every member is reachable and supports the level.
  */
 export async function finalizeUpgrade(client: Client, level: number, options: WriteOptions = {}): Promise<boolean> {
-  check('level', level, integer(1));
+  checkArgumentCount('finalizeUpgrade', arguments, 3);
+  check('level', level, integer(1, limits.maxLevelNumber));
   return (await perform(client, { type: 'clusterLevel', level }, options)).changed;
 }
 

@@ -1,11 +1,16 @@
 import { type AccessMode, type Permission, Permissions } from '@conclave/protocol';
-import { checkOptions } from '../argument.ts';
+import { checkArgumentCount, checkOptions, limitArguments } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
 import { KeySpace, type Selector } from '../keys/key-space.ts';
 import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
+
+interface Range {
+  readonly from: Uint8Array;
+  readonly to?: Uint8Array;
+}
 
 /** The result of `whoami`. It does not follow later changes to the access rules. */
 export interface AccessInfo {
@@ -29,11 +34,12 @@ export interface AccessInfo {
    */
   readonly allows: (permission: Permission, selector?: Selector) => boolean;
   /** @hidden Not public API. Returns the sorted, disjoint ranges of a permission, ignoring the namespace. */
-  ranges(permission: Permission): { readonly from: Uint8Array; readonly to?: Uint8Array }[];
+  ranges(permission: Permission): Range[];
 }
 
 /** Returns the client's principal and permissions, as the connected member sees them. Needs no permission. */
 export async function whoami(client: Client, options: CallOptions = {}): Promise<AccessInfo> {
+  checkArgumentCount('whoami', arguments, 2);
   const { core, space } = getInternals(client);
   checkOptions(options, callRules);
   const { access } = await core.control('whoami', 'accessRequest', {}, options);
@@ -62,6 +68,7 @@ export function compileGrants(grants: readonly string[]): AccessInfo['allows'] {
 }
 
 function toPredicate(permissions: Permissions, space: KeySpace): AccessInfo['allows'] {
-  return (permission, selector) =>
-    permissions.allows(permission, selector === undefined ? null : space.range(selector));
+  return limitArguments('allows', 2, (permission: Permission, selector?: Selector) =>
+    permissions.allows(permission, selector === undefined ? null : space.range(selector)),
+  );
 }

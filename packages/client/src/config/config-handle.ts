@@ -1,5 +1,5 @@
 import type { Revision } from '@conclave/protocol';
-import { checkOptions } from '../argument.ts';
+import { checkArgumentCount, checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { Condition, createDeferred, type Deadline, noDeadline, signalRules, toCallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -23,6 +23,7 @@ import {
 } from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents } from './config.ts';
 import { type DocumentSpec, formatIssues, readDocument, type Shape } from './document.ts';
+import { freezeValue } from './freeze.ts';
 import type { Cause, Rollout, RolloutGuest } from './rollout.ts';
 import type { SchemaIssue } from './standard-schema.ts';
 
@@ -271,10 +272,12 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   on<E extends keyof ConfigEvents<T>>(event: E, listener: (...values: ConfigEvents<T>[E]) => void): Unsubscribe {
+    checkArgumentCount('on', arguments, 2);
     return this.#events.on(event, listener);
   }
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<ConfigChange<T>> {
+    checkArgumentCount('changes', arguments, 1);
     checkOptions(options, signalRules);
     return this.#changes(this.#current as ConfigChange<T>, options.signal);
   }
@@ -360,14 +363,14 @@ export class ConfigHandle<T> implements Config<T> {
     if (documents === null) return;
     const before = this.#current;
     const values = this.#shape.documents.map(({ fallback }, index) => (documents[index] ?? fallback)?.value);
-    const value = this.#shape.assemble(values);
+    const value = freezeValue(this.#shape.assemble(values));
     const revision = Math.max(minRevision, revisionOf(documents));
     const { author = null, reason = null } = change ?? {};
     const current = { value, previous: before === null ? value : before.value, revision, author, reason };
     this.#current = current;
     this.#applying.clear();
     // A change is never deferred, because the caller starts from the latest value and must not be sent back.
-    if (before !== null) this.#events.emit('change', { ...current });
+    if (before !== null) this.#events.emit('change', Object.freeze(current));
     this.#changed.notify();
   }
 

@@ -67,7 +67,8 @@ export type ConfigEvents<T> = {
 export interface Config<T> extends AsyncDisposable {
   /**
    * The last valid value. With several documents, the last state in which all of them were valid. It changes only while
-   * the event loop runs. All readers share the object, so do not modify it.
+   * the event loop runs. All readers share it, so it is frozen at every depth, even if it is your `default`. Only an
+   * instance of a class other than `Map`, `Set` and `Date` stays as the schema returned it.
    */
   readonly value: T;
   /** The revision of the last write that `value` reflects, or 0 for the default. */

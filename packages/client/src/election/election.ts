@@ -1,10 +1,10 @@
 import { electionKey, type Fence, type LockName } from '@conclave/protocol';
-import { check, checkOptions, integer, object } from '../argument.ts';
+import { checkArgumentCount, checkOptions, checkRequestId, limitArguments } from '../argument.ts';
 import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
-import { KeySpace } from '../keys/key-space.ts';
+import { type Key, KeySpace } from '../keys/key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from '../keys/read.ts';
 import { type Held, LockHandle } from '../lock/handle.ts';
 import { acquireHold, type HoldOptions, holdRules } from '../lock/lock.ts';
@@ -97,16 +97,24 @@ const rootSpace = new KeySpace();
 export class ElectionHandle implements Election {
   readonly name: string;
   readonly #core: ClientCore;
+  readonly #space: KeySpace;
   readonly #lock: LockName;
 
-  constructor(core: ClientCore, name: Uint8Array) {
+  constructor(core: ClientCore, space: KeySpace, given: Key) {
+    const name = space.lockName(given);
     this.name = toText(name);
     this.#core = core;
+    this.#space = space;
     this.#lock = { kind: 'election', name };
   }
 
   async campaign(value: string | Uint8Array, options: HoldOptions = {}): Promise<Leadership> {
-    const request = { claims: [{ mode: 'exclusive', name: this.#lock }], value: toValue(value) } as const;
+    checkArgumentCount('campaign', arguments, 2);
+    const request = {
+      claims: [{ mode: 'exclusive', name: this.#lock }],
+      space: this.#space,
+      value: toValue(value),
+    } as const;
     checkOptions(options, holdRules);
     const label = `election ${this.name}`;
     const grant = await acquireHold(
@@ -120,6 +128,7 @@ export class ElectionHandle implements Election {
   }
 
   async leader(options: ReadOptions = {}): Promise<LeaderInfo | null> {
+    checkArgumentCount('leader', arguments, 1);
     checkOptions(options, readRules);
     const range = { key: electionKey(this.#lock.name), end: null };
     const operation = rangeOperation(range, { revision: options.revision ?? null });
@@ -128,11 +137,13 @@ export class ElectionHandle implements Election {
   }
 
   async candidates(options: CallOptions = {}): Promise<readonly Candidate[]> {
+    checkArgumentCount('candidates', arguments, 1);
     checkOptions(options, callRules);
     return listCandidates(this.#core, this.#lock, options);
   }
 
   async observe(options: ObserveOptions = {}): Promise<LeaderObserver> {
+    checkArgumentCount('observe', arguments, 1);
     checkOptions(options, callRules);
     const start = { initial: 'snapshot', onCompacted: 'resync' } as const;
     const watcher = await startWatch(this.#core, rootSpace, electionKey(this.#lock.name), { ...options, ...start });
@@ -151,6 +162,7 @@ async function* readLeaders(watcher: Watcher): AsyncGenerator<LeaderInfo | null,
 
 class LeadershipHandle extends LockHandle implements Leadership {
   async proclaim(value: string | Uint8Array, options: WriteOptions = {}): Promise<void> {
+    checkArgumentCount('proclaim', arguments, 2);
     checkOptions(options, writeRules);
     this.assertHeld();
     const { fence, name } = this.hold;
@@ -162,14 +174,14 @@ class LeadershipHandle extends LockHandle implements Leadership {
   }
 
   async resign(options: CallOptions = {}): Promise<void> {
+    checkArgumentCount('resign', arguments, 1);
     await this.release(options);
   }
 
   async transfer(to: Candidate, options: CallOptions = {}): Promise<void> {
-    check('to', to, object);
+    checkArgumentCount('transfer', arguments, 2);
+    checkRequestId('to', to);
     const { sequence, session } = to;
-    check('to.session', session, integer(1));
-    check('to.sequence', sequence, integer(1));
     checkOptions(options, callRules);
     this.assertHeld();
     const label = `election ${this.name}`;
@@ -198,5 +210,6 @@ async function listCandidates(core: ClientCore, name: LockName, options: CallOpt
 function toLeader(entry: Entry | null, gap: boolean): LeaderInfo | null {
   if (entry === null) return null;
   const { createRevision, lease, value } = entry;
-  return makeLoggable({ value, text: () => toText(value), fence: createRevision, session: lease, gap });
+  const text = limitArguments('text', 0, () => toText(value));
+  return makeLoggable({ value, text, fence: createRevision, session: lease, gap });
 }

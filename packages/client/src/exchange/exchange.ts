@@ -111,7 +111,11 @@ export function encode<O extends ClientMutation | Query>(
   try {
     return { type: operation.type, bytes: codec.encode(operation), codec };
   } catch (cause) {
-    if (cause instanceof ProtocolError) throw asConclaveError(cause);
+    if (cause instanceof ProtocolError) {
+      // Calls check their own arguments, and leave only the total size and overlapping writes to the codec.
+      const message = cause.message.replace(/^operation: (?=\d)/, 'the request has ').replace(/^operation: txn\./, '');
+      throw new ConclaveError(cause.code, message, { details: cause.details, cause });
+    }
     // The codec reads some properties before it validates them.
     throw new ConclaveError('INVALID_ARGUMENT', `operation ${operation.type} is malformed`, { cause });
   }

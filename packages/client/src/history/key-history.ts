@@ -1,5 +1,5 @@
 import { type Emergency, type KeyChange, limits, type Revision } from '@conclave/protocol';
-import { checkOptions, integer, needsValue, type Rules, revisionNumber } from '../argument.ts';
+import { checkArgumentCount, checkOptions, integer, needsValue, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getInternals } from '../client-handle.ts';
@@ -47,6 +47,7 @@ const historyRules: Rules<HistoryOptions> = {
 
 /** Returns the writes and deletions of one key that have not been compacted, newest first. */
 export async function listKeyHistory(client: Client, key: Key, options: HistoryOptions = {}): Promise<KeyHistory> {
+  checkArgumentCount('listKeyHistory', arguments, 3);
   checkClient(client);
   checkOptions(options, historyRules);
   const { before, limit = defaultLimit } = options;

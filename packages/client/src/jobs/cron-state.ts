@@ -2,7 +2,7 @@
 //   jobs/cron/NAME             the schedule, the last handled firing and the current run
 //   jobs/runs/NAME/RUN         the outcome of each recent run, in the order of the firings
 //   jobs/reruns/cron/NAME/RUN  a request to repeat a failed run
-import { checkOptions, integer } from '../argument.ts';
+import { checkArgumentCount, checkOptions, integer } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { beginCall, checkClient } from '../client-handle.ts';
@@ -127,6 +127,7 @@ export interface CronInfo extends CronState {
  * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
  */
 export async function inspectCron(client: Client, name: string, options: CallOptions = {}): Promise<CronInfo | null> {
+  checkArgumentCount('inspectCron', arguments, 3);
   checkClient(client);
   checkOptions(options, callRules);
   const entry = await client.get(`jobs/cron/${escapeName(name)}`, options);
@@ -174,6 +175,7 @@ export async function listCronRuns(
   name: string,
   options: ListCronRunsOptions = {},
 ): Promise<CronRun[]> {
+  checkArgumentCount('listCronRuns', arguments, 3);
   checkClient(client);
   checkOptions(options, { ...callRules, limit: integer(1) });
   const { limit = defaultKeep, ...call } = options;
@@ -219,6 +221,7 @@ export async function trimRuns(client: Client, lock: Lock, path: string, keep: n
  * Fix that clock first. The job resumes with the next firing from now. Returns `false` if there was nothing to repair.
  */
 export async function repairCron(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
+  checkArgumentCount('repairCron', arguments, 3);
   const call = beginCall(client, options, callRules);
   const key = `jobs/cron/${escapeName(name)}`;
   for (;;) {

@@ -1,4 +1,14 @@
-import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
+import {
+  callback,
+  check,
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  milliseconds,
+  oneOf,
+  type Rules,
+  shortText,
+} from '../argument.ts';
 import { onAbort, sleep, waitBriefly } from '../call.ts';
 import { callSafely, reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
@@ -111,6 +121,7 @@ export function cron(
   run: (context: CronContext) => unknown,
   options: CronOptions = {},
 ): CronHandle {
+  checkArgumentCount('cron', arguments, 5);
   checkClient(client);
   check('schedule', schedule, shortText(maxScheduleBytes, 1));
   check('run', run, callback);

@@ -1,3 +1,4 @@
+import { limitArguments } from '../argument.ts';
 import { onAbort } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
@@ -54,9 +55,11 @@ export class HoldScope implements Limited {
     this.context = {
       signal: this.signal,
       fence: held.fence,
-      remainingMs: () => Math.min(held.remainingMs(), this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY),
-      assertHeld: () => void guard(),
-      guard,
+      remainingMs: limitArguments('remainingMs', 0, () =>
+        Math.min(held.remainingMs(), this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY),
+      ),
+      assertHeld: limitArguments('assertHeld', 0, () => void guard()),
+      guard: limitArguments('guard', 0, guard),
     };
   }
 

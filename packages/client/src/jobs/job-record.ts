@@ -3,7 +3,6 @@ import type { KeyValue } from '@conclave/protocol';
 import { inspectLock } from '../admin/locks.ts';
 import type { CallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
-import { unwrap } from '../client-handle.ts';
 import { toEntry } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import { inspectCron, listCronRuns, parseCronInfo, parseRuns } from './cron-state.ts';
@@ -61,7 +60,7 @@ function toOnceRecord(run: OnceInfo): JobRecord {
 
 /** Returns the instances that hold or wait for the job's lock. Needs `locks read` for it. */
 export async function readJobInstances(client: Client, job: JobName, call: CallOptions): Promise<Job['instances']> {
-  const { holders, queue, waiting } = await inspectLock(client, unwrap(client).storedKey(jobKey(job)), call);
+  const { holders, queue, waiting } = await inspectLock(client, jobKey(job), call);
   const live = holders.filter(({ delayMs }) => delayMs === null);
   return {
     count: live.length + waiting,

@@ -1,4 +1,4 @@
-import { callback, check, checkOptions, type Rules, textOrBytes } from '../argument.ts';
+import { callback, check, checkArgumentCount, checkOptions, type Rules, textOrBytes } from '../argument.ts';
 import { onAbort, sleep, type WriteOptions } from '../call.ts';
 import { reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
@@ -71,6 +71,7 @@ export async function runAsLeader(
   run: (context: LeaderContext) => Promise<unknown>,
   options: LeaderOptions = {},
 ): Promise<void> {
+  checkArgumentCount('runAsLeader', arguments, 4);
   const core = getCore(client);
   check('run', run, callback);
   checkOptions(options, leaderRules);
@@ -157,8 +158,8 @@ class LeaderLoop {
     try {
       await this.#lead({
         ...context,
-        proof: (audience, options) => leadership.proof(audience, options),
-        proclaim: (value, options) => leadership.proclaim(value, options),
+        proof: (...given) => leadership.proof(...given),
+        proclaim: (...given) => leadership.proclaim(...given),
       });
     } catch (error) {
       if (!isAbortError(error, signal)) this.#report(error);

@@ -1,4 +1,4 @@
-import { callback, check, checkOptions, type Rules } from '../argument.ts';
+import { callback, check, checkArgumentCount, checkOptions, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, toCallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
@@ -71,6 +71,7 @@ export async function once<T>(
   run: (context: JobContext) => T | Promise<T>,
   options: OnceOptions = {},
 ): Promise<OnceOutcome> {
+  checkArgumentCount('once', arguments, 4);
   checkClient(client);
   check('run', run, callback);
   checkOptions(options, onceRules);
@@ -128,6 +129,7 @@ export type OnceInfo = JobOutcome | (RunStart & { readonly state: 'running' });
  * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
  */
 export async function inspectOnce(client: Client, name: string, options: CallOptions = {}): Promise<OnceInfo | null> {
+  checkArgumentCount('inspectOnce', arguments, 3);
   checkClient(client);
   checkOptions(options, callRules);
   const entry = await client.get(recordKey(name), options);
@@ -143,6 +145,7 @@ export function parseOnceInfo(entry: Entry): OnceInfo {
  * there was no record.
  */
 export async function deleteOnce(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
+  checkArgumentCount('deleteOnce', arguments, 3);
   checkClient(client);
   checkOptions(options, callRules);
   const { deleted } = await client.delete(recordKey(name), options);

@@ -1,5 +1,5 @@
 import type { Relation, Revision, Txn, TxnResult } from '@conclave/protocol';
-import { checkOptions, type Rules } from '../argument.ts';
+import { checkArgumentCount, checkOptions, type Rules } from '../argument.ts';
 import {
   type CallOptions,
   Condition,
@@ -119,6 +119,7 @@ class AnnouncementHandle implements Announcement {
   }
 
   async update(value: string | Uint8Array, options: CallOptions = {}): Promise<void> {
+    checkArgumentCount('update', arguments, 2);
     checkOptions(options, callRules);
     this.#value = toValue(value);
     const update = ++this.#updates;

@@ -1,4 +1,5 @@
 import type { KeyValue, Revision } from '@conclave/protocol';
+import { checkArgumentCount } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import { makeLoggable } from '../loggable.ts';
 import { parseJson, toExactText, toText } from '../text.ts';
@@ -55,10 +56,12 @@ class EntryView implements Entry {
   }
 
   text(): string {
+    checkArgumentCount('text', arguments, 0);
     return toText(this.value);
   }
 
   json(): unknown {
+    checkArgumentCount('json', arguments, 0);
     const text = toExactText(this.value);
     if (text === null) throw new ConclaveError('INVALID_ARGUMENT', `the value of ${this.key} is not valid UTF-8`);
     try {

@@ -32,7 +32,7 @@ export class KeySpace {
   }
 
   within(prefix: Key): KeySpace {
-    return new KeySpace(this.#bound(prefix, 'prefix'));
+    return new KeySpace(this.bound(prefix, 'prefix'));
   }
 
   /** Returns the key with the prefix. `name` is the argument's name in error messages. */
@@ -46,7 +46,7 @@ export class KeySpace {
   }
 
   /** Unlike a key, the bound of a range may be empty, or one byte longer to continue after the longest key. */
-  #bound(key: Key, name: string): Uint8Array {
+  bound(key: Key, name: string): Uint8Array {
     return this.#addPrefix(key, name, 0, limits.maxKeyBytes + 1);
   }
 
@@ -55,6 +55,18 @@ export class KeySpace {
     if (this.#prefix.length > 0) bytes = concatBytes([this.#prefix, bytes]);
     checkSize(name, bytes, minBytes, maxBytes);
     return bytes;
+  }
+
+  /** Returns whether a stored key or name is in the namespace. */
+  contains(key: Uint8Array): boolean {
+    return this.#prefix.every((byte, index) => key[index] === byte);
+  }
+
+  /** Throws INVALID_ARGUMENT in a namespace. For a call whose effect cannot be confined to one. */
+  checkIsRoot(subject: string): void {
+    if (this.#prefix.length === 0) return;
+    const message = `${subject} applies to the whole cluster, so it needs a client without a namespace`;
+    throw new ConclaveError('INVALID_ARGUMENT', `${message}, got one in ${JSON.stringify(toText(this.#prefix))}`);
   }
 
   /** Returns a copy, because a decoded key is a view that would keep its whole frame in memory. */
@@ -66,14 +78,14 @@ export class KeySpace {
     if (isKey(selector)) return { key: this.key(selector), end: null };
     checkFields(selector);
     if ('key' in selector) return { key: this.key(selector.key), end: null };
-    if ('prefix' in selector) return this.#startingWith(this.#bound(selector.prefix, 'prefix'));
+    if ('prefix' in selector) return this.#startingWith(this.bound(selector.prefix, 'prefix'));
     if ('all' in selector) {
       const all: unknown = selector.all;
       if (all !== true) throw invalidArgument('all', 'true', all);
       return this.#startingWith(this.#prefix);
     }
     const end = 'to' in selector ? this.#end(selector.to) : endOfPrefix(this.#prefix);
-    return { key: this.#bound(selector.from, 'from'), end };
+    return { key: this.bound(selector.from, 'from'), end };
   }
 
   /** Like `range`, but rejects a selector that covers every key unless it is `{ all: true }`. */
@@ -91,7 +103,7 @@ export class KeySpace {
   }
 
   #end(to: Key): Uint8Array {
-    const end = this.#bound(to, 'to');
+    const end = this.bound(to, 'to');
     // On the wire an empty end means "to the last key".
     if (end.length === this.#prefix.length)
       throw new ConclaveError('INVALID_ARGUMENT', 'to must not be empty: no key comes before it');

@@ -1,5 +1,5 @@
 import type { Revision } from '@conclave/protocol';
-import { boolean, checkOptions, integer, type Rules } from '../argument.ts';
+import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../argument.ts';
 import { toCallOptions, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
@@ -53,9 +53,15 @@ export type Listing<E extends KeyEntry = Entry> = Promise<List<E>> & AsyncIterab
 /** Small enough for a member to serve in a few milliseconds. */
 const pageEntries = 1_000;
 
-export function list(core: ClientCore, space: KeySpace, selector: Selector, options: ListOptions): Listing {
+export function list(
+  core: ClientCore,
+  space: KeySpace,
+  selector: Selector,
+  options: ListOptions,
+  given: ArrayLike<unknown> = [],
+): Listing {
   let isIterated = false;
-  const pages = readPages(core, space, selector, options, () => isIterated);
+  const pages = readPages(core, space, selector, options, given, () => isIterated);
   // By the time the first page arrives, `for await` has requested its iterator and takes over the paging.
   const collected = collect(pages, () => isIterated);
   const iterate = async function* (): AsyncGenerator<Entry, void, void> {
@@ -92,8 +98,10 @@ async function* readPages(
   space: KeySpace,
   selector: Selector,
   options: ListOptions,
+  given: ArrayLike<unknown>,
   isIterated: () => boolean,
 ): AsyncGenerator<List, void, void> {
+  checkArgumentCount('list', given, 2);
   checkOptions(options, listRules);
   const { consistency, countOnly = false, keysOnly = false, reverse = false } = options;
   const order = reverse ? 'descending' : 'ascending';

@@ -27,7 +27,7 @@ export const readRules: Rules<ReadOptions> = {
   consistency: oneOf('linearizable', 'local'),
   revision: needsValue(revisionNumber),
 };
-const getRules: Rules<ReadOptions & ReadSinceOptions> = { ...readRules, ifModifiedSince: revisionNumber };
+const getRules: Rules<ReadOptions & ReadSinceOptions> = { ...readRules, ifModifiedSince: needsValue(revisionNumber) };
 
 /** Copies field by field, which is four times faster than spreading defaults and overrides. */
 export function rangeOperation(range: KeyRange, overrides: Partial<Omit<Range, 'type' | 'range'>> = {}): Range {

@@ -1,5 +1,6 @@
 import {
   type Compare,
+  isBytes,
   isReadOnlyTxn,
   limits,
   type Relation,
@@ -16,9 +17,11 @@ import {
   checkOptions,
   checkPart,
   integer,
+  mapList,
   needsValue,
   object,
   oneOf,
+  type Rule,
   type Rules,
 } from '../argument.ts';
 import { type WriteOptions, writeRules } from '../call.ts';
@@ -140,6 +143,16 @@ const compareRules: Rules<Exclude<TxnCompare, Guard>> = {
   value: checkedLater,
 };
 
+/** Accepts a structured clone, so that a worker thread can write under the guard. */
+const guardRule: Rule = {
+  expected: 'the unchanged result of guard()',
+  accepts: (value) => {
+    const { fence, holder, name } = value as Partial<Guard>;
+    const hasName = isBytes(name?.name) && oneOf('lock', 'election', 'semaphore').accepts(name.kind);
+    return hasName && [fence, holder?.session, holder?.sequence].every(integer(1).accepts);
+  },
+};
+
 export async function txn<const Then extends readonly TxnStep[], const Else extends readonly TxnStep[]>(
   core: ClientCore,
   space: KeySpace,
@@ -148,15 +161,14 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   session?: SessionIdentity,
 ): Promise<TxnDone<Then, Else>> {
   checkPart('request', request, requestRules);
-  check('then', request.then, array);
   checkOptions(options, writeRules);
   const toOperations = (steps: readonly TxnStep[], name: string): TxnOperation[] =>
-    steps.map((step, index) => toOperation(step, `${name}[${index}]`, core, space));
+    mapList(name, steps, limits.maxTxnOperations, (step, path) => toOperation(step, path, core, space));
   const operation: Txn = {
     type: 'txn',
-    compares: (request.if ?? []).flatMap((compare, index) =>
-      compare === emptyGuard ? [] : toCompare(compare, `if[${index}]`, space),
-    ),
+    compares: mapList('if', request.if ?? [], limits.maxTxnCompares, (compare, path) =>
+      compare === emptyGuard ? [] : toCompare(compare, path, space),
+    ).flat(),
     then: toOperations(request.then, 'then'),
     else: toOperations(request.else ?? [], 'else'),
   };
@@ -178,7 +190,10 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
 
 function toCompare(compare: TxnCompare, name: string, space: KeySpace): Compare {
   check(name, compare, object);
-  if (compare.target === 'lock') return compare;
+  if (compare.target === 'lock') {
+    check(name, compare, guardRule);
+    return compare;
+  }
   checkPart(name, compare, compareRules);
   check(`${name}.target`, compare.target, compareRules.target);
   check(`${name}.op`, compare.op, compareRules.op);

@@ -1,5 +1,5 @@
 import { limits } from '@conclave/protocol';
-import { checkOptions } from '../argument.ts';
+import { checkArgumentCount, checkOptions } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { Emitter, type Unsubscribe } from '../emitter.ts';
@@ -38,17 +38,20 @@ export class EmptyLock implements Lock {
 
   /** Is finite like that of any other lock, because callers pass it to timers. */
   remainingMs(): number {
+    checkArgumentCount('remainingMs', arguments, 0);
     this.limit?.check();
     if (this.signal.aborted) return 0;
     return Math.min(limits.defaultTtlMs, this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY);
   }
 
   assertHeld(): void {
+    checkArgumentCount('assertHeld', arguments, 0);
     this.limit?.check();
     this.signal.throwIfAborted();
   }
 
   guard(): Guard {
+    checkArgumentCount('guard', arguments, 0);
     this.assertHeld();
     return emptyGuard;
   }
@@ -58,10 +61,12 @@ export class EmptyLock implements Lock {
   }
 
   on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {
+    checkArgumentCount('on', arguments, 2);
     return this.#events.on(event, listener);
   }
 
   async release(options: CallOptions = {}): Promise<void> {
+    checkArgumentCount('release', arguments, 1);
     checkOptions(options, callRules);
     this.limit?.check();
     this.#end(released);

@@ -1,7 +1,7 @@
 // The objects that the application receives for a granted lock.
 
 import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
-import { check, checkOptions, type Rule, type Rules, shortText } from '../argument.ts';
+import { check, checkArgumentCount, checkOptions, needsValue, type Rule, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
@@ -14,7 +14,6 @@ import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { type Loss, revoked } from '../session/loss.ts';
 import { startLimit, type TimeLimit } from '../session/time-limit.ts';
-import { toBytes } from '../text.ts';
 import { type Conversion, convertLock, type Grant, releaseLock } from './request.ts';
 import { busyError, planWait } from './wait.ts';
 
@@ -64,7 +63,7 @@ export interface Held extends AsyncDisposable {
 
 /** Options for `Held.proof`. */
 export interface ProofOptions extends CallOptions {
-  /** For `lockAll`, the full name of the lock to prove, including any namespace prefix. Default: the first lock. */
+  /** For `lockAll`, the lock to prove, as the list names it. Default: the first lock. */
   readonly name?: string;
 }
 
@@ -112,15 +111,18 @@ export interface SingleLock extends Lock {
 const grants = sharedWeakMap<Held, Grant | null>('locks');
 
 export const heldLocksRule: Rule = {
-  expected: 'an array of locks',
-  accepts: (value) => Array.isArray(value) && value.every((held: Held) => grants.has(held)),
+  expected: `an array of at most ${limits.maxHeldLocks} locks`,
+  accepts: (value) =>
+    Array.isArray(value) &&
+    value.length <= limits.maxHeldLocks &&
+    Array.from(value).every((held: Held) => grants.has(held)),
 };
-const proofRules: Rules<ProofOptions> = { ...callRules, name: shortText(limits.maxLockNameBytes, 1) };
+const proofRules: Rules<ProofOptions> = { ...callRules, name: needsValue(shortText(limits.maxLockNameBytes, 1)) };
 const upgradeRules: Rules<UpgradeOptions> = { ...callRules, heldLocks: heldLocksRule };
 
 /** Converts the `heldLocks` option to sequence numbers. Throws unless `session` still holds every lock. */
 export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[] = []): readonly number[] {
-  return heldLocks.flatMap((held) => {
+  const sequences = heldLocks.flatMap((held) => {
     held.assertHeld();
     const grant = grants.get(held);
     if (grant === null) return [];
@@ -128,6 +130,8 @@ export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[]
     const message = `heldLocks must list locks of the same session, but ${held.name} belongs to another`;
     throw new ConclaveError('INVALID_ARGUMENT', message);
   });
+  // The handles of a reentrant lock share one hold.
+  return [...new Set(sequences)];
 }
 
 export function sessionOf(held: Held): SessionIdentity | undefined {
@@ -185,21 +189,25 @@ export class LockHandle implements Lock {
   }
 
   remainingMs(): number {
+    checkArgumentCount('remainingMs', arguments, 0);
     this.core.checkDeadlines();
     return this.hold.remainingMs(this.core.environment.clock.nowMs());
   }
 
   assertHeld(): void {
+    checkArgumentCount('assertHeld', arguments, 0);
     this.core.checkDeadlines();
     if (this.hold.hasEnded) throw this.hold.signal.reason;
   }
 
   guard(): Guard {
+    checkArgumentCount('guard', arguments, 0);
     this.assertHeld();
     return this.hold.guard;
   }
 
   async proof(audience: string, options: ProofOptions = {}): Promise<string> {
+    checkArgumentCount('proof', arguments, 2);
     check('audience', audience, shortText(wireLimits.maxNameBytes, 1));
     checkOptions(options, proofRules);
     const { name: chosen, ...call } = options;
@@ -211,7 +219,7 @@ export class LockHandle implements Lock {
     const cached = proofs.get(key);
     if (cached !== undefined && nowMs < cached.untilMs) return cached.jwt;
 
-    const name = chosen === undefined ? first : { ...first, name: toBytes(chosen, 'name') };
+    const name = chosen === undefined ? first : { ...first, name: this.grant.space.lockName(chosen) };
     const { queue } = this.grant.session;
     const fields = { audience, holder, name };
     const request = this.core.control(`proof of ${this.name}`, 'proofRequest', fields, call, { queue });
@@ -226,10 +234,12 @@ export class LockHandle implements Lock {
   }
 
   on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {
+    checkArgumentCount('on', arguments, 2);
     return this.hold.events.on(event, listener);
   }
 
   async release(options: CallOptions = {}): Promise<void> {
+    checkArgumentCount('release', arguments, 1);
     checkOptions(options, callRules);
     const { environment } = this.core;
     const deadline = toDeadline(environment, options);
@@ -264,6 +274,7 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
   }
 
   async upgrade(options: UpgradeOptions = {}): Promise<void> {
+    checkArgumentCount('upgrade', arguments, 1);
     checkOptions(options, upgradeRules);
     const heldLocks = toHeldLocks(this.grant.session, options.heldLocks);
     if (heldLocks.includes(this.hold.holder.sequence)) {
@@ -274,11 +285,13 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
   }
 
   async tryUpgrade(options: CallOptions = {}): Promise<boolean> {
+    checkArgumentCount('tryUpgrade', arguments, 1);
     checkOptions(options, callRules);
     return this.#convert({ mode: 'exclusive', wait: false, heldLocks: [] }, options);
   }
 
   async downgrade(options: CallOptions = {}): Promise<void> {
+    checkArgumentCount('downgrade', arguments, 1);
     checkOptions(options, callRules);
     await this.#convert({ mode: 'shared', wait: false, heldLocks: [] }, options);
   }

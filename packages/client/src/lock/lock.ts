@@ -1,7 +1,16 @@
 // The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
 
 import { type LockAcquire, type LockName, limits } from '@conclave/protocol';
-import { callback, check, checkedLater, checkOptions, integer, type Rule, type Rules } from '../argument.ts';
+import {
+  callback,
+  check,
+  checkArgumentCount,
+  checkedLater,
+  checkOptions,
+  integer,
+  type Rule,
+  type Rules,
+} from '../argument.ts';
 import { type CallOptions, callRules, waitUntilSent } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError, canceledError, clientClosedError } from '../error.ts';
@@ -111,7 +120,6 @@ const ownerRule: Rule = {
   accepts: (value) => (typeof value === 'object' && value !== null) || typeof value === 'function',
 };
 const lockRules: Rules<LockOptions> = { ...holdRules, mode: modeRule, owner: ownerRule };
-const permitRules: Rules<PermitOptions> = { ...holdRules, count: integer(1, limits.maxPermits) };
 
 function checkSessionChoice({ session, ttlMs }: HoldOptions): void {
   if (session !== undefined && ttlMs !== undefined) {
@@ -123,7 +131,7 @@ function checkSessionChoice({ session, ttlMs }: HoldOptions): void {
 export async function acquireHold(
   core: ClientCore,
   label: string,
-  { claims, value }: Pick<LockAcquire, 'claims' | 'value'>,
+  { claims, space, value }: Pick<LockAcquire, 'claims' | 'value'> & Pick<Grant, 'space'>,
   { deadline, wait, waitUntilMs }: WaitPlan,
   options: HoldOptions,
 ): Promise<Grant | null> {
@@ -139,7 +147,7 @@ export async function acquireHold(
       const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
       try {
         const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline, waitUntilMs });
-        if (result !== 'retry') return result === 'busy' ? null : result;
+        if (result !== 'retry') return result === 'busy' ? null : { ...result, space };
       } catch (error) {
         // If an implicit session expires during the wait, a new one joins the end of the queue.
         const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
@@ -154,17 +162,19 @@ export async function acquireHold(
 
 export async function acquireLock<MayWait extends boolean>(
   core: ClientCore,
-  name: Uint8Array,
+  space: KeySpace,
+  given: Key,
   mayWait: MayWait,
   options: LockOptions,
 ): Promise<Acquired<SingleLockHandle, MayWait>> {
+  const name = space.lockName(given);
   checkOptions(options, lockRules);
   const { maxHoldMs, mode = 'exclusive', owner, session, ttlMs } = options;
   const text = toText(name);
   const label = `lock ${text}`;
   const claims = [{ mode, name: { kind: 'lock', name } }] as const;
   const plan = planWait(core.environment, mayWait, options);
-  const acquire = (): Promise<Grant | null> => acquireHold(core, label, { claims, value: null }, plan, options);
+  const acquire = (): Promise<Grant | null> => acquireHold(core, label, { claims, space, value: null }, plan, options);
   if (owner === undefined) {
     const grant = await acquire();
     return orBusy(grant && new SingleLockHandle(core, grant, text, maxHoldMs), mayWait, label);
@@ -189,7 +199,7 @@ export async function withLock<T>(
   check('work', work, callback);
   const lock = isList(name)
     ? await acquireLocks(core, space, name, true, options)
-    : await acquireLock(core, space.lockName(name), true, options);
+    : await acquireLock(core, space, name, true, options);
   return runWithLock(core.environment, lock, work);
 }
 
@@ -211,7 +221,7 @@ export async function acquireLocks<MayWait extends boolean>(
   const text = describeClaims(claims);
   const label = `lock ${text}`;
   const plan = planWait(core.environment, mayWait, options);
-  const grant = await acquireHold(core, label, { claims, value: null }, plan, options);
+  const grant = await acquireHold(core, label, { claims, space, value: null }, plan, options);
   return orBusy(grant && new LockHandle(core, grant, text, options.maxHoldMs), mayWait, label);
 }
 
@@ -227,31 +237,36 @@ export class SemaphoreHandle implements Semaphore {
   readonly name: string;
   readonly permits: number;
   readonly #core: ClientCore;
+  readonly #space: KeySpace;
   readonly #lock: LockName;
 
-  constructor(core: ClientCore, name: Uint8Array, options: SemaphoreOptions) {
+  constructor(core: ClientCore, space: KeySpace, given: Key, options: SemaphoreOptions) {
     checkOptions(options, { permits: checkedLater });
     check('permits', options.permits, integer(1, limits.maxPermits));
+    const name = space.lockName(given);
     this.name = toText(name);
     this.permits = options.permits;
     this.#core = core;
+    this.#space = space;
     this.#lock = { kind: 'semaphore', name };
   }
 
   async acquire(options: PermitOptions = {}): Promise<Lock> {
+    checkArgumentCount('acquire', arguments, 1);
     return this.#acquire(true, options);
   }
 
   async tryAcquire(options: PermitOptions = {}): Promise<Lock | null> {
+    checkArgumentCount('tryAcquire', arguments, 1);
     return this.#acquire(false, options);
   }
 
   async #acquire<MayWait extends boolean>(mayWait: MayWait, options: PermitOptions): Promise<Acquired<Lock, MayWait>> {
-    checkOptions(options, permitRules);
+    checkOptions(options, { ...holdRules, count: integer(1, this.permits) } satisfies Rules<PermitOptions>);
     const claims = [{ mode: 'permits', name: this.#lock, limit: this.permits, count: options.count ?? 1 }] as const;
     const label = `semaphore ${this.name}`;
     const plan = planWait(this.#core.environment, mayWait, options);
-    const grant = await acquireHold(this.#core, label, { claims, value: null }, plan, options);
+    const grant = await acquireHold(this.#core, label, { claims, space: this.#space, value: null }, plan, options);
     return orBusy(grant && new LockHandle(this.#core, grant, this.name, options.maxHoldMs), mayWait, label);
   }
 }

@@ -1,3 +1,4 @@
+import { checkArgumentCount } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, Condition, onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
@@ -121,15 +122,18 @@ class ReentrantHandle extends SingleLockHandle {
   }
 
   override remainingMs(): number {
+    checkArgumentCount('remainingMs', arguments, 0);
     return this.signal.aborted ? 0 : super.remainingMs();
   }
 
   override assertHeld(): void {
+    checkArgumentCount('assertHeld', arguments, 0);
     this.signal.throwIfAborted();
     super.assertHeld();
   }
 
   override async downgrade(options?: CallOptions): Promise<void> {
+    checkArgumentCount('downgrade', arguments, 1);
     this.assertHeld();
     if (this.#counted.count > 1) {
       const message = `lock ${this.name}: cannot downgrade while the owner has other handles to it`;

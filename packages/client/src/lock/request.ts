@@ -19,6 +19,7 @@ import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError, withUnknownOutcome } from '../error.ts';
 import { type Exchange, encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
+import { type KeySpace } from '../keys/key-space.ts';
 import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.ts';
 import type { GrantListener, SessionIdentity } from '../session/identity.ts';
 import { released, revoked } from '../session/loss.ts';
@@ -36,6 +37,8 @@ type WaitingOptions = RequestOptions & Pick<WaitPlan, 'waitUntilMs'>;
 export interface Grant {
   readonly session: SessionIdentity;
   readonly hold: Hold;
+  /** The namespace of the client that asked. */
+  readonly space: KeySpace;
   /** Whether the application may rely only on shared mode for the first lock. */
   isShared: boolean;
 }
@@ -138,7 +141,7 @@ export async function requestLock(
   session: SessionIdentity,
   operation: LockAcquire,
   options: WaitingOptions,
-): Promise<Grant | 'busy' | 'retry'> {
+): Promise<Omit<Grant, 'space'> | 'busy' | 'retry'> {
   const { environment } = requester;
   const mutation = encode(operation);
   const waiter = new GrantWaiter(environment, options, session.liveness.signal);

@@ -1,5 +1,5 @@
 import type { Revision } from '@conclave/protocol';
-import { check, checkOptions, integer, type Rules, revisionNumber } from '../argument.ts';
+import { check, checkArgumentCount, checkOptions, integer, type Rules, revisionNumber } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, Condition, callRules, type Deadline, noDeadline, signalRules, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
@@ -138,6 +138,7 @@ export class MirrorHandle implements Mirror {
   }
 
   view(): View {
+    checkArgumentCount('view', arguments, 0);
     this.signal.throwIfAborted();
     return this.#view ?? this.#emptyView;
   }
@@ -164,10 +165,12 @@ export class MirrorHandle implements Mirror {
   }
 
   get(key: Key): Entry | null {
+    checkArgumentCount('get', arguments, 1);
     return this.view().get(key);
   }
 
   list(selector?: Selector, options?: MirrorListOptions): Entry[] {
+    checkArgumentCount('list', arguments, 2);
     return this.view().list(selector, options);
   }
 
@@ -176,10 +179,12 @@ export class MirrorHandle implements Mirror {
   }
 
   on<E extends keyof MirrorEvents>(event: E, listener: (...values: MirrorEvents[E]) => void): Unsubscribe {
+    checkArgumentCount('on', arguments, 2);
     return this.#events.on(event, listener);
   }
 
   async waitFor(revision: Revision, options: CallOptions = {}): Promise<void> {
+    checkArgumentCount('waitFor', arguments, 2);
     check('revision', revision, revisionNumber);
     checkOptions(options, callRules);
     const restores = this.#restores;
@@ -195,6 +200,7 @@ export class MirrorHandle implements Mirror {
   }
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<MirrorChange> {
+    checkArgumentCount('changes', arguments, 1);
     checkOptions(options, signalRules);
     return this.#changes(this.view().entries, options.signal);
   }

@@ -1,5 +1,5 @@
 import type { KeyRange, Revision } from '@conclave/protocol';
-import { boolean, checkOptions, integer, type Rules } from '../argument.ts';
+import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import { formatKey, type Key, KeySpace, type Selector, toListSelector } from '../keys/key-space.ts';
@@ -70,6 +70,7 @@ export class View implements MirrorView {
   }
 
   get(key: Key): Entry | null {
+    checkArgumentCount('get', arguments, 1);
     const name = toLatin1(toBytes(key, 'key'));
     if (!this.#mirrored.some(({ high, low }) => name >= low && (high === null || name < high))) {
       throw new ConclaveError('INVALID_ARGUMENT', `key ${formatKey(key)} is not mirrored`);
@@ -78,6 +79,7 @@ export class View implements MirrorView {
   }
 
   list(selector?: Selector, options: MirrorListOptions = {}): Entry[] {
+    checkArgumentCount('list', arguments, 2);
     checkOptions(options, listRules);
     const { limit = Number.POSITIVE_INFINITY, reverse = false } = options;
     const { high, low } = selector === undefined ? everything : nameRange(toListSelector(selector), this.#minName);

@@ -1,5 +1,13 @@
 import { limits } from '@conclave/protocol';
-import { checkOptions, integer, needsValue, object, type Rule, type Rules, shortText } from '../argument.ts';
+import {
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  needsValue,
+  type Rule,
+  type Rules,
+  textRecord,
+} from '../argument.ts';
 import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { sharedWeakMap } from '../copies.ts';
@@ -59,15 +67,7 @@ export const leaseRule: Rule = needsValue(integer(1));
 export const ttlRule: Rule = integer(limits.minTtlMs, limits.maxTtlMs);
 
 /** The size limit applies to all names and values together. */
-export const metadataRule: Rule = {
-  expected: `an object of well-formed strings with at most ${limits.maxSessionMetadataBytes} bytes`,
-  accepts: (value) => {
-    if (!object.accepts(value)) return false;
-    const strings = Object.entries(value as object).flat();
-    const { accepts } = shortText(limits.maxSessionMetadataBytes);
-    return strings.every((string) => accepts(string)) && accepts(strings.join(''));
-  },
-};
+export const metadataRule: Rule = textRecord(limits.maxSessionMetadataBytes);
 
 const openRules: Rules<SessionOptions> = { ...callRules, ttlMs: ttlRule, metadata: metadataRule };
 
@@ -128,11 +128,13 @@ class SessionHandle implements Session {
   }
 
   remainingMs(): number {
+    checkArgumentCount('remainingMs', arguments, 0);
     this.#core.checkDeadlines();
     return this.#identity.liveness.remainingMs();
   }
 
   on<E extends keyof SessionEvents>(event: E, listener: (...values: SessionEvents[E]) => void): Unsubscribe {
+    checkArgumentCount('on', arguments, 2);
     return this.#identity.liveness.events.on(event, listener);
   }
 

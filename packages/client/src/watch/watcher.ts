@@ -2,6 +2,7 @@ import { limits, type Revision, type WatchedEvents, wireLimits } from '@conclave
 import {
   boolean,
   check,
+  checkArgumentCount,
   checkOptions,
   integer,
   needsValue,
@@ -124,7 +125,7 @@ export function openWatch(
   core.checkDeadlines();
   const stream = core.watches.open({
     space,
-    selectors: selectorList.map((selector) => space.range(selector)),
+    selectors: Array.from(selectorList, (selector) => space.range(selector)),
     start:
       initial === 'snapshot'
         ? { at: 'snapshot' }
@@ -175,13 +176,14 @@ export class WatchHandle implements Watcher {
     return this.#stream.lastUpdateMs;
   }
 
-  next(): Promise<IteratorResult<WatchBatch, void>> {
+  async next(): Promise<IteratorResult<WatchBatch, void>> {
+    checkArgumentCount('next', arguments, 0);
     return this.#stream.buffer.next();
   }
 
   [Symbol.asyncIterator](): AsyncIterator<WatchBatch, void, void> {
     return {
-      next: () => this.next(),
+      next: () => this.#stream.buffer.next(),
       return: async () => {
         await this.close();
         return { done: true, value: undefined };

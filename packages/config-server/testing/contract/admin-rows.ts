@@ -1,4 +1,5 @@
 import * as admin from '@conclave/client/admin';
+import { unwrap } from '@conclave/client/internal';
 import { given, paged, type Row, read, row, type Scene } from './row.ts';
 
 const ttlMs = 300_000;
@@ -43,8 +44,8 @@ const leaseRows = [
   withSession('revokeSession', ({ client }, options, id) => admin.revokeSession(client, id, options), endsLease),
   given(({ keep, other }) => keep(other.lock('l')))(
     'revokeLock',
-    ({ client }, options, { fence, name }) => admin.revokeLock(client, name, { fence, now: true, ...options }),
-    { effect: async ({ other }, { name }) => (await admin.inspectLock(other, name)).holding },
+    ({ client }, options, { fence }) => admin.revokeLock(client, 'l', { fence, now: true, ...options }),
+    { effect: async ({ other }) => (await admin.inspectLock(other, 'l')).holding },
   ),
 ];
 
@@ -63,9 +64,9 @@ const deletes = { ifRepeated: 'NOT_FOUND' } as const;
 const issuer = { name: 'idp', issuer: 'https://idp', audience: 'conclave', rules: [] };
 
 const ruleRows = [
-  row('setRole', ({ client, id }, options) => admin.setRole(client, id, ['keys read *'], options), role),
+  row('setRole', ({ client, id }, options) => admin.setRole(unwrap(client).root, id, ['keys read *'], options), role),
   row('deleteRole', ({ client, id }, options) => admin.deleteRole(client, id, options), {
-    given: ({ id, other }) => admin.setRole(other, id, ['keys read *']),
+    given: ({ id, other }) => admin.setRole(unwrap(other).root, id, ['keys read *']),
     ...role,
     ...deletes,
   }),
@@ -109,8 +110,10 @@ const clusterRows = [
   row('setAccessMode', ({ client }, options) => admin.setAccessMode(client, 'enforce', options)),
   row('setIssuer', ({ client }, options) => admin.setIssuer(client, issuer, options)),
   row('deleteIssuer', ({ client }, options) => admin.deleteIssuer(client, 'none', options), missing),
-  row('setCluster', ({ client }, options) => admin.setCluster(client, settings, options)),
-  row('compact', ({ client }, options) => admin.compact(client, 1e9, options), { refusal: 'FUTURE_REVISION' }),
+  row('setCluster', ({ client }, options) => admin.setCluster(unwrap(client).root, settings, options)),
+  row('compact', ({ client }, options) => admin.compact(unwrap(client).root, 1e9, options), {
+    refusal: 'FUTURE_REVISION',
+  }),
   row('finalizeUpgrade', ({ client }, options) => admin.finalizeUpgrade(client, 1, options)),
   row('addMember', ({ client }, options) => admin.addMember(client, { ...takenUrls, ...options }), {
     refusal: 'INVALID_ARGUMENT',

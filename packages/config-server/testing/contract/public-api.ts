@@ -1,15 +1,20 @@
 // The public calls and their options, read from the API report, which another test keeps up to date.
 import { readFileSync } from 'node:fs';
 
-const report = readFileSync(new URL('../../../tooling/api-report.md', import.meta.url), 'utf8')
+const wholeReport = readFileSync(new URL('../../../tooling/api-report.md', import.meta.url), 'utf8');
+const report = wholeReport
   .split(/^## /m)
   .filter((section) => /^@conclave\/(?:client|config)\b/.test(section))
   .join('');
 
-const interfaces = Array.from(
-  report.matchAll(/^(?:export )?(?:interface|declare class) (\w+)(.*)\{\n([^]*?)^\}/gm),
-  ([, name = '', heritage = '', body = '']) => ({ name, heritage, body }),
-);
+const interfaces = findInterfaces(report);
+
+function findInterfaces(text: string) {
+  return Array.from(
+    text.matchAll(/^(?:export )?(?:interface|declare (?:abstract )?class) (\w+)(.*)\{\n([^]*?)^\}/gm),
+    ([, name = '', heritage = '', body = '']) => ({ name, heritage, body }),
+  );
+}
 
 /** Returns the fields of all `…Options` types that a declaration mentions. */
 function findOptions(declaration: string): string[] {
@@ -42,3 +47,16 @@ function findCalls(): Map<string, readonly string[]> {
 
 /** The option names of every function, and of every method that is asynchronous or has options. */
 export const publicCalls: ReadonlyMap<string, readonly string[]> = findCalls();
+
+/** The names of all functions and methods of all published packages, including the synchronous ones. */
+export const everyCall: ReadonlySet<string> = new Set([
+  ...(wholeReport.match(/(?<=^export declare (?:function|const) )\w+/gm) ?? []),
+  ...findInterfaces(wholeReport)
+    .filter(({ name }) => !/(?:Options|Props)$/.test(name))
+    .flatMap(({ body, name }) =>
+      Array.from(
+        body.matchAll(/^ {2}(?:readonly |static )?(\w+)(?:[(<]|: \(.*=>)/gm),
+        ([, method]) => `${name}.${method}`,
+      ),
+    ),
+]);

@@ -60,10 +60,11 @@ export function given<Given>(prepare: (scene: Scene) => Promise<Given>) {
 /** Returns the rows for both ways to close a handle. */
 export function closing(
   type: string,
-  open: (scene: Scene) => Promise<AsyncDisposable & { close(): Promise<void> }>,
+  open: (scene: Scene) => Promise<AsyncDisposable & { readonly close: () => Promise<void> }>,
 ): Row[] {
   return [
-    given(open)(`${type}.close`, (_, __, handle) => handle.close()),
+    // An event listener gets an argument too.
+    given(open)(`${type}.close`, (_, event, handle) => Reflect.apply(handle.close, handle, [event])),
     given(open)(`${type}.dispose`, async (_, __, handle) => handle[Symbol.asyncDispose]()),
   ];
 }

@@ -2,6 +2,7 @@ import type { Client, Rollout } from '@conclave/client';
 import {
   callback,
   check,
+  checkArgumentCount,
   checkPart,
   type Environment,
   object,
@@ -58,6 +59,7 @@ const instanceRules: Rules<InstanceOptions> = { id: idRule, labels: labelsRule, 
  * Await `client.close()` before the process exits. Any other exit during a rollout counts as a crash.
  */
 export function instance(options: InstanceOptions): Rollout {
+  checkArgumentCount('instance', arguments, 1);
   checkPart('options', options, instanceRules);
   check('id', options.id, idRule);
   const { health = () => {}, id, labels = {}, ttlMs = null } = options;
