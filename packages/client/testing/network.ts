@@ -55,6 +55,8 @@ export class TestNetwork {
   timersRunning = 0;
   /** Delays the opening of a socket and every frame to the client. */
   roundTripMs = 0;
+  /** How long a new socket waits in the member's backlog, as during a flood of connections. */
+  acceptMs = 0;
   /** Returns how long a frame to the client occupies its connection. Later frames wait behind it. */
   transferMs: (frame: Uint8Array) => number = () => 0;
 
@@ -93,7 +95,7 @@ export class TestNetwork {
     },
     // Use a tenth of the normal backoff, because tests cut connections far more often than networks do.
     random: { fraction: () => this.#random.next() / 10, bytes: (length) => this.#random.source().bytes(length) },
-    openSocket: (url, events) => this.#open(url, events),
+    openSocket: (url, events) => (this.acceptMs > 0 ? this.#openLater(url, events) : this.#open(url, events)),
     report: (error) => this.errors.push(error),
     warn: (message) => this.warnings.push(message),
   };
@@ -127,6 +129,12 @@ export class TestNetwork {
 
   #soon(run: () => void): void {
     this.#cluster.world.timers.soon(run);
+  }
+
+  #openLater(url: string, events: SocketEvents): Socket {
+    let socket: Socket | null = null;
+    const cancel = this.#cluster.world.timers.after(this.acceptMs, () => (socket = this.#open(url, events)));
+    return { send: (frame) => socket?.send(frame), close: () => (socket === null ? cancel() : socket.close()) };
   }
 
   #open(url: string, events: SocketEvents): Socket {

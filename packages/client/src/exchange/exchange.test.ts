@@ -21,7 +21,7 @@ function createExchange(environment = realEnvironment): {
   const sendEncoded = (message: Uint8Array): void => void sent.push(...decodeClientFrame(joinFrames([message])));
   const exchange = new Exchange(
     environment,
-    { isReady: true, hurry: () => {}, responded: () => {}, sendEncoded } as unknown as Link,
+    { isConnected: true, hurry: () => {}, responded: () => {}, sendEncoded } as unknown as Link,
     () => {},
   );
   exchange.connected(welcome);

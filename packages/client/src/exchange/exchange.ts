@@ -253,7 +253,7 @@ export class Exchange implements LinkListener {
   }
 
   get isConnected(): boolean {
-    return this.#link.isReady;
+    return this.#link.isConnected;
   }
 
   /** Whether no request is pending, other than a keepalive. */
@@ -393,7 +393,7 @@ export class Exchange implements LinkListener {
 
   #hasRoom(request: OutgoingRequest): boolean {
     if (this.#link.isDraining && request.spec.queue !== this.#urgentQueue) return false;
-    return this.#link.isReady && this.#welcome !== null && this.#inFlight.fits(request, this.#welcome);
+    return this.#link.isConnected && this.#welcome !== null && this.#inFlight.fits(request, this.#welcome);
   }
 
   #send(request: OutgoingRequest): void {

@@ -11,6 +11,7 @@ type StateListener = (state: ClientState, error: ConclaveError | null) => void;
 export class AnnouncedState implements LinkListener {
   readonly #announce: StateListener;
   #state: ClientState = 'connecting';
+  #linkState: ClientState = 'connecting';
   #hasLeader = false;
 
   constructor(announce: StateListener) {
@@ -22,6 +23,7 @@ export class AnnouncedState implements LinkListener {
   }
 
   linkChanged(state: ClientState, error: ConclaveError | null): void {
+    this.#linkState = state;
     if (state !== 'ready' || this.#state === 'connecting' || this.#hasLeader) this.#set(state, error);
   }
 
@@ -30,7 +32,7 @@ export class AnnouncedState implements LinkListener {
   }
 
   handleMessage(message: MemberMessage): boolean {
-    if (this.#state === 'reconnecting' && showsQuorum(message)) this.#set('ready', null);
+    if (this.#state === 'reconnecting' && this.#linkState === 'ready' && showsQuorum(message)) this.#set('ready', null);
     return false;
   }
 

@@ -31,6 +31,8 @@ export interface LinkListener extends MoveListener {
   /** A new connection is ready. The member has no state from the previous one. */
   connected?(welcome: Welcome, helloSentMs: number): void;
   disconnected?(): void;
+  /** The link has a new `state`. That happens without `disconnected` while the client looks for a better member. */
+  stateChanged?(): void;
   /** A member has refused the hello, because it has no quorum. */
   refusedWithoutQuorum?(): void;
   /** Follows `disconnected` and `connected` if the client has replaced a working connection. */
@@ -103,9 +105,18 @@ export class Link {
     return this.#state === 'ready';
   }
 
-  /** Whether new requests must wait, because the client is about to move. */
+  /** Whether messages can be sent. Unlike `isReady`, this stays true while the client looks for a better member. */
+  get isConnected(): boolean {
+    return this.#connection !== null;
+  }
+
+  /** Whether new requests must wait, because the client is about to replace its connection. */
   get isDraining(): boolean {
-    return this.#move?.isDraining === true;
+    return this.#isLeaving || this.#move?.isDraining === true;
+  }
+
+  get #isLeaving(): boolean {
+    return this.isConnected && !this.isReady;
   }
 
   /** Whether the client could reconnect, but lets others go first. */
@@ -169,7 +180,7 @@ export class Link {
   }
 
   sendEncoded(message: Uint8Array): void {
-    if (this.isReady) this.#connection?.send(message);
+    this.#connection?.send(message);
   }
 
   /** See `Connection.flush`. */
@@ -194,9 +205,28 @@ export class Link {
     this.#dialer.hurry();
   }
 
-  /** Drops the connection and reconnects, preferring another member. */
+  /**
+   * Reconnects, preferring another member. The connection still carries renewals until another one has opened, because
+   * that can take longer than a TTL if the members are overloaded.
+   */
   leave(reason: string): void {
-    this.#connection?.end(endByClient(reason));
+    if (this.#connection === null || this.#isLeaving) return;
+    const { url } = this.#connection;
+    const end = endByClient(reason);
+    this.#reconnect(url, end);
+    this.#announce(endError(url, end));
+  }
+
+  /** Takes back `leave`, unless another connection has already opened. */
+  stay(): void {
+    if (this.#connection === null || !this.#isLeaving) return;
+    this.#dialer.stop();
+    this.#acceptance.reset();
+    this.#isUnauthenticated = false;
+    this.#endpoints.worked(this.#connection.url);
+    this.#state = 'ready';
+    for (const listener of this.#listeners) listener.moveCanceled?.();
+    this.#announce(null);
   }
 
   close(): void {
@@ -209,7 +239,7 @@ export class Link {
     this.#connection?.close();
     this.#connection = null;
     this.#state = 'closed';
-    this.#options.stateChanged('closed', null);
+    this.#announce(null);
   }
 
   #connect(url: string, isMove = false): Connection {
@@ -218,7 +248,10 @@ export class Link {
     let wasWelcomed = false;
     const connection: Connection = new Connection(this.#environment, url, {
       opened: () => {
-        if (!isMove) this.#dialer.opened(connection);
+        if (isMove) return;
+        // The hello claims the sessions, which fences the connection that the client is leaving.
+        this.#disconnect();
+        this.#dialer.opened(connection);
       },
       hello: () => ({
         type: 'hello',
@@ -257,6 +290,11 @@ export class Link {
     return connection;
   }
 
+  #announce(error: ConclaveError | null): void {
+    for (const listener of this.#listeners) listener.stateChanged?.();
+    this.#options.stateChanged(this.#state, error);
+  }
+
   #reportUnauthenticated(error: ConclaveError): void {
     const isRepeat = this.#isUnauthenticated;
     this.#isUnauthenticated = true;
@@ -289,7 +327,7 @@ export class Link {
     this.#dialer.welcomed(connection);
     this.#adopt(connection, welcome, helloSentMs);
     // Notify the application last, because its listener may send a request immediately.
-    this.#options.stateChanged('ready', null);
+    this.#announce(null);
   }
 
   /** Throws unless the member has this client's history. Founders that reuse a secret derive the same cluster ID. */
@@ -316,7 +354,7 @@ export class Link {
 
   #startMove(member: number): void {
     const url = this.#urlOf(member);
-    if (this.#move !== null || url === undefined || !this.#mayMoveTo(url)) return;
+    if (!this.isReady || this.#move !== null || url === undefined || !this.#mayMoveTo(url)) return;
     this.#move = new Move(this.#environment, member, this.#connect(url, true), () => this.#cancelMove());
   }
 
@@ -395,16 +433,30 @@ export class Link {
       else if (this.#endpoints.areAllRefusing) this.#options.refused();
       return;
     }
+    if (this.#isLeaving) {
+      this.#endpoints.failed(connection.url, this.#environment.clock.nowMs(), end);
+      return this.#disconnect();
+    }
+    this.#reconnect(connection.url, end);
+    this.#disconnect();
+    this.#announce(endError(connection.url, end));
+  }
+
+  #reconnect(url: string, end: ConnectionEnd): void {
     this.#cancelMove();
-    this.#connection = null;
     const nowMs = this.#environment.clock.nowMs();
-    this.#endpoints.lost(connection.url, nowMs, end, nowMs - this.#welcomedMs);
+    this.#endpoints.lost(url, nowMs, end, nowMs - this.#welcomedMs);
     this.#state = 'reconnecting';
     // A member that sends a goodbye paces its clients itself.
     const maxDeferMs = end.error === null ? this.#options.maxDeferMs() : 0;
     this.#dialer.start(maxDeferMs > 0 ? maxDeferMs * this.#environment.random.fraction() : 0);
+  }
+
+  #disconnect(): void {
+    if (this.#connection === null) return;
+    this.#connection.close();
+    this.#connection = null;
     for (const listener of this.#listeners) listener.disconnected?.();
-    this.#options.stateChanged('reconnecting', endError(connection.url, end));
   }
 }
 

@@ -41,6 +41,7 @@ function startProbe(
     lastReceivedMs: 0,
     leave: () => void disconnects.push(Math.round(nowMs)),
     send: (message: ClientMessage) => void sent.push(message),
+    stay: () => {},
     flush: () => {},
     patienceMs: (limitMs: number) => limitMs,
   };

@@ -13,7 +13,7 @@ const noQuorum = 'the member has no quorum';
 
 type ProbedLink = Pick<
   Link,
-  'flush' | 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'patienceMs' | 'send'
+  'flush' | 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'patienceMs' | 'send' | 'stay'
 >;
 
 export interface ProbeTiming {
@@ -28,7 +28,8 @@ export interface ProbeTiming {
 }
 
 /**
- * Disconnects from a member that has stopped responding, or that has no quorum while another member might.
+ * Leaves a member that has stopped responding, or that has no quorum while another member might. The client stays if
+ * the member passes a probe before another connection has opened.
  *
  * The probe is a `ping` message. It is sent only while the application waits for a response or for events, so idle
  * clients cause no traffic. For a client that only waits for events, a watch's progress is as good as a `pong`.
@@ -114,6 +115,8 @@ export class LivenessProbe implements LinkListener {
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
     this.#noteQuorum(message.hasQuorum, this.#respondedMs);
+    // A renewal can be handled before the deadlines are checked, so it must not run the application's listeners (P3).
+    if (isPong && message.hasQuorum) this.#link.stay();
     return isPong;
   }
 
@@ -167,19 +170,21 @@ export class LivenessProbe implements LinkListener {
 
   /** The socket has been read since `readMs`. Later silence may be the application's doing. */
   #check(readMs: number): void {
-    const limitMs = this.#link.isReady ? this.#timing.silenceMs() : null;
+    const limitMs = this.#timing.silenceMs();
     const settledMs = this.#connectedMs + this.#link.patienceMs(limitMs ?? bounds.responseSilenceMs);
     if (this.#probedMs === null && readMs > settledMs) this.#silences = 0;
     if (limitMs === null) {
       this.#probedMs = null;
       return;
     }
-    const problem = this.#probe(limitMs / 2 - bounds.timerToleranceMs, readMs);
-    if (problem !== null) this.#link.leave(problem);
+    const halfLimitMs = limitMs / 2 - bounds.timerToleranceMs;
+    const problem = this.#link.isReady ? this.#findProblem(halfLimitMs, readMs) : null;
+    if (problem === null) this.#probeIfDue(halfLimitMs, readMs);
+    else this.#link.leave(problem);
   }
 
-  /** Returns a reason to disconnect, or `null`. Sends the next probe when it is due. */
-  #probe(halfLimitMs: number, nowMs: number): string | null {
+  /** Returns a reason to leave the member, or `null`. */
+  #findProblem(halfLimitMs: number, nowMs: number): string | null {
     const probedMs = this.#probedMs;
     const silentMs = nowMs - this.#link.lastReceivedMs;
     // Two members can fail in quick succession, so the first silence does not count.
@@ -194,14 +199,16 @@ export class LivenessProbe implements LinkListener {
     if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs) return 'the member does not respond to requests';
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
     const isUseless = noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs;
-    if (isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing()) return noQuorum;
+    return isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing() ? noQuorum : null;
+  }
+
+  #probeIfDue(halfLimitMs: number, nowMs: number): void {
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
-    if (probedMs === null && (isElecting || nowMs - this.#heardMs >= halfLimitMs)) {
+    if (this.#probedMs === null && (isElecting || nowMs - this.#heardMs >= halfLimitMs)) {
       this.#probedMs = this.#environment.clock.nowMs();
       this.#link.send({ type: 'ping', id: probeId });
       this.#link.flush();
     }
-    return null;
   }
 }

@@ -27,7 +27,7 @@ test('a client keeps its lock if the link becomes slow', async (context) => {
   await client.put('k', 'v');
   await harness.sleep(20_000);
   lock.assertHeld();
-  assert.equal(network.framesSent.flat().filter(({ type }) => type === 'hello').length, 2);
+  assert.equal(network.framesSent.flat().filter(({ type }) => type === 'hello').length, 1);
 });
 
 test('a value arrives although its transfer takes 6 seconds', async (context) => {

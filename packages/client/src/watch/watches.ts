@@ -48,14 +48,14 @@ export class Watches implements LinkListener, StreamWire {
     }
     const stream = new WatchStream(this, options);
     this.#streams.add(stream);
-    if (this.#link.isReady) stream.connected({ incarnation: this.#link.incarnation, revision: 0 });
-    else this.#link.hurry();
+    if (this.#link.isConnected) stream.connected({ incarnation: this.#link.incarnation, revision: 0 });
+    this.#link.hurry();
     this.create(stream);
     return stream;
   }
 
   create(stream: WatchStream): void {
-    if (!this.#link.isReady || !stream.canCreate) return;
+    if (!this.#link.isConnected || !stream.canCreate) return;
     const id = this.#nextId;
     this.#nextId = id === maxWatchId ? 1 : id + 1;
     this.#byWireId.set(id, stream);

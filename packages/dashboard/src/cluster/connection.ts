@@ -48,7 +48,7 @@ const { link } = getCore(client);
 const readConnection = (): Connection => ({ state: link.state, member: link.member, sinceMs: Date.now() });
 const current = signal(readConnection());
 const update = (): void => void (current.value = readConnection());
-link.addListener({ connected: update, disconnected: update });
+link.addListener({ stateChanged: update });
 
 export const connection: ReadonlySignal<Connection> = current;
 
