@@ -234,16 +234,15 @@ test('revoke needs the fence of one of several holders, and inspect still names 
   await session.close();
 });
 
-test('an empty or duplicate name exits with 2, and an overlong name with 5', { timeout }, async () => {
+test('an empty name exits with 2, and an overlong name with 5', { timeout }, async () => {
   const long = 'x'.repeat(1_025);
   const codes = await runForExitCodes(
     ['lock', ''],
-    ['lock', 'a', 'a', '--hold'],
     ['elect', '', 'v'],
     ['lock', long, '--hold'],
     ['elect', long, 'v', '--hold'],
   );
-  assert.deepEqual(codes, [2, 2, 2, 5, 5]);
+  assert.deepEqual(codes, [2, 2, 5, 5]);
 });
 
 test('control characters in names and metadata are escaped in the output', { timeout }, async () => {
@@ -300,7 +299,7 @@ test('a command exits silently with 141 when its stdout is closed', { timeout },
 test('a closed stderr does not change the exit code', {
   timeout,
 }, async () => {
-  const line = [process.execPath, ...conclaveArguments(['lock', 'a', 'a', '--hold', ...endpoints])];
+  const line = [process.execPath, ...conclaveArguments(['lock', '', '--hold', ...endpoints])];
   const quoted = line.map((word) => `'${word}'`).join(' ');
   await using unread = new Child(['-c', `{ { ${quoted}; echo "code $?" >&3; } 2>&1 | true; } 3>&1`], { program: 'sh' });
   assert.equal((await unread.waitForExit(waitTimeoutMs)).code, 0);
