@@ -3,7 +3,7 @@
 // docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 796191452c0f56de Initial version.
+// 1 48a90591777dfc6c Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

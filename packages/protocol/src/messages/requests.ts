@@ -27,7 +27,7 @@ export const Identity = union('identity', [
   variantBy('by', 'session', 1, {
     /** A session that this connection opened or resumed. */
     session: LeaseId,
-    /** Numbers the session's mutations, from 1. With 2^53 - 1, a release, cancel, extend or close is not deduplicated. */
+    /** Numbers the session's mutations, from 1. With 2^53 - 1, a repeatable mutation is not deduplicated. */
     sequence,
     /** The lowest sequence still awaiting a response. The cluster may drop cached responses below it. */
     acknowledgedBelow: sequence,
