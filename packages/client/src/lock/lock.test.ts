@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClientMessage, decodeOperation, limits } from '@conclave/protocol';
+import { limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError, type ConclaveErrorCode } from '../error.ts';
