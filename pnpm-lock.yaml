@@ -392,12 +392,12 @@ importers:
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
+      '@conclave/operator':
+        specifier: workspace:*
+        version: link:../operator
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
-      '@conclave/sign-in':
-        specifier: workspace:*
-        version: link:../sign-in
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
@@ -509,6 +509,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@conclave/operator':
+        specifier: workspace:*
+        version: link:../operator
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -557,9 +560,9 @@ importers:
       '@conclave/openfeature':
         specifier: workspace:*
         version: link:../openfeature
-      '@conclave/sign-in':
+      '@conclave/operator':
         specifier: workspace:*
-        version: link:../sign-in
+        version: link:../operator
       '@lezer/highlight':
         specifier: 'catalog:'
         version: 1.2.5
@@ -602,6 +605,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/config-server':
+        specifier: workspace:*
+        version: link:../config-server
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
@@ -614,6 +620,9 @@ importers:
       '@conclave/openfeature':
         specifier: workspace:*
         version: link:../openfeature
+      '@conclave/operator':
+        specifier: workspace:*
+        version: link:../operator
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -626,6 +635,9 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
+      '@conclave/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@conclave/tooling':
         specifier: workspace:*
         version: link:../tooling
@@ -707,6 +719,9 @@ importers:
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/etcd:
     dependencies:
@@ -843,6 +858,28 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/operator:
+    dependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      oauth4webapi:
+        specifier: 'catalog:'
+        version: 3.8.9
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/playground:
     devDependencies:
       '@conclave/client':
@@ -923,6 +960,9 @@ importers:
 
   packages/server:
     dependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
       '@conclave/config-server':
         specifier: workspace:*
         version: link:../config-server
@@ -975,19 +1015,6 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
-  packages/sign-in:
-    dependencies:
-      oauth4webapi:
-        specifier: 'catalog:'
-        version: 3.8.9
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -8,10 +8,9 @@ import {
   type WriteOptions,
   waitBriefly,
   waitFor,
-} from './call.ts';
-import { Emitter } from './emitter.ts';
-import type { Cancel, Environment, Timers } from './environment.ts';
-import { ConclaveError, clientClosedError } from './error.ts';
+} from './call/call.ts';
+import { Emitter } from './call/emitter.ts';
+import { ConclaveError, clientClosedError } from './call/error.ts';
 import type { Codec } from './exchange/codec.ts';
 import {
   type ControlFields,
@@ -28,6 +27,7 @@ import { AnnouncedState } from './link/announced-state.ts';
 import { CredentialSource, type Credentials } from './link/credentials.ts';
 import { type ClientState, Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
+import type { Cancel, Environment, Timers } from './platform/environment.ts';
 import type { SessionIdentity } from './session/identity.ts';
 import { Sessions } from './session/sessions.ts';
 import { SleepDetector } from './session/sleep-detector.ts';

@@ -1,15 +1,14 @@
-import { check, checkArgumentCount, checkOptions, type Rule, type Rules, unsupported } from './argument.ts';
-import { type CallOptions, callRules, shareDeadline, type WriteOptions } from './call.ts';
+import { type Announcement, type AnnounceOptions, announce } from './announcement/announcement.ts';
+import { check, checkArgumentCount, checkOptions, type Rule, type Rules, unsupported } from './call/argument.ts';
+import { type CallOptions, callRules, shareDeadline, type WriteOptions } from './call/call.ts';
+import type { Unsubscribe } from './call/emitter.ts';
+import { toValue } from './call/text.ts';
 import type { Client } from './client.ts';
 import type { ClientCore, ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
 import { openConfig, openConfigs } from './config/open.ts';
 import type { StandardSchema } from './config/standard-schema.ts';
-import { sharedWeakMap } from './copies.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
-import type { Unsubscribe } from './emitter.ts';
-import type { Environment } from './environment.ts';
-import { type Announcement, type AnnounceOptions, announce } from './keys/announcement.ts';
 import type { Entry } from './keys/entry.ts';
 import { type Key, KeySpace, type Selector } from './keys/key-space.ts';
 import { type Listing, type ListOptions, list } from './keys/list.ts';
@@ -25,6 +24,7 @@ import {
   put,
 } from './keys/write.ts';
 import type { ClientState } from './link/link.ts';
+import type { ClusterStatus } from './link/status.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
 import {
   acquireLock,
@@ -38,9 +38,9 @@ import {
 } from './lock/lock.ts';
 import type { LockChoice } from './lock/name-list.ts';
 import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
+import { sharedWeakMap } from './platform/copies.ts';
+import type { Environment } from './platform/environment.ts';
 import { openSession, type Session, type SessionOptions } from './session/session.ts';
-import type { ClusterStatus } from './status.ts';
-import { toValue } from './text.ts';
 import { startWatch, type Watcher, type WatchOptions } from './watch/watcher.ts';
 
 interface Internals {

@@ -1,10 +1,10 @@
-import type { CallOptions, WriteOptions } from './call.ts';
+import type { Announcement, AnnounceOptions } from './announcement/announcement.ts';
+import type { CallOptions, WriteOptions } from './call/call.ts';
+import type { Unsubscribe } from './call/emitter.ts';
 import type { ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
 import type { StandardSchema } from './config/standard-schema.ts';
 import type { Election } from './election/election.ts';
-import type { Unsubscribe } from './emitter.ts';
-import type { Announcement, AnnounceOptions } from './keys/announcement.ts';
 import type { Entry, KeyEntry } from './keys/entry.ts';
 import type { Key, Selector } from './keys/key-space.ts';
 import type { Listing, ListOptions } from './keys/list.ts';
@@ -12,12 +12,12 @@ import type { ReadOptions, ReadSinceOptions } from './keys/read.ts';
 import type { TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
 import type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 import type { ClientState } from './link/link.ts';
+import type { ClusterStatus } from './link/status.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
 import type { HoldOptions, LockOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
 import type { LockChoice } from './lock/name-list.ts';
 import type { Mirror, MirrorOptions } from './mirror/mirror.ts';
 import type { Session, SessionOptions } from './session/session.ts';
-import type { ClusterStatus } from './status.ts';
 import type { Watcher, WatchOptions } from './watch/watcher.ts';
 
 type KeysOnly<O> = O & { readonly keysOnly: true };

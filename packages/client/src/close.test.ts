@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
+import { ConclaveError } from './call/error.ts';
 import { createClient } from './connect.ts';
-import { ConclaveError } from './error.ts';
 
 test('close leaves no timer running, even if the member is silent', { timeout: 20_000 }, async (context) => {
   const harness = await Harness.start(context);
@@ -48,7 +48,7 @@ test('connect fails if no member is reachable, and leaves no timer running', asy
   await assert.rejects(createClient(network.environment, { endpoints, timeoutMs: 50 }), { code: 'DEADLINE_EXCEEDED' });
   const timeout = new AbortController();
   const { signal } = timeout;
-  harness.cluster.timeline.after(20, () => timeout.abort(new DOMException('too late', 'TimeoutError')));
+  harness.cluster.virtualTime.after(20, () => timeout.abort(new DOMException('too late', 'TimeoutError')));
   await assert.rejects(createClient(network.environment, { timeoutMs: Number.POSITIVE_INFINITY, endpoints, signal }), {
     code: 'CANCELLED',
   });

@@ -16,17 +16,17 @@ import {
   type Rules,
   shortText,
   textOrBytes,
-} from './argument.ts';
-import { type CallOptions, callRules } from './call.ts';
-import { callSafely, reportTo } from './callback.ts';
+} from './call/argument.ts';
+import { type CallOptions, callRules } from './call/call.ts';
+import { callSafely, reportTo } from './call/callback.ts';
+import { ConclaveError } from './call/error.ts';
 import type { Client } from './client.ts';
 import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
-import type { Environment, Trust } from './environment.ts';
-import { ConclaveError } from './error.ts';
-import type { Tracer } from './exchange/trace.ts';
 import { type Key, KeySpace } from './keys/key-space.ts';
 import type { Credentials } from './link/credentials.ts';
+import type { Environment, Trust } from './platform/environment.ts';
+import type { Tracer } from './platform/tracer.ts';
 import { metadataRule } from './session/session.ts';
 
 /** Options for `connect`. */

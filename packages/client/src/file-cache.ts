@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
-import { check, checkArgumentCount } from './argument.ts';
+import { check, checkArgumentCount } from './call/argument.ts';
+import { ConclaveError } from './call/error.ts';
 import type { ConfigCache } from './config/cache.ts';
-import { ConclaveError } from './error.ts';
 
 /** Room for more than 64 documents of the maximum size. A larger file is treated as corrupt. */
 const maxCacheBytes = 134_217_728;

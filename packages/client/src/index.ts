@@ -1,8 +1,10 @@
 // oxlint-disable-next-line import/no-unassigned-import -- the module runs a check
-import './check-node.ts';
+import './platform/check-node.ts';
 
 export type { Fence, Revision } from '@conclave/protocol';
-export type { CallOptions, WriteOptions } from './call.ts';
+export type { Announcement, AnnounceOptions } from './announcement/announcement.ts';
+export type { CallOptions, WriteOptions } from './call/call.ts';
+export { ConclaveError, type ConclaveErrorCode } from './call/error.ts';
 export type { Client } from './client.ts';
 export type { ConfigCache } from './config/cache.ts';
 export type {
@@ -18,9 +20,6 @@ export type { SchemaIssue, StandardSchema } from './config/standard-schema.ts';
 export type { ConnectOptions } from './connect.ts';
 export { connect } from './connect.ts';
 export type { Candidate, Election, LeaderInfo, LeaderObserver, Leadership } from './election/election.ts';
-export { ConclaveError, type ConclaveErrorCode } from './error.ts';
-export type { Tracer } from './exchange/trace.ts';
-export type { Announcement, AnnounceOptions } from './keys/announcement.ts';
 export type { Entry, KeyEntry } from './keys/entry.ts';
 export type { Key, Selector } from './keys/key-space.ts';
 export type { List, Listing, ListOptions } from './keys/list.ts';
@@ -29,6 +28,7 @@ export type { TxnCompare, TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
 export type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 export type { Credentials } from './link/credentials.ts';
 export type { ClientState } from './link/link.ts';
+export type { ClusterStatus } from './link/status.ts';
 export type { Held, Lock, LockMode, SingleLock } from './lock/handle.ts';
 export type {
   HoldOptions,
@@ -41,10 +41,10 @@ export type { LockChoice } from './lock/name-list.ts';
 export type { MirrorChange, MirrorEvent } from './mirror/change.ts';
 export type { Mirror, MirrorOptions } from './mirror/mirror.ts';
 export type { MirrorView } from './mirror/view.ts';
+export type { Tracer } from './platform/tracer.ts';
 export type { Guard } from './session/hold.ts';
 export type { SessionState } from './session/liveness.ts';
 export type { Session, SessionOptions } from './session/session.ts';
-export type { ClusterStatus } from './status.ts';
 export type {
   DeleteEvent,
   EventsBatch,

@@ -60,7 +60,7 @@ export {
   revisionNumber,
   shortText,
   unsupported,
-} from './argument.ts';
+} from './call/argument.ts';
 export {
   Condition,
   callRules,
@@ -72,7 +72,9 @@ export {
   toDeadline,
   waitFor,
   writeRules,
-} from './call.ts';
+} from './call/call.ts';
+export { asConclaveError, ConclaveError, withUnknownOutcome } from './call/error.ts';
+export { parseJson, toExactText, toValue } from './call/text.ts';
 export { beginCall, checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, parseDocument, readDocument, standardSchema } from './config/document.ts';
@@ -83,9 +85,6 @@ export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
-export { sharedWeakMap } from './copies.ts';
-export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
-export { asConclaveError, ConclaveError, withUnknownOutcome } from './error.ts';
 export { describeSkipped } from './jobs/cron-state.ts';
 export {
   type JobName,
@@ -103,6 +102,16 @@ export { findNamespaceMistake } from './keys/key-space.ts';
 export { rangeOperation } from './keys/read.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
-export { realEnvironment } from './real-environment.ts';
+export { sharedWeakMap } from './platform/copies.ts';
+export type {
+  Cancel,
+  Clock,
+  Environment,
+  OpenSocket,
+  Random,
+  Socket,
+  SocketEvents,
+  Timers,
+} from './platform/environment.ts';
+export { realEnvironment } from './platform/real-environment.ts';
 export { ttlRule } from './session/session.ts';
-export { parseJson, toExactText, toValue } from './text.ts';

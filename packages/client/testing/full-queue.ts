@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bounds } from '../src/bounds.ts';
+import { ConclaveError } from '../src/call/error.ts';
 import type { Client } from '../src/client.ts';
-import { ConclaveError } from '../src/error.ts';
 import { type Harness, until } from './harness.ts';
 import type { TestNetwork } from './network.ts';
 

@@ -9,7 +9,7 @@ import {
   type MemberMessage,
 } from '@conclave/protocol';
 import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
-import type { Environment, Socket, SocketEvents } from '../src/environment.ts';
+import type { Environment, Socket, SocketEvents } from '../src/platform/environment.ts';
 
 /** One client's connection, as the test sees it. */
 export interface TestConnection {
@@ -62,7 +62,7 @@ export class TestNetwork {
 
   constructor(cluster: VirtualCluster) {
     this.#cluster = cluster;
-    this.#random = cluster.timeline.random.fork('client');
+    this.#random = cluster.virtualTime.random.fork('client');
   }
 
   get current(): TestConnection | undefined {

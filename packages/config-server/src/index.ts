@@ -1,5 +1,4 @@
 export { Controller, type ControllerOptions } from './controller.ts';
-export { JobCensus, type JobCounts } from './job-census.ts';
 export { parsePolicy } from './record-shapes.ts';
 export { ReleaseCensus } from './release-census.ts';
 export { type Problem, review, type Validate, type Validation } from './review.ts';

@@ -16,7 +16,7 @@ import {
   switchOffFlag,
   updatePolicy,
 } from '@conclave/config';
-import { createNamespace } from '@conclave/config/internal';
+import { createNamespace } from '@conclave/operator';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 

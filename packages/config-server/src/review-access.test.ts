@@ -15,7 +15,8 @@ import {
   rollbackConfig,
   setConfigs,
 } from '@conclave/config';
-import { createNamespace, policyKey, releaseKey } from '@conclave/config/internal';
+import { policyKey, releaseKey } from '@conclave/config/internal';
+import { createNamespace } from '@conclave/operator';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 import type { Validate } from './review.ts';

@@ -19,14 +19,10 @@ export { childrenOf, compactText, fieldsOf, type JsonNode, locateJson, textOf } 
 export { whyNoKillSwitch } from './kill-switch.ts';
 export { findRevivedFlags } from './killed-flags.ts';
 export { findLiveRelease, undoLiveRelease } from './live-release.ts';
-export { createNamespace, namespaceRoles } from './namespaces.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
-export type { TimelineEntry } from './timeline/entry.ts';
-export { describeIncident } from './timeline/incidents.ts';
-export { readTimeline } from './timeline.ts';
 export { endingOf, type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

@@ -4,10 +4,10 @@ import {
   MemberCluster,
   type MemberClusterOptions,
   Random,
-  Timeline,
+  VirtualTime,
   type World,
 } from '@conclave/member/in-memory';
-import { runningTimelines } from './until.ts';
+import { runningTimes } from './until.ts';
 
 const realTime: World = {
   clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
@@ -32,14 +32,14 @@ export type ClusterSettings = Partial<Omit<MemberClusterOptions, 'urls'>>;
 
 /** Members in seeded, virtual time, which passes until the cluster stops. Every run of a test is the same. */
 export class VirtualCluster extends MemberCluster {
-  readonly timeline: Timeline;
+  readonly virtualTime: VirtualTime;
   readonly #time: { skippedMs: number; readonly pausedTurns: (() => void)[] };
 
   constructor(urls: readonly string[], settings: ClusterSettings = {}) {
     const time = { skippedMs: 0, pausedTurns: [] as (() => void)[] };
     const soon = (turn: () => void): void =>
-      void setImmediate(() => (runningTimelines.has(timeline) ? turn() : time.pausedTurns.push(turn)));
-    const timeline: Timeline = new Timeline({
+      void setImmediate(() => (runningTimes.has(virtualTime) ? turn() : time.pausedTurns.push(turn)));
+    const virtualTime: VirtualTime = new VirtualTime({
       host: { clock: realTime.clock, timers: { ...realTime.timers, soon } },
       seed: 1,
       time: 'virtual',
@@ -48,16 +48,16 @@ export class VirtualCluster extends MemberCluster {
       wallMs: startWallMs,
       fail: assert.ifError,
     });
-    const world = timeline.world();
-    const clock = { ...world.clock, nowMs: () => timeline.nowMs + time.skippedMs };
+    const world = virtualTime.world();
+    const clock = { ...world.clock, nowMs: () => virtualTime.nowMs + time.skippedMs };
     super({ ...world, clock }, { urls, heartbeatMs: 30, electionMs: 300, ...settings });
-    this.timeline = timeline;
+    this.virtualTime = virtualTime;
     this.#time = time;
-    runningTimelines.add(timeline);
+    runningTimes.add(virtualTime);
   }
 
   async sleep(ms: number): Promise<void> {
-    await this.timeline.sleep(ms);
+    await this.virtualTime.sleep(ms);
   }
 
   /** Advances the members' monotonic clock without running their timers. */
@@ -66,14 +66,14 @@ export class VirtualCluster extends MemberCluster {
   }
 
   override async start(): Promise<void> {
-    runningTimelines.add(this.timeline);
+    runningTimes.add(this.virtualTime);
     for (const turn of this.#time.pausedTurns.splice(0)) setImmediate(turn);
     await super.start();
   }
 
   override async stop(): Promise<void> {
     await super.stop();
-    runningTimelines.delete(this.timeline);
+    runningTimes.delete(this.virtualTime);
   }
 }
 

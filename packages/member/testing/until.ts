@@ -1,4 +1,4 @@
-import type { Timeline } from '@conclave/member/in-memory';
+import type { VirtualTime } from '@conclave/member/in-memory';
 
 /** Taken before a test can mock the timers. */
 const { setTimeout } = globalThis;
@@ -6,9 +6,9 @@ const timeoutMs = 60_000;
 const pollMs = 5;
 
 /** The timelines of the virtual clusters that have not stopped. */
-export const runningTimelines: Set<Timeline> = new Set();
+export const runningTimes: Set<VirtualTime> = new Set();
 
-const realTime: Pick<Timeline, 'nowMs' | 'sleep'> = {
+const realTime: Pick<VirtualTime, 'nowMs' | 'sleep'> = {
   get nowMs() {
     return performance.now();
   },
@@ -23,7 +23,7 @@ export async function until(
   condition: () => boolean | Promise<boolean>,
   describe: () => string = () => String(condition),
 ): Promise<void> {
-  const time = [...runningTimelines].at(-1) ?? realTime;
+  const time = [...runningTimes].at(-1) ?? realTime;
   const deadlineMs = time.nowMs + timeoutMs;
   // The test runner retries a file after "within N ms". In virtual time, a retry would fail in the same way.
   const limit = time === realTime ? `within ${timeoutMs} ms` : `after ${timeoutMs} ms of virtual time`;

@@ -123,7 +123,7 @@ export class StateMachine {
 
   /** Grows by one with each put or deleted key. It differs between members, and a snapshot resets it. */
   get versionsWritten(): number {
-    return this.#state.keys.timeline.end;
+    return this.#state.keys.byRevision.end;
   }
 
   /** Cluster time of the last command. A new leader's clock continues from here. */

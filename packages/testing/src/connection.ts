@@ -1,12 +1,12 @@
 import type { Socket, SocketEvents } from '@conclave/client/internal';
 import type { ClientConnection, ClientSocket, Member } from '@conclave/member';
-import type { Path, Timeline, VirtualProcess } from '@conclave/member/in-memory';
+import type { Path, VirtualProcess, VirtualTime } from '@conclave/member/in-memory';
 
 /** An in-memory connection between a test process and a member. */
 export class MemorySocket implements Socket {
   readonly memberId: number;
   readonly #process: VirtualProcess;
-  readonly #timeline: Timeline;
+  readonly #virtualTime: VirtualTime;
   readonly #events: SocketEvents;
   readonly #pathToMember: Path;
   readonly #pathToClient: Path;
@@ -20,7 +20,7 @@ export class MemorySocket implements Socket {
   #isMemberClosed = false;
 
   constructor(
-    timeline: Timeline,
+    virtualTime: VirtualTime,
     process: VirtualProcess,
     events: SocketEvents,
     memberId: number,
@@ -28,10 +28,10 @@ export class MemorySocket implements Socket {
   ) {
     this.memberId = memberId;
     this.#process = process;
-    this.#timeline = timeline;
+    this.#virtualTime = virtualTime;
     this.#events = events;
-    this.#pathToMember = timeline.path(process, memberId);
-    this.#pathToClient = timeline.path(memberId, process);
+    this.#pathToMember = virtualTime.path(process, memberId);
+    this.#pathToClient = virtualTime.path(memberId, process);
     this.#toMember(() => {
       const target = getMember();
       if (target === undefined) return this.closeByMember('refused');
@@ -116,7 +116,7 @@ export class MemorySocket implements Socket {
       },
       resume: () => {
         this.#isMemberReading = true;
-        this.#timeline.scheduler.after(0, () => this.#read());
+        this.#virtualTime.scheduler.after(0, () => this.#read());
       },
       close: () => this.closeByMember('closed by the member'),
     };

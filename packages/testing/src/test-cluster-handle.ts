@@ -11,7 +11,7 @@ import {
 import { Controller, review } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Environment } from '@conclave/member';
-import { clientUrls, MemberCluster, Timeline } from '@conclave/member/in-memory';
+import { clientUrls, MemberCluster, VirtualTime } from '@conclave/member/in-memory';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { Side, TestCluster, TestClusterOptions } from './test-cluster.ts';
 import type { TestProcess } from './test-process.ts';
@@ -28,7 +28,7 @@ const pollMs = 100;
 
 export class TestClusterHandle implements TestCluster {
   readonly hosts: MemberCluster;
-  readonly #timeline: Timeline;
+  readonly #virtualTime: VirtualTime;
   readonly #processes: TestProcessHandle[] = [];
   /** Members and processes that are cut off. */
   #cutOff: ReadonlySet<number | TestProcess> = new Set();
@@ -40,9 +40,9 @@ export class TestClusterHandle implements TestCluster {
     const fail = (error: Error): void => {
       throw error;
     };
-    this.#timeline = new Timeline({ host: realEnvironment, seed, time, tick, limitMs, wallMs, fail });
-    const world = this.#timeline.world();
-    const random = this.#timeline.random.fork('controller').source();
+    this.#virtualTime = new VirtualTime({ host: realEnvironment, seed, time, tick, limitMs, wallMs, fail });
+    const world = this.#virtualTime.world();
+    const random = this.#virtualTime.random.fork('controller').source();
     this.hosts = new MemberCluster(world, {
       // The SDK sends credentials only over TLS.
       urls: clientUrls(members).map((url) => url.replace('ws:', 'wss:')),
@@ -60,7 +60,7 @@ export class TestClusterHandle implements TestCluster {
   }
 
   get nowMs(): number {
-    return this.#timeline.nowMs;
+    return this.#virtualTime.nowMs;
   }
 
   get endpoints(): readonly string[] {
@@ -83,7 +83,7 @@ export class TestClusterHandle implements TestCluster {
   process(): TestProcessHandle {
     checkArgumentCount('process', arguments, 0);
     const isCutOffFrom = (member: number): boolean => this.#isSeparated(process, member);
-    const process = new TestProcessHandle(this.#timeline, this.hosts, isCutOffFrom);
+    const process = new TestProcessHandle(this.#virtualTime, this.hosts, isCutOffFrom);
     this.#processes.push(process);
     return process;
   }
@@ -91,7 +91,7 @@ export class TestClusterHandle implements TestCluster {
   async sleep(ms: number): Promise<void> {
     checkArgumentCount('sleep', arguments, 1);
     check('ms', ms, milliseconds);
-    await this.#timeline.sleep(ms);
+    await this.#virtualTime.sleep(ms);
   }
 
   async until(condition: () => boolean | Promise<boolean>): Promise<void> {
@@ -101,7 +101,7 @@ export class TestClusterHandle implements TestCluster {
       const result = condition();
       if (await result) return;
       // An async condition usually sends a request. Repeating it after every event would flood the cluster.
-      await (result instanceof Promise ? this.#timeline.sleep(pollMs) : this.#timeline.nextEvent());
+      await (result instanceof Promise ? this.#virtualTime.sleep(pollMs) : this.#virtualTime.nextEvent());
     }
   }
 
@@ -155,7 +155,7 @@ export class TestClusterHandle implements TestCluster {
     for (const process of alive) process.resume();
     await Promise.all(alive.flatMap(({ clients }) => clients).map((client) => client.close()));
     await this.hosts.stop();
-    this.#timeline.end();
+    this.#virtualTime.end();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

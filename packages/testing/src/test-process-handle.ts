@@ -7,7 +7,7 @@ import {
   milliseconds,
   realEnvironment,
 } from '@conclave/client/internal';
-import { type MemberCluster, type Timeline, VirtualProcess } from '@conclave/member/in-memory';
+import { type MemberCluster, VirtualProcess, type VirtualTime } from '@conclave/member/in-memory';
 import { MemorySocket } from './connection.ts';
 import type { TestProcess } from './test-process.ts';
 
@@ -20,19 +20,19 @@ export class TestProcessHandle implements TestProcess {
   readonly #environment: Environment;
 
   /** `isCutOffFrom` returns whether a partition separates this process from a member. */
-  constructor(timeline: Timeline, members: MemberCluster, isCutOffFrom: (member: number) => boolean) {
-    const clock = { now: () => timeline.nowMs, trueTime: (localMs: number) => localMs };
+  constructor(virtualTime: VirtualTime, members: MemberCluster, isCutOffFrom: (member: number) => boolean) {
+    const clock = { now: () => virtualTime.nowMs, trueTime: (localMs: number) => localMs };
     const ignore = (): void => {};
-    const virtual = new VirtualProcess(timeline.scheduler, ignore, clock, ignore);
+    const virtual = new VirtualProcess(virtualTime.scheduler, ignore, clock, ignore);
     this.virtual = virtual;
     this.#endpoints = members.endpoints;
     this.#environment = {
       clock: members.world.clock,
       timers: virtual,
-      random: timeline.random.fork('process').source(),
+      random: virtualTime.random.fork('process').source(),
       openSocket: (url, events) => {
         const memberId = this.#endpoints.indexOf(url) + 1;
-        const connection = new MemorySocket(timeline, virtual, events, memberId, () => members.at(url));
+        const connection = new MemorySocket(virtualTime, virtual, events, memberId, () => members.at(url));
         if (isCutOffFrom(memberId)) connection.lose();
         this.connections = [...this.connections.filter(({ isClosed }) => !isClosed), connection];
         return connection;

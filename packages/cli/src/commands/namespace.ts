@@ -7,7 +7,7 @@ import {
   setNamespace,
   suggestName,
 } from '@conclave/client/internal';
-import { createNamespace, namespaceRoles } from '@conclave/config/internal';
+import { createNamespace, namespaceRoles } from '@conclave/operator';
 import { type Connection, clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { text, toggle } from '../command-line/flag.ts';

@@ -1,4 +1,4 @@
-import { readTimeline, type TimelineEntry } from '@conclave/config/internal';
+import { readTimeline, type TimelineEntry } from '@conclave/operator';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, withDefault } from '../command-line/flag.ts';

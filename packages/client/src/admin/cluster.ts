@@ -11,13 +11,13 @@ import {
   integer,
   mapList,
   type Rules,
-} from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { failAfterWrite } from '../call/error.ts';
+import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getInternals } from '../client-handle.ts';
-import { failAfterWrite } from '../error.ts';
 import type { Key } from '../keys/key-space.ts';
-import { toBytes } from '../text.ts';
 import { perform } from './perform.ts';
 
 /** History is compacted soon after it exceeds any of the `history` limits. 0 disables a limit. */

@@ -1,10 +1,10 @@
 // The text form of grants, such as `keys read,write payments/`.
 
 import { compareBytes, type Grant, type KeyRange, type Permission } from '@conclave/protocol';
-import { invalidArgument } from '../argument.ts';
-import { ConclaveError } from '../error.ts';
+import { invalidArgument } from '../call/argument.ts';
+import { ConclaveError } from '../call/error.ts';
+import { toBytes, toLatin1 } from '../call/text.ts';
 import { KeySpace } from '../keys/key-space.ts';
-import { toBytes, toLatin1 } from '../text.ts';
 
 const lockActions = ['read', 'hold', 'revoke'];
 const areas: ReadonlyMap<string, { readonly actions: readonly string[]; readonly hasScope: boolean }> = new Map([

@@ -1,12 +1,12 @@
 // The replicated records of what went wrong. Names are whole names: these functions ignore the client's namespace.
 
 import type { Incident, LockKind, LostHold } from '@conclave/protocol';
-import type { CallOptions } from '../call.ts';
+import type { CallOptions } from '../call/call.ts';
+import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import type { Key } from '../keys/key-space.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import type { ReadOptions } from '../keys/read.ts';
-import { toBytes } from '../text.ts';
 import { type LockInfo, toNameFields } from './locks.ts';
 import { perform } from './perform.ts';
 import { queryStats } from './stats.ts';

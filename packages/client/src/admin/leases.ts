@@ -6,11 +6,11 @@ import {
   limits,
   wireLimits,
 } from '@conclave/protocol';
-import { check, checkArgumentCount, checkOptions, integer, needsValue, type Rules } from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+import { check, checkArgumentCount, checkOptions, integer, needsValue, type Rules } from '../call/argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore, getInternals } from '../client-handle.ts';
-import { ConclaveError } from '../error.ts';
 import { perform } from './perform.ts';
 
 /** A lease or a session. */

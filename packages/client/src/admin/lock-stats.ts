@@ -1,10 +1,10 @@
 // Every member keeps the lock statistics of the whole cluster in its memory, so these calls need no quorum. They take
 // whole names, and return only what the caller's grants cover.
 import type { LockFigures, LockKind, LockRequestEnd, LockSpan } from '@conclave/protocol';
-import type { CallOptions } from '../call.ts';
+import type { CallOptions } from '../call/call.ts';
+import { toBytes, toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import type { Key } from '../keys/key-space.ts';
-import { toBytes, toText } from '../text.ts';
 import { queryStats } from './stats.ts';
 
 interface TopLocksOptions extends CallOptions {

@@ -19,12 +19,12 @@ import {
   oneOf,
   type Rules,
   textOrBytes,
-} from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
-import { toText } from '../text.ts';
 import { perform } from './perform.ts';
 
 /** Identifies a lock request, and the hold that results from it. */

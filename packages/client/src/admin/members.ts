@@ -11,11 +11,11 @@ import {
   type Rule,
   type Rules,
   shortText,
-} from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore } from '../client-handle.ts';
-import { failAfterWrite } from '../error.ts';
 import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */

@@ -1,11 +1,11 @@
 // The records of namespaces. Every function ignores the client's own namespace.
 
 import type { NamespaceUsage } from '@conclave/protocol';
-import type { WriteOptions } from '../call.ts';
+import type { WriteOptions } from '../call/call.ts';
+import { toBytes, toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import type { ReadOptions } from '../keys/read.ts';
-import { toBytes, toText } from '../text.ts';
 import { perform } from './perform.ts';
 import { finishCounting } from './quotas.ts';
 

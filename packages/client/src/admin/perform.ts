@@ -6,8 +6,8 @@ import {
   type Query,
   type Result,
 } from '@conclave/protocol';
-import { check, checkOptions, object } from '../argument.ts';
-import { type WriteOptions, writeRules } from '../call.ts';
+import { check, checkOptions, object } from '../call/argument.ts';
+import { type WriteOptions, writeRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';

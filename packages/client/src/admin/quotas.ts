@@ -14,12 +14,12 @@ import {
   type Rules,
   shortText,
   unsupported,
-} from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getInternals } from '../client-handle.ts';
-import { failAfterWrite } from '../error.ts';
 import { mutate, query } from './perform.ts';
 
 /** Limits on the keys under a prefix. `null` removes a limit. */

@@ -26,12 +26,12 @@ import {
   type Rules,
   shortText,
   textRecord,
-} from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore, getInternals } from '../client-handle.ts';
-import { ConclaveError } from '../error.ts';
-import { toBytes } from '../text.ts';
 import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
 import { mutate, query } from './perform.ts';

@@ -1,5 +1,5 @@
-import { checkArgumentCount, checkOptions } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
+import { checkArgumentCount, checkOptions } from '../call/argument.ts';
+import { type CallOptions, callRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import type { LinkListener } from '../link/link.ts';

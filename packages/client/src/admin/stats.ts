@@ -12,10 +12,10 @@ import {
   type StatsUpdate,
 } from '@conclave/protocol';
 import { statsBounds } from '../bounds.ts';
-import { type CallOptions, Condition, toDeadline } from '../call.ts';
+import { type CallOptions, Condition, toDeadline } from '../call/call.ts';
+import { asConclaveError, ConclaveError, clientClosedError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
 import type { LinkListener } from '../link/link.ts';
 import { whoami } from './whoami.ts';
 

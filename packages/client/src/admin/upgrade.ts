@@ -1,10 +1,10 @@
 // The progress of a rolling upgrade, and its last step.
 
 import { limits } from '@conclave/protocol';
-import { check, checkArgumentCount, integer } from '../argument.ts';
-import type { WriteOptions } from '../call.ts';
+import { check, checkArgumentCount, integer } from '../call/argument.ts';
+import type { WriteOptions } from '../call/call.ts';
 import type { Client } from '../client.ts';
-import type { ClusterStatus, MemberStatus } from '../status.ts';
+import type { ClusterStatus, MemberStatus } from '../link/status.ts';
 import { perform } from './perform.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { type AccessMode, type Permission, Permissions } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, limitArguments } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
+import { checkArgumentCount, checkOptions, limitArguments } from '../call/argument.ts';
+import { type CallOptions, callRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
 import { KeySpace, type Selector } from '../keys/key-space.ts';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { limitsSchema, MemoryCache, numberSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
+import { ConclaveError } from '../call/error.ts';
 import { createClient } from '../connect.ts';
-import { ConclaveError } from '../error.ts';
 import { encodeCache } from './cache.ts';
 
 const spec = { name: 'limits', key: 'config/limits', schema: limitsSchema, fallback: null };

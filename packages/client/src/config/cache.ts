@@ -1,5 +1,5 @@
 import type { Revision } from '@conclave/protocol';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError } from '../call/error.ts';
 import { type DocumentSpec, formatIssues, readDocument } from './document.ts';
 
 /**

@@ -1,11 +1,11 @@
 import type { Revision } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { Condition, createDeferred, type Deadline, noDeadline, signalRules, toCallOptions } from '../call.ts';
+import { checkArgumentCount, checkOptions } from '../call/argument.ts';
+import { Condition, createDeferred, type Deadline, noDeadline, signalRules, toCallOptions } from '../call/call.ts';
+import { Emitter, type Unsubscribe } from '../call/emitter.ts';
+import { ConclaveError, timeoutError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
-import { Emitter, type Unsubscribe } from '../emitter.ts';
-import { ConclaveError, timeoutError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { list } from '../keys/list.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limitsSchema as schema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
-import { createDeferred } from '../call.ts';
+import { createDeferred } from '../call/call.ts';
 
 test('a document is typed and live, and an invalid one leaves the last valid value in place', async (context) => {
   const harness = await Harness.start(context);

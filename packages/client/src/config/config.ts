@@ -1,6 +1,6 @@
 import type { Revision } from '@conclave/protocol';
-import type { CallOptions } from '../call.ts';
-import type { Unsubscribe } from '../emitter.ts';
+import type { CallOptions } from '../call/call.ts';
+import type { Unsubscribe } from '../call/emitter.ts';
 import type { ConfigCache } from './cache.ts';
 import type { Rollout } from './rollout.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';

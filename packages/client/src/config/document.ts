@@ -1,6 +1,6 @@
 import { limits } from '@conclave/protocol';
-import { check, type Rule } from '../argument.ts';
-import { parseJson, toExactText } from '../text.ts';
+import { check, type Rule } from '../call/argument.ts';
+import { parseJson, toExactText } from '../call/text.ts';
 import { findShapeProblem } from './document-shape.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 

@@ -7,11 +7,11 @@ import {
   object,
   type Rule,
   type Rules,
-} from '../argument.ts';
-import { callRules, toDeadline } from '../call.ts';
+} from '../call/argument.ts';
+import { callRules, toDeadline } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import type { ConfigCache } from './cache.ts';
 import type { Config, ConfigDocument, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config.ts';

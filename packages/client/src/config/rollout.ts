@@ -1,6 +1,6 @@
 // The SDK knows rollouts only as an interface, so that applications without them do not carry their code.
 import type { Revision } from '@conclave/protocol';
-import type { CallOptions } from '../call.ts';
+import type { CallOptions } from '../call/call.ts';
 import type { Versions } from './cache.ts';
 import type { DocumentSpec } from './document.ts';
 import type { SchemaIssue } from './standard-schema.ts';

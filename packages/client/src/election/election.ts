@@ -1,17 +1,17 @@
 import { electionKey, type Fence, type LockName } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, checkRequestId, limitArguments } from '../argument.ts';
-import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call.ts';
+import { checkArgumentCount, checkOptions, checkRequestId, limitArguments } from '../call/argument.ts';
+import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import { makeLoggable } from '../call/loggable.ts';
+import { toText, toValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
 import { type Key, KeySpace } from '../keys/key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from '../keys/read.ts';
 import { type Held, LockHandle } from '../lock/handle.ts';
 import { acquireHold, type HoldOptions, holdRules } from '../lock/lock.ts';
 import { orBusy, planWait } from '../lock/wait.ts';
-import { makeLoggable } from '../loggable.ts';
 import { revoked } from '../session/loss.ts';
-import { toText, toValue } from '../text.ts';
 import { startWatch, type Watcher } from '../watch/watcher.ts';
 
 /** A leader election. Candidates lead one at a time, in the order in which they campaigned. */

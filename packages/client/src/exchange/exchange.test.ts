@@ -4,9 +4,9 @@ import { type ClientMessage, joinFrames, ProtocolError, toErrorBody, type Welcom
 import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
 import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness } from '../../testing/harness.ts';
-import { noDeadline } from '../call.ts';
+import { noDeadline } from '../call/call.ts';
 import type { Link } from '../link/link.ts';
-import { realEnvironment } from '../real-environment.ts';
+import { realEnvironment } from '../platform/real-environment.ts';
 import { Exchange } from './exchange.ts';
 
 const welcome = { incarnation: 1, windowRequests: 4_096, windowBytes: 2 ** 24 } as Welcome;

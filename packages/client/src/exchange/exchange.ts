@@ -16,11 +16,11 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { Deadline } from '../call.ts';
-import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, canceledError, clientClosedError } from '../error.ts';
+import type { Deadline } from '../call/call.ts';
+import { asConclaveError, ConclaveError, canceledError, clientClosedError } from '../call/error.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
+import type { Environment } from '../platform/environment.ts';
 import { applicationCodec, type Codec } from './codec.ts';
 import {
   DeadlineTimer,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
-import { ConclaveError } from '../error.ts';
-import { realEnvironment } from '../real-environment.ts';
+import { ConclaveError } from '../call/error.ts';
+import { realEnvironment } from '../platform/real-environment.ts';
 import { DeadlineTimer, OutgoingRequest, RequestQueue, type RequestSpec } from './request.ts';
 
 function createRequest(

@@ -9,9 +9,9 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import { type Deadline, onAbort, startTimeout } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import { type ConclaveError, canceledError, fromBody, timeoutError } from '../error.ts';
+import { type Deadline, onAbort, startTimeout } from '../call/call.ts';
+import { type ConclaveError, canceledError, fromBody, timeoutError } from '../call/error.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import type { Codec } from './codec.ts';
 import type { RequestSpan } from './trace.ts';
 

@@ -1,6 +1,6 @@
 import { type Emergency, type KeyChange, limits, type Revision } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, integer, needsValue, type Rules, revisionNumber } from '../argument.ts';
-import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call.ts';
+import { checkArgumentCount, checkOptions, integer, needsValue, type Rules, revisionNumber } from '../call/argument.ts';
+import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getInternals } from '../client-handle.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';

@@ -2,8 +2,8 @@
 //   jobs/cron/NAME             the schedule, the last handled firing and the current run
 //   jobs/runs/NAME/RUN         the outcome of each recent run, in the order of the firings
 //   jobs/reruns/cron/NAME/RUN  a request to repeat a failed run
-import { checkArgumentCount, checkOptions, integer } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
+import { checkArgumentCount, checkOptions, integer } from '../call/argument.ts';
+import { type CallOptions, callRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { beginCall, checkClient } from '../client-handle.ts';
 import type { Entry } from '../keys/entry.ts';

@@ -8,16 +8,16 @@ import {
   oneOf,
   type Rules,
   shortText,
-} from '../argument.ts';
-import { onAbort, sleep, waitBriefly } from '../call.ts';
-import { callSafely, reportTo } from '../callback.ts';
+} from '../call/argument.ts';
+import { onAbort, sleep, waitBriefly } from '../call/call.ts';
+import { callSafely, reportTo } from '../call/callback.ts';
+import { ConclaveError, clientClosedError } from '../call/error.ts';
+import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore, getInternals } from '../client-handle.ts';
-import { ConclaveError, clientClosedError } from '../error.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { WorkOptions } from '../lock/work.ts';
-import { toText } from '../text.ts';
 import {
   type CronRun,
   type CronState,

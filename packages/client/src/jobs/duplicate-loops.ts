@@ -1,6 +1,6 @@
-import { onAbort } from '../call.ts';
+import { onAbort } from '../call/call.ts';
 import type { ClientCore } from '../client-core.ts';
-import type { Cancel } from '../environment.ts';
+import type { Cancel } from '../platform/environment.ts';
 
 /**
  * Counts a `cron` or `runAsLeader` loop until `stopping` aborts or the returned function is called. Warns if the client

@@ -1,9 +1,9 @@
-import { limitArguments } from '../argument.ts';
-import { onAbort } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import type { ConclaveError } from '../error.ts';
+import { limitArguments } from '../call/argument.ts';
+import { onAbort } from '../call/call.ts';
+import type { ConclaveError } from '../call/error.ts';
 import { type Held, markAsLost } from '../lock/handle.ts';
 import type { Limited } from '../lock/work.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Guard, lostError } from '../session/hold.ts';
 import { startLimit, type TimeLimit } from '../session/time-limit.ts';
 

@@ -1,7 +1,7 @@
 // Reads what `assessJob` needs, for the dashboard, the command line and the metrics.
 import type { KeyValue } from '@conclave/protocol';
 import { inspectLock } from '../admin/locks.ts';
-import type { CallOptions } from '../call.ts';
+import type { CallOptions } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { toEntry } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';

@@ -6,9 +6,9 @@ import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { blockPrincipal, inspectLock, revokeLease, revokeLock, setRole, unblockPrincipal } from '../admin.ts';
-import { createDeferred } from '../call.ts';
+import { createDeferred } from '../call/call.ts';
+import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
-import type { ConclaveError } from '../error.ts';
 import { type LeaderContext, type LeaderOptions, runAsLeader } from '../jobs.ts';
 
 const ttlMs = 3_000;

@@ -1,8 +1,8 @@
-import { callback, check, checkArgumentCount, checkOptions, type Rules } from '../argument.ts';
-import { type CallOptions, callRules, toCallOptions } from '../call.ts';
+import { callback, check, checkArgumentCount, checkOptions, type Rules } from '../call/argument.ts';
+import { type CallOptions, callRules, toCallOptions } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
-import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { Lock } from '../lock/handle.ts';
 import { planWait } from '../lock/wait.ts';

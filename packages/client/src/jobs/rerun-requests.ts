@@ -1,10 +1,10 @@
 // Requests to run a failed job again. They have keys of their own, so their author needs no access to the job's state.
 // Each names one failed attempt, and counts only while no other attempt has followed it. A repeated or forged request
 // therefore runs nothing.
-import { type CallOptions, onAbort, sleep } from '../call.ts';
+import { type CallOptions, onAbort, sleep } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import { ConclaveError } from '../error.ts';
 import type { TxnPut } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
 import { type CronRun, firingText, parseRuns, runId } from './cron-state.ts';

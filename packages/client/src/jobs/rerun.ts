@@ -1,7 +1,7 @@
-import { pickCallOptions, type WriteOptions, writeRules } from '../call.ts';
+import { pickCallOptions, type WriteOptions, writeRules } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall } from '../client-handle.ts';
-import { ConclaveError } from '../error.ts';
 import { type JobName, readJobRecord } from './job-record.ts';
 import type { Job } from './job-status.ts';
 import { cronRequest, onceRequest } from './rerun-requests.ts';

@@ -1,9 +1,10 @@
 import { brandClass, limits, processName } from '@conclave/protocol';
-import { abortSignal, check, checkSize, integer, type Rules, shortText } from '../argument.ts';
-import { createDeferred, sleep, waitBriefly } from '../call.ts';
+import { abortSignal, check, checkSize, integer, type Rules, shortText } from '../call/argument.ts';
+import { createDeferred, sleep, waitBriefly } from '../call/call.ts';
+import { ConclaveError, canceledError, withUnknownOutcome } from '../call/error.ts';
+import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
-import { ConclaveError, canceledError, withUnknownOutcome } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import { type TxnStep, txn } from '../keys/txn.ts';
 import { type Lock, sessionOf } from '../lock/handle.ts';
@@ -11,7 +12,6 @@ import { isAbortError, maxHoldRule, runWithinLimit, type WorkOptions } from '../
 import { lostError } from '../session/hold.ts';
 import { revoked } from '../session/loss.ts';
 import { ttlRule } from '../session/session.ts';
-import { toBytes } from '../text.ts';
 import { describeError } from './describe-error.ts';
 import { type HoldContext, HoldScope } from './hold-context.ts';
 

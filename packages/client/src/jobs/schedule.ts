@@ -1,6 +1,6 @@
 // Cron expressions. docs/decisions/cron-library.md explains the choice of library and dialect.
 import { Cron } from 'croner';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError } from '../call/error.ts';
 
 /** The firing times of a job. They do not depend on the instance's time zone. */
 export interface Schedule {

@@ -1,8 +1,8 @@
 import type { KeyValue, Revision } from '@conclave/protocol';
-import { checkArgumentCount } from '../argument.ts';
-import { ConclaveError } from '../error.ts';
-import { makeLoggable } from '../loggable.ts';
-import { parseJson, toExactText, toText } from '../text.ts';
+import { checkArgumentCount } from '../call/argument.ts';
+import { ConclaveError } from '../call/error.ts';
+import { makeLoggable } from '../call/loggable.ts';
+import { parseJson, toExactText, toText } from '../call/text.ts';
 import type { KeySpace } from './key-space.ts';
 
 /** A key and its metadata at one revision, without the value. */

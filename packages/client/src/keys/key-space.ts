@@ -1,7 +1,7 @@
 import { endOfPrefix, isBytes, type KeyRange, limits } from '@conclave/protocol';
-import { checkSize, invalidArgument } from '../argument.ts';
-import { ConclaveError } from '../error.ts';
-import { concatBytes, toBytes, toText } from '../text.ts';
+import { checkSize, invalidArgument } from '../call/argument.ts';
+import { ConclaveError } from '../call/error.ts';
+import { concatBytes, toBytes, toText } from '../call/text.ts';
 
 /** A key or name. Strings are encoded as UTF-8, and keys sort by their bytes. */
 export type Key = string | Uint8Array;

@@ -1,9 +1,9 @@
 import type { Revision } from '@conclave/protocol';
-import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../argument.ts';
-import { toCallOptions, toDeadline } from '../call.ts';
+import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
+import { toCallOptions, toDeadline } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import { concatBytes } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
-import { concatBytes } from '../text.ts';
 import { type Entry, type KeyEntry, toEntry } from './entry.ts';
 import { type KeySpace, type Selector, toListSelector } from './key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from './read.ts';

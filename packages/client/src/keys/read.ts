@@ -1,6 +1,6 @@
 import type { Consistency, KeyRange, Range, Revision } from '@conclave/protocol';
-import { checkOptions, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
+import { checkOptions, needsValue, oneOf, type Rules, revisionNumber } from '../call/argument.ts';
+import { type CallOptions, callRules } from '../call/call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { type Entry, toEntryOrNull } from './entry.ts';
 import { formatKey, type Key, type KeySpace } from './key-space.ts';

@@ -23,14 +23,14 @@ import {
   oneOf,
   type Rule,
   type Rules,
-} from '../argument.ts';
-import { type WriteOptions, writeRules } from '../call.ts';
+} from '../call/argument.ts';
+import { type WriteOptions, writeRules } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import { toValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
 import { emptyGuard, type Guard } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
-import { toValue } from '../text.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import { type Key, type KeySpace, type Selector, toListSelector } from './key-space.ts';
 import { rangeOperation } from './read.ts';

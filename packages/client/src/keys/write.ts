@@ -1,12 +1,12 @@
 import type { Delete, Put, Revision } from '@conclave/protocol';
-import { boolean, checkOptions, needsValue, type Rules, revisionNumber, unsupported } from '../argument.ts';
-import { type WriteOptions, writeRules } from '../call.ts';
+import { boolean, checkOptions, needsValue, type Rules, revisionNumber, unsupported } from '../call/argument.ts';
+import { type WriteOptions, writeRules } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import { borrowValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError } from '../error.ts';
 import type { ResultOf } from '../exchange/exchange.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { getIdentity, leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
-import { borrowValue } from '../text.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import { formatKey, type Key, type KeySpace, type Selector } from './key-space.ts';
 import { rangeOperation } from './read.ts';

@@ -1,6 +1,6 @@
 import { bounds } from '../bounds.ts';
-import { startTimeout } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
+import { startTimeout } from '../call/call.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 
 /** The grace period is counted in this many timeouts, so that a blocked event loop uses up only one of them. */
 const graceSteps = 8;

@@ -1,5 +1,5 @@
 import type { MemberMessage, Welcome } from '@conclave/protocol';
-import type { ConclaveError } from '../error.ts';
+import type { ConclaveError } from '../call/error.ts';
 import type { ClientState, LinkListener } from './link.ts';
 
 type StateListener = (state: ClientState, error: ConclaveError | null) => void;

@@ -9,7 +9,7 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import type { Environment, Socket, Timers } from '../environment.ts';
+import type { Environment, Socket, Timers } from '../platform/environment.ts';
 
 /** Why a connection ended, or never opened. */
 export interface ConnectionEnd {

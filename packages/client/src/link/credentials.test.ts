@@ -6,9 +6,9 @@ import { until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { createToken, revokeToken, setRole, whoami } from '../admin.ts';
+import type { ConclaveError } from '../call/error.ts';
 import { createClient } from '../connect.ts';
-import type { Environment, Socket } from '../environment.ts';
-import type { ConclaveError } from '../error.ts';
+import type { Environment, Socket } from '../platform/environment.ts';
 
 const unauthenticated = { code: 'UNAUTHENTICATED' };
 

@@ -1,9 +1,9 @@
 import { type Access, type Welcome, wireLimits } from '@conclave/protocol';
-import { invalidArgument } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { toDeadline, waitFor } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError } from '../error.ts';
+import { invalidArgument } from '../call/argument.ts';
+import { toDeadline, waitFor } from '../call/call.ts';
+import { asConclaveError, ConclaveError } from '../call/error.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 
 /** An access token or JWT, or a function that returns the current one. Surrounding whitespace is ignored. */
 export type Credentials = string | (() => string | Promise<string>);

@@ -8,9 +8,9 @@ import {
   toErrorBody,
   type Welcome,
 } from '@conclave/protocol';
-import type { Environment, SocketEvents } from '../environment.ts';
-import type { ConclaveError } from '../error.ts';
-import { realEnvironment } from '../real-environment.ts';
+import type { ConclaveError } from '../call/error.ts';
+import type { Environment, SocketEvents } from '../platform/environment.ts';
+import { realEnvironment } from '../platform/real-environment.ts';
 import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 

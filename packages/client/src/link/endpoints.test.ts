@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberAddress } from '@conclave/protocol';
-import { realEnvironment } from '../real-environment.ts';
+import { realEnvironment } from '../platform/real-environment.ts';
 import { endByClient } from './connection.ts';
 import { Endpoints } from './endpoints.ts';
 

@@ -1,7 +1,7 @@
 import type { MemberAddress } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { Random } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError } from '../call/error.ts';
+import type { Random } from '../platform/environment.ts';
 import type { ConnectionEnd } from './connection.ts';
 
 /** Maximum number of addresses listed in an error message. */

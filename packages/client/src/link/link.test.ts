@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { encodeMemberMessage, joinFrames, protocolVersion, type Welcome } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { bounds } from '../bounds.ts';
-import type { Environment, SocketEvents } from '../environment.ts';
-import { realEnvironment } from '../real-environment.ts';
+import type { Environment, SocketEvents } from '../platform/environment.ts';
+import { realEnvironment } from '../platform/real-environment.ts';
 import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 

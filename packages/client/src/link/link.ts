@@ -10,9 +10,9 @@ import {
   type Welcome,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { startTimeout } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import { startTimeout } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import { Acceptance } from './acceptance.ts';
 import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
 import type { CredentialSource } from './credentials.ts';

@@ -1,8 +1,8 @@
 import type { MemberMessage, Welcome } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { startTimeout } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import { startTimeout } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import type { Link, LinkListener } from './link.ts';
 
 /** Request ID of all probes. The exchange never uses it. */

@@ -1,6 +1,6 @@
 import { bounds } from '../bounds.ts';
-import { startTimeout } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
+import { startTimeout } from '../call/call.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import type { Connection } from './connection.ts';
 
 /** The hooks through which a component takes part in a move. */

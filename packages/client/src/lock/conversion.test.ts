@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type LockDescription, wireLimits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
-import { ConclaveError } from '../error.ts';
 import { perform } from '../internal.ts';
 
 const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;

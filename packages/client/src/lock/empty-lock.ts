@@ -1,10 +1,10 @@
 import { limits } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
+import { checkArgumentCount, checkOptions } from '../call/argument.ts';
+import { type CallOptions, callRules } from '../call/call.ts';
+import { Emitter, type Unsubscribe } from '../call/emitter.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import { Emitter, type Unsubscribe } from '../emitter.ts';
-import type { Cancel } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import type { Cancel } from '../platform/environment.ts';
 import { emptyGuard, type Guard, type HoldEvents } from '../session/hold.ts';
 import { clientClosed, type Loss, released } from '../session/loss.ts';
 import { startLimit, type TimeLimit } from '../session/time-limit.ts';

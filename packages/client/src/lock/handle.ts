@@ -1,15 +1,23 @@
 // The objects that the application receives for a granted lock.
 
 import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
-import { check, checkArgumentCount, checkOptions, needsValue, type Rule, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUntilSent } from '../call.ts';
+import {
+  check,
+  checkArgumentCount,
+  checkOptions,
+  needsValue,
+  type Rule,
+  type Rules,
+  shortText,
+} from '../call/argument.ts';
+import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUntilSent } from '../call/call.ts';
+import type { Unsubscribe } from '../call/emitter.ts';
+import { ConclaveError } from '../call/error.ts';
+import { makeLoggable } from '../call/loggable.ts';
 import type { ClientCore } from '../client-core.ts';
-import { sharedWeakMap } from '../copies.ts';
-import type { Unsubscribe } from '../emitter.ts';
-import type { Cancel } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
-import { makeLoggable } from '../loggable.ts';
+import { sharedWeakMap } from '../platform/copies.ts';
+import type { Cancel } from '../platform/environment.ts';
 import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { type Loss, revoked } from '../session/loss.ts';

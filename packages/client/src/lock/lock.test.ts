@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { ConclaveError, type ConclaveErrorCode } from '../call/error.ts';
 import type { Client } from '../client.ts';
-import { ConclaveError, type ConclaveErrorCode } from '../error.ts';
 import { perform } from '../internal.ts';
 
 async function holderOf(client: Client, name: string): Promise<{ fence: number | null; waiting: number }> {

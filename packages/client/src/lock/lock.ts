@@ -10,15 +10,15 @@ import {
   integer,
   type Rule,
   type Rules,
-} from '../argument.ts';
-import { type CallOptions, callRules, waitUntilSent } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, waitUntilSent } from '../call/call.ts';
+import { ConclaveError, canceledError, clientClosedError } from '../call/error.ts';
+import { toLatin1, toText } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError, canceledError, clientClosedError } from '../error.ts';
 import { encode } from '../exchange/exchange.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
 import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
 import { roundTtl } from '../session/sessions.ts';
-import { toLatin1, toText } from '../text.ts';
 import { EmptyLock } from './empty-lock.ts';
 import {
   type Held,

@@ -1,9 +1,9 @@
 // Turns the list of names of `lockAll`, `tryLockAll` or `withLock` into the claims of one request.
 import { isBytes, type LockClaim, limits } from '@conclave/protocol';
-import { array, check, checkedLater, checkPart, oneOf, type Rule, type Rules } from '../argument.ts';
-import { ConclaveError } from '../error.ts';
+import { array, check, checkedLater, checkPart, oneOf, type Rule, type Rules } from '../call/argument.ts';
+import { ConclaveError } from '../call/error.ts';
+import { toLatin1, toText } from '../call/text.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
-import { toLatin1, toText } from '../text.ts';
 import type { LockMode } from './handle.ts';
 
 /** One lock in a list: a name, or a name and a mode. The default mode is `exclusive`. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { bounds } from '../bounds.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
-import { ConclaveError } from '../error.ts';
 import { perform } from '../internal.ts';
 
 async function describeLock(client: Client): Promise<string> {

@@ -14,12 +14,12 @@ import {
   unnumbered,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call.ts';
-import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, withUnknownOutcome } from '../error.ts';
+import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call/call.ts';
+import { asConclaveError, ConclaveError, withUnknownOutcome } from '../call/error.ts';
 import { type Exchange, encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
 import { type KeySpace } from '../keys/key-space.ts';
+import type { Environment } from '../platform/environment.ts';
 import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.ts';
 import type { GrantListener, SessionIdentity } from '../session/identity.ts';
 import { released, revoked } from '../session/loss.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
-import type { CallOptions } from '../call.ts';
+import type { CallOptions } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { once } from '../jobs.ts';
 

@@ -1,8 +1,8 @@
 // How long a call waits behind other holders, and how it says that it has given up.
 import { bounds } from '../bounds.ts';
-import { type CallOptions, type Deadline, toDeadline } from '../call.ts';
-import type { Environment } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import { type CallOptions, type Deadline, toDeadline } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import type { Environment } from '../platform/environment.ts';
 
 export interface WaitPlan {
   /** Whether the request joins the queue. Otherwise it makes one attempt. */

@@ -1,7 +1,7 @@
 // Runs the application's function under a lock, within its `maxHoldMs`.
-import { integer, type Rule } from '../argument.ts';
-import type { Environment } from '../environment.ts';
-import { ConclaveError, withUnknownOutcome } from '../error.ts';
+import { integer, type Rule } from '../call/argument.ts';
+import { ConclaveError, withUnknownOutcome } from '../call/error.ts';
+import type { Environment } from '../platform/environment.ts';
 import type { TimeLimit } from '../session/time-limit.ts';
 import type { Lock } from './handle.ts';
 

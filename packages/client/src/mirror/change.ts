@@ -1,6 +1,6 @@
 import type { Revision } from '@conclave/protocol';
+import { toLatin1 } from '../call/text.ts';
 import type { Entry } from '../keys/entry.ts';
-import { toLatin1 } from '../text.ts';
 import type { EventsBatch } from '../watch/batch.ts';
 import type { Draft, SortedEntries } from './sorted-entries.ts';
 

@@ -4,7 +4,7 @@ import { limitsSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import { connectedMember } from '../admin/members.ts';
 import { compact } from '../admin.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { MirrorChange } from './change.ts';
 
 test('a mirror resolves with all selected keys in byte order, even if there are none', async (context) => {

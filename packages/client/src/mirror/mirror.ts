@@ -1,13 +1,21 @@
 import type { Revision } from '@conclave/protocol';
-import { check, checkArgumentCount, checkOptions, integer, type Rules, revisionNumber } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, Condition, callRules, type Deadline, noDeadline, signalRules, toDeadline } from '../call.ts';
+import { check, checkArgumentCount, checkOptions, integer, type Rules, revisionNumber } from '../call/argument.ts';
+import {
+  type CallOptions,
+  Condition,
+  callRules,
+  type Deadline,
+  noDeadline,
+  signalRules,
+  toDeadline,
+} from '../call/call.ts';
+import { Emitter, type Unsubscribe } from '../call/emitter.ts';
+import { asConclaveError, ConclaveError } from '../call/error.ts';
+import { toLatin1 } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { Emitter, type Unsubscribe } from '../emitter.ts';
-import { asConclaveError, ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { Key, KeySpace, Selector } from '../keys/key-space.ts';
-import { toLatin1 } from '../text.ts';
 import type { SnapshotBatch, WatchBatch } from '../watch/batch.ts';
 import { openWatch, type WatchHandle } from '../watch/watcher.ts';
 import { applyEvents, diffEntries, type MirrorChange } from './change.ts';

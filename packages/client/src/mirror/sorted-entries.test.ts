@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { toLatin1 } from '../call/text.ts';
 import { type Entry, toEntry } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';
-import { toLatin1 } from '../text.ts';
 import { SortedEntries } from './sorted-entries.ts';
 
 const space = new KeySpace();

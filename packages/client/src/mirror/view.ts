@@ -1,9 +1,9 @@
 import type { KeyRange, Revision } from '@conclave/protocol';
-import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../argument.ts';
-import { ConclaveError } from '../error.ts';
+import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
+import { ConclaveError } from '../call/error.ts';
+import { toBytes, toLatin1 } from '../call/text.ts';
 import type { Entry } from '../keys/entry.ts';
 import { formatKey, type Key, KeySpace, type Selector, toListSelector } from '../keys/key-space.ts';
-import { toBytes, toLatin1 } from '../text.ts';
 import type { SortedEntries } from './sorted-entries.ts';
 
 /** The contents of a mirror at one revision. Iterates in key order. */

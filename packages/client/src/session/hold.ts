@@ -1,10 +1,10 @@
 import type { Fence, HoldRef, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
-import type { Deadline } from '../call.ts';
-import { Emitter } from '../emitter.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import type { Deadline } from '../call/call.ts';
+import { Emitter } from '../call/emitter.ts';
+import { ConclaveError } from '../call/error.ts';
+import { toText } from '../call/text.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import { toText } from '../text.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import { LocalLease } from './local-lease.ts';
 import type { Loss } from './loss.ts';
 import type { SessionTtl } from './session-ttl.ts';

@@ -8,9 +8,8 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { createDeferred, type Deadline, noDeadline, startTimeout } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError } from '../error.ts';
+import { createDeferred, type Deadline, noDeadline, startTimeout } from '../call/call.ts';
+import { asConclaveError, ConclaveError } from '../call/error.ts';
 import {
   type ControlOptions,
   type Encoded,
@@ -20,6 +19,7 @@ import {
   type ResultOf,
 } from '../exchange/exchange.ts';
 import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } from '../exchange/request.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
 import type { LocalLease } from './local-lease.ts';

@@ -4,7 +4,7 @@ import { type ClientMessage, wireLimits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { listSessions } from '../admin.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError } from '../call/error.ts';
 import { perform } from '../internal.ts';
 import type { Lock } from '../lock/handle.ts';
 

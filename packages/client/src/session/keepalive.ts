@@ -1,8 +1,8 @@
 import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { Deadline } from '../call.ts';
-import type { Cancel, Environment } from '../environment.ts';
+import type { Deadline } from '../call/call.ts';
 import type { Exchange } from '../exchange/exchange.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Hold, verifyGuards } from './hold.ts';
 import type { SessionIdentity } from './identity.ts';
 import { intervalShare, type LocalLease } from './local-lease.ts';

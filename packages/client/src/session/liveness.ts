@@ -1,6 +1,6 @@
-import { Emitter } from '../emitter.ts';
-import type { Clock, Environment } from '../environment.ts';
-import { ConclaveError } from '../error.ts';
+import { Emitter } from '../call/emitter.ts';
+import { ConclaveError } from '../call/error.ts';
+import type { Clock, Environment } from '../platform/environment.ts';
 import type { Hold, HoldOwner } from './hold.ts';
 import { LocalLease } from './local-lease.ts';
 import type { Loss } from './loss.ts';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { revokeLock, revokeSession } from '../admin.ts';
+import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
-import type { ConclaveError } from '../error.ts';
 import type { Lock } from '../lock/handle.ts';
 
 interface Scene {

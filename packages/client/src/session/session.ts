@@ -7,12 +7,12 @@ import {
   type Rule,
   type Rules,
   textRecord,
-} from '../argument.ts';
-import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor } from '../call.ts';
+} from '../call/argument.ts';
+import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor } from '../call/call.ts';
+import type { Unsubscribe } from '../call/emitter.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import { sharedWeakMap } from '../copies.ts';
-import type { Unsubscribe } from '../emitter.ts';
-import { ConclaveError } from '../error.ts';
+import { sharedWeakMap } from '../platform/copies.ts';
 import type { SessionIdentity } from './identity.ts';
 import type { SessionEvents, SessionState } from './liveness.ts';
 

@@ -1,10 +1,10 @@
 import { limits, type MemberMessage, type SessionClaim, type Welcome, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { startTimeout } from '../call.ts';
-import type { Environment } from '../environment.ts';
-import { ConclaveError, clientClosedError } from '../error.ts';
+import { startTimeout } from '../call/call.ts';
+import { ConclaveError, clientClosedError } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Link, LinkListener } from '../link/link.ts';
+import type { Environment } from '../platform/environment.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
 import type { LocalLease } from './local-lease.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Environment } from '../environment.ts';
+import type { Environment } from '../platform/environment.ts';
 import { SleepDetector } from './sleep-detector.ts';
 
 test('every client is notified once of a suspend, and clock adjustments are ignored', () => {

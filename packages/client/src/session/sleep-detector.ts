@@ -1,5 +1,5 @@
 import { bounds } from '../bounds.ts';
-import type { Cancel, Clock, Environment } from '../environment.ts';
+import type { Cancel, Clock, Environment } from '../platform/environment.ts';
 
 /** Receives how much further the wall clock advanced than the monotonic clock, and how late the check was. */
 type SleepListener = (sleptMs: number, blockedMs: number) => void;

@@ -5,9 +5,9 @@ import { TestNetwork } from '../../testing/network.ts';
 import { bounds } from '../bounds.ts';
 import type { Client } from '../client.ts';
 import { createClient } from '../connect.ts';
-import type { Timers } from '../environment.ts';
 import { connectedMember } from '../internal.ts';
 import { once } from '../jobs.ts';
+import type { Timers } from '../platform/environment.ts';
 
 /** A client's event loop whose phases the test runs, in the order of Node.js, once it has become slow. */
 class SlowLoop implements Timers {

@@ -1,4 +1,4 @@
-import type { Cancel, Environment } from '../environment.ts';
+import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Loss, timeLimitReached } from './loss.ts';
 
 /** A `maxHoldMs` that starts now. Its timer runs only while it has listeners. */

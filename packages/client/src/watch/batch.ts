@@ -1,8 +1,8 @@
 import { type DeleteCause, decodeEvents, type KeyEvent, type Revision, type RevisionEvents } from '@conclave/protocol';
+import { makeLoggable } from '../call/loggable.ts';
+import { toText } from '../call/text.ts';
 import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
-import { makeLoggable } from '../loggable.ts';
-import { toText } from '../text.ts';
 
 /** A key was created or replaced. */
 export interface PutEvent<E extends KeyEntry = Entry> {

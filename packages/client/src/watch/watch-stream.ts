@@ -10,11 +10,11 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import { createDeferred } from '../call.ts';
-import { ConclaveError, fromBody } from '../error.ts';
+import { createDeferred } from '../call/call.ts';
+import { ConclaveError, fromBody } from '../call/error.ts';
+import { concatBytes } from '../call/text.ts';
 import { toEntry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
-import { concatBytes } from '../text.ts';
 import { ReceivedEvents, type SnapshotBatch } from './batch.ts';
 import { BatchBuffer } from './batch-buffer.ts';
 

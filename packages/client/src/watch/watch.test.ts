@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { compact } from '../admin.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { SnapshotBatch } from './batch.ts';
 
 test('a watch has no gaps or duplicates while members die and connections are cut', async (context) => {

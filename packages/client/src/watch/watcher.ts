@@ -1,4 +1,5 @@
 import { limits, type Revision, type WatchedEvents, wireLimits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import {
   boolean,
   check,
@@ -10,11 +11,10 @@ import {
   orNull,
   type Rules,
   revisionNumber,
-} from '../argument.ts';
-import { bounds } from '../bounds.ts';
-import { callRules, type Deadline, onAbort, toDeadline, waitFor, waitUntilSent } from '../call.ts';
+} from '../call/argument.ts';
+import { callRules, type Deadline, onAbort, toDeadline, waitFor, waitUntilSent } from '../call/call.ts';
+import { ConclaveError, canceledError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError, canceledError } from '../error.ts';
 import type { Entry, KeyEntry } from '../keys/entry.ts';
 import type { KeySpace, Selector } from '../keys/key-space.ts';
 import type { WatchBatch } from './batch.ts';

@@ -8,11 +8,11 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, clientClosedError, fromBody } from '../error.ts';
+import { asConclaveError, ConclaveError, clientClosedError, fromBody } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
+import type { Environment } from '../platform/environment.ts';
 import { ReceivedEvents } from './batch.ts';
 import { type StreamOptions, type StreamWire, WatchStream } from './watch-stream.ts';
 

@@ -7,10 +7,10 @@ import { loadProgram } from '@conclave/cli/src/commands.ts';
 import type { Client } from '@conclave/client';
 import { createToken, deletePrincipal, listRoles, setCluster, setQuota } from '@conclave/client/admin';
 import { once } from '@conclave/client/jobs';
-import { createNamespace } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { createNamespace } from '@conclave/operator';
 
 type Environment = Readonly<Record<string, string>>;
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@conclave/client';
-import { readTimeline, type TimelineEntry } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { readTimeline, type TimelineEntry } from '@conclave/operator';
 
 /** Only an outage of four seconds or more is recorded, although a shorter one can be shown while it lasts. */
 const outageMs = 5_000;

@@ -7,9 +7,10 @@ import * as admin from '@conclave/client/admin';
 import { listIncidents } from '@conclave/client/internal';
 import { cron, once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
-import { createNamespace, encryptSecret } from '@conclave/config/internal';
+import { encryptSecret } from '@conclave/config/internal';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { createNamespace } from '@conclave/operator';
 import type { Credentials } from './frozen-release.ts';
 import type { LoneMember } from './lone-member.ts';
 

@@ -13,12 +13,12 @@ import {
   switchOffFlag,
   updatePolicy,
 } from '@conclave/config';
-import { createNamespace } from '@conclave/config/internal';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { createNamespace } from '@conclave/operator';
 
 const cwd = temporaryDirectory().path;
 const cluster = await SecureCluster.start();

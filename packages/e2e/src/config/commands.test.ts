@@ -14,7 +14,6 @@ import {
   updateConfig,
   updatePolicy,
 } from '@conclave/config';
-import { createNamespace } from '@conclave/config/internal';
 import { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -22,6 +21,7 @@ import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { createNamespace } from '@conclave/operator';
 import { z } from 'zod';
 
 const cwd = temporaryDirectory().path;

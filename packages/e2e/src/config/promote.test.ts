@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { createToken } from '@conclave/client/admin';
 import { inspectConfig, type Policy, rollbackConfig, switchOffFlag, updatePolicy } from '@conclave/config';
-import { createNamespace, encryptSecret } from '@conclave/config/internal';
+import { encryptSecret } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { createNamespace } from '@conclave/operator';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 
 const cluster = await SecureCluster.start();

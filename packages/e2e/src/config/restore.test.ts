@@ -13,10 +13,10 @@ import {
   setConfigs,
   updatePolicy,
 } from '@conclave/config';
-import { createNamespace } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { createNamespace } from '@conclave/operator';
 
 const anything: StandardSchema<unknown, unknown> = {
   '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) },

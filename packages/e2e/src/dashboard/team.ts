@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { createNamespace } from '@conclave/config/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { createNamespace } from '@conclave/operator';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { buildDashboard, desktop, submitToken } from './harness.ts';
 

@@ -19,9 +19,9 @@ import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';
 import { leaderlessRetryMs, memberIsStopping } from '../service/service-clients.ts';
 import { bounds } from '../settings.ts';
-import { Activity } from './activity.ts';
 import { Inbox } from './inbox.ts';
 import { Outbox, type OutboxFlusher } from './outbox.ts';
+import { Traffic } from './traffic.ts';
 
 export interface ConnectionServices {
   readonly flusher: OutboxFlusher;
@@ -36,7 +36,7 @@ export interface ConnectionServices {
 export class ClientConnection {
   readonly client: ServiceClient;
   readonly outbox: Outbox;
-  readonly activity: Activity = new Activity();
+  readonly traffic: Traffic = new Traffic();
   readonly #services: ConnectionServices;
   readonly #socket: ClientSocket;
   readonly #inbox: Inbox;
@@ -105,7 +105,7 @@ export class ClientConnection {
     if (this.#state !== 'open') throw new ProtocolError('PROTOCOL', `${message.type}: received before the welcome`);
     if (message.type === 'traced') return void (this.#traced = message);
     if (message.type === 'mutate' || (message.type === 'query' && message.consistency !== 'local'))
-      this.activity.count();
+      this.traffic.count();
     const traced = this.#traced;
     const traceparent = traced !== null && 'id' in message && message.id === traced.id ? traced.traceparent : null;
     const envelope = { bytes, arrivedMs, traceparent, isDecoded: true, borrowsReply: true, respond: this.#reply };

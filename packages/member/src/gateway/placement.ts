@@ -49,14 +49,14 @@ export class Placement {
     if (leaderId === this.#leaderId) return;
     this.#leaderId = leaderId;
     this.stop();
-    for (const { activity } of this.#connections) activity.resetBackoff();
+    for (const { traffic } of this.#connections) traffic.resetBackoff();
   }
 
   /** Ends a period of measurement. */
   sweep(nowMs: number): void {
     this.#reports.connections = 0;
-    for (const { activity, isOpen } of this.#connections) {
-      activity.endPeriod();
+    for (const { traffic, isOpen } of this.#connections) {
+      traffic.endPeriod();
       if (isOpen) this.#reports.connections++;
     }
     const leaderId = this.#leaderId;
@@ -70,8 +70,8 @@ export class Placement {
     if (memberId === this.#context.settings.id) return [];
     const members = this.#directory.members.length;
     return [...this.#connections]
-      .filter((connection) => connection.activity.isBusy && this.#isMovable(connection, members, nowMs))
-      .toSorted((a, b) => b.activity.requests - a.activity.requests)
+      .filter((connection) => connection.traffic.isBusy && this.#isMovable(connection, members, nowMs))
+      .toSorted((a, b) => b.traffic.requests - a.traffic.requests)
       .map((connection) => ({ connection, memberId }));
   }
 
@@ -81,7 +81,7 @@ export class Placement {
     if (memberId === null) return [];
     // The destination ends up with at most its own watches and this member's.
     return [...this.#connections]
-      .filter((connection) => connection.activity.isQuiet && this.#isMovable(connection, 2, nowMs))
+      .filter((connection) => connection.traffic.isQuiet && this.#isMovable(connection, 2, nowMs))
       .map((connection) => ({ connection, memberId }));
   }
 
@@ -105,8 +105,8 @@ export class Placement {
   }
 
   /** Returns whether to suggest a move now, to a member that may collect the watches of `members` members. */
-  #isMovable({ activity, isOpen, client }: ClientConnection, members: number, nowMs: number): boolean {
-    if (!isOpen || !activity.isDue(nowMs) || client.sessions.count > bounds.maxMovedSessions) return false;
+  #isMovable({ traffic, isOpen, client }: ClientConnection, members: number, nowMs: number): boolean {
+    if (!isOpen || !traffic.isDue(nowMs) || client.sessions.count > bounds.maxMovedSessions) return false;
     return this.#quotas.fitsOnOneMember(client.caller.principal, members);
   }
 
@@ -121,7 +121,7 @@ export class Placement {
     this.#cancelTimer = null;
     const next = this.#queue.pop();
     if (next === undefined) return;
-    next.connection.activity.suggested(clock.nowMs());
+    next.connection.traffic.suggested(clock.nowMs());
     next.connection.notify({ type: 'moveSuggested', memberId: next.memberId });
     // All other members may send their clients to the same one, so they share the rate.
     const senders = this.#directory.routes.length;

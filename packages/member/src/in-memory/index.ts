@@ -14,4 +14,4 @@ export {
 export { VirtualProcess } from './process.ts';
 export { Random } from './random.ts';
 export { type ScheduledEvent, VirtualScheduler } from './scheduler.ts';
-export { type Packet, type Path, Timeline } from './timeline.ts';
+export { type Packet, type Path, VirtualTime } from './virtual-time.ts';

@@ -59,8 +59,8 @@ test('a leader that is low on disk space transfers leadership, and no write is r
   };
   await until(() => cluster.ids.every(isKnown));
   // One follower that is low on disk space causes neither rejections nor another transfer.
-  const untilMs = cluster.timeline.nowMs + 1_500;
-  while (cluster.timeline.nowMs < untilMs) {
+  const untilMs = cluster.virtualTime.nowMs + 1_500;
+  while (cluster.virtualTime.nowMs < untilMs) {
     await clients[0]?.call(put('k', 'still'));
     await cluster.sleep(10);
   }
@@ -117,8 +117,8 @@ test('with one of three voters down, writes are rejected only if another is low 
   const isReportedDown = (): boolean =>
     cluster.member(leader)?.status.members.some(({ id, diskLow }) => id === down && diskLow === null) ?? false;
   await until(isReportedDown);
-  const untilMs = cluster.timeline.nowMs + 1_500;
-  while (cluster.timeline.nowMs < untilMs) {
+  const untilMs = cluster.virtualTime.nowMs + 1_500;
+  while (cluster.virtualTime.nowMs < untilMs) {
     await client.call(put('k', 'one is down'));
     await cluster.sleep(10);
   }

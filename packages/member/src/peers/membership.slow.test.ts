@@ -178,7 +178,7 @@ test('the next leader completes a membership change if the leader is killed part
       const { voters, votersOutgoing } = (fixture.cluster.member(leader) as Member).raft.configuration;
       return votersOutgoing.length > 0 || voters.includes(next as MemberId);
     };
-    if (step === 'joint') while (!hasPromotionStarted()) await fixture.cluster.timeline.nextEvent();
+    if (step === 'joint') while (!hasPromotionStarted()) await fixture.cluster.virtualTime.nextEvent();
     await fixture.cluster.kill(leader);
     await fixture.cluster.restart(leader);
     await fixture.waitForConfiguration([...before, next]);
@@ -264,7 +264,7 @@ test('a leader transfers leadership before it is removed', async (context) => {
     while (member.removed === null) {
       const { configuration, role } = member.raft;
       if (configuration.votersOutgoing.length > 0) roles.push(role);
-      await fixture.cluster.timeline.nextEvent();
+      await fixture.cluster.virtualTime.nextEvent();
     }
   };
   await Promise.all([observe(), fixture.setRole(removed, 'removed')]);

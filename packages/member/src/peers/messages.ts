@@ -144,7 +144,7 @@ export const packedMessages = {
   /** Accompanies each timeoutNow, so that the successor can record why it was elected. */
   transferCause: { cause: keyOf(transferCauses) },
 
-  /** An encoded `StatsUpdate` and the sender's `Testimony`, broadcast once a second. */
+  /** An encoded `StatsUpdate` and the sender's `QuorumReport`, broadcast once a second. */
   stats: { update: bytes, servedAtMs: integer, missed: list(integer as Shape<MemberId>, wireLimits.maxMembers) },
   /** Requests the receiver's details, such as its clients and alarms. */
   inspect: { request },

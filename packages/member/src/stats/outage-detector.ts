@@ -4,7 +4,7 @@ import type { MemberContext } from '../component.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 
 /** The update that a member sends to its peers once a second. */
-export interface Testimony {
+export interface QuorumReport {
   /** The latest wall-clock time at which a leader is known to have had a quorum, or 0 if none is known. */
   readonly servedAtMs: number;
   /** The peers that this member has been unable to reach since then. */
@@ -15,8 +15,8 @@ const { periodMs } = statsSpans.minutes;
 /** An ordinary failover takes less than both of these. */
 const minOutageMs = 3_000;
 const minOutageElections = 3;
-/** A leader waits this long for the testimony of its peers before it dates an outage. */
-const hearingMs = 1.5 * periodMs;
+/** A leader waits this long for the reports of its peers before it dates an outage. */
+const reportWaitMs = 1.5 * periodMs;
 
 /**
  * Finds the times in which no leader had a quorum.
@@ -36,7 +36,7 @@ export class OutageDetector {
   /** Monotonic time of the last check. */
   #checkedMs: number;
   /** Set from when this member begins or resumes to lead until the time before that is accounted for. */
-  #gap: { readonly untilMs: number; readonly lastCommandMs: number; readonly heardByMs: number } | null = null;
+  #gap: { readonly untilMs: number; readonly lastCommandMs: number; readonly reportsDueMs: number } | null = null;
 
   constructor(context: MemberContext, reports: MemberReports) {
     this.#context = context;
@@ -46,7 +46,7 @@ export class OutageDetector {
     this.#checkedMs = context.clock.nowMs();
   }
 
-  get testimony(): Testimony {
+  get report(): QuorumReport {
     return { servedAtMs: this.#servedAtMs, missed: this.#missed.get(this.#context.settings.id) ?? [] };
   }
 
@@ -57,7 +57,7 @@ export class OutageDetector {
     return isOut ? this.#outage(sinceMs, null) : null;
   }
 
-  hear(peer: MemberId, { missed, servedAtMs }: Testimony): void {
+  receive(peer: MemberId, { missed, servedAtMs }: QuorumReport): void {
     // A stamp from a clock that is far ahead would hide every outage until then.
     if (servedAtMs > this.#servedAtMs && servedAtMs < this.#wallMs + this.#minGapMs) this.#stamp(servedAtMs);
     if (missed.length > 0 && servedAtMs > this.#servedAtMs - this.#minGapMs) this.#missed.set(peer, missed);
@@ -82,7 +82,7 @@ export class OutageDetector {
     if (wasFrozen) this.#openGap();
     const gap = this.#gap;
     if (gap !== null && gap.untilMs - this.#servedAtMs >= this.#minGapMs) {
-      if (clock.nowMs() < gap.heardByMs) return null;
+      if (clock.nowMs() < gap.reportsDueMs) return null;
       const outage =
         this.#servedAtMs === 0
           ? restartOf(members, Math.min(gap.lastCommandMs, gap.untilMs), gap.untilMs)
@@ -100,7 +100,7 @@ export class OutageDetector {
     this.#gap = {
       untilMs: this.#wallMs,
       lastCommandMs: machine.lastCommandWallMs,
-      heardByMs: clock.nowMs() + hearingMs,
+      reportsDueMs: clock.nowMs() + reportWaitMs,
     };
   }
 
@@ -110,16 +110,16 @@ export class OutageDetector {
   }
 
   #noteMissing(members: readonly MemberId[]): void {
-    const known = this.testimony.missed;
+    const known = this.report.missed;
     const missed = members.filter((member) => known.includes(member) || this.#reports.get(member) === null);
     if (missed.length > 0) this.#missed.set(this.#context.settings.id, missed);
   }
 
   #outage(sinceMs: number, untilMs: number | null): Incident {
-    const accounts = [...this.#missed]
+    const sentences = [...this.#missed]
       .toSorted(([a], [b]) => a - b)
-      .map(([witness, missed]) => `Member ${witness} could not reach member ${missed.join(' or ')}`);
-    const detail = accounts.join('. ') || 'No leader was in contact with a majority of the members';
+      .map(([reporter, missed]) => `Member ${reporter} could not reach member ${missed.join(' or ')}`);
+    const detail = sentences.join('. ') || 'No leader was in contact with a majority of the members';
     return { kind: 'outage', severity: 'outage', member: null, sinceMs, untilMs, detail };
   }
 

@@ -101,7 +101,7 @@ export class Stats implements Component, StatsService {
     const nowMs = context.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, context.meters, nowMs)]));
     sources.peers.messenger.on('stats', (from, message) => {
-      this.incidents.outages.hear(from, message);
+      this.incidents.outages.receive(from, message);
       this.#handleUpdate(from, message.update);
     });
     sources.peers.messenger.on('transferCause', (_, { cause }) =>
@@ -199,10 +199,10 @@ export class Stats implements Component, StatsService {
     this.alarmMonitor.check(memberIds);
     this.#record(id, fresh, this.alarmMonitor.alarms);
     this.incidents.check(memberIds, this.alarms);
-    const { testimony } = this.incidents.outages;
+    const { report } = this.incidents.outages;
     const memberStats = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
     const update = encodeStatsUpdate({ members: [memberStats] });
-    for (const peer of memberIds) if (peer !== id) messenger.send(peer, { type: 'stats', update, ...testimony });
+    for (const peer of memberIds) if (peer !== id) messenger.send(peer, { type: 'stats', update, ...report });
     for (const member of this.#samples.keys()) if (!memberIds.includes(member as MemberId)) this.#forget(member);
     this.#publish();
   }

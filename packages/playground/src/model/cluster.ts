@@ -1,6 +1,6 @@
 import { realEnvironment } from '@conclave/client/internal';
 import type { MemberId, Role } from '@conclave/core';
-import { clientUrls, decodePeerFrame, MemberCluster, type Packet, Timeline } from '@conclave/member/in-memory';
+import { clientUrls, decodePeerFrame, MemberCluster, type Packet, VirtualTime } from '@conclave/member/in-memory';
 import { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
 import { DemoApplication } from './application.ts';
 import type { Control } from './control.ts';
@@ -48,7 +48,7 @@ export class DemoCluster {
   flights: Flight[] = [];
   /** Past events, newest first. */
   events: readonly { readonly id: number; readonly atMs: number; readonly text: string }[] = [];
-  readonly #timeline = new Timeline({
+  readonly #virtualTime = new VirtualTime({
     host: realEnvironment,
     seed: 1,
     time: 'manual',
@@ -59,7 +59,7 @@ export class DemoCluster {
     wallMs: 0,
     fail: () => {},
   });
-  readonly #hosts = new MemberCluster(this.#timeline.world(), { urls: clientUrls(3), heartbeatMs, electionMs });
+  readonly #hosts = new MemberCluster(this.#virtualTime.world(), { urls: clientUrls(3), heartbeatMs, electionMs });
   /** Members that are in the middle of stopping or starting. */
   readonly #switching = new Set<number>();
 
@@ -67,7 +67,7 @@ export class DemoCluster {
     const cluster = new DemoCluster();
     await cluster.#hosts.start();
     for (const name of ['Alice', 'Bob']) {
-      const process = new TestProcessHandle(cluster.#timeline, cluster.#hosts, () => false);
+      const process = new TestProcessHandle(cluster.#virtualTime, cluster.#hosts, () => false);
       cluster.applications.push(await DemoApplication.start(name, process, (text) => cluster.#tell(text)));
     }
     await cluster.#observe();
@@ -75,7 +75,7 @@ export class DemoCluster {
   }
 
   get nowMs(): number {
-    return this.#timeline.nowMs;
+    return this.#virtualTime.nowMs;
   }
 
   /** The leader of the highest term. A leader that is cut off takes a moment to step down, so there can be two. */
@@ -129,7 +129,7 @@ export class DemoCluster {
     const untilMs = this.nowMs + ms;
     // Each event gets its own event loop turn, so that promises settle between events.
     do await new Promise<void>((resolve) => realEnvironment.timers.soon(resolve));
-    while (this.#timeline.scheduler.step(untilMs));
+    while (this.#virtualTime.scheduler.step(untilMs));
     await this.#observe();
     this.flights = this.flights.filter((flight) => flight.arrivesMs > this.nowMs && !this.#isDropped(flight));
     // The test cluster keeps every warning of its members.

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { JobCensus, type JobCounts } from '@conclave/config-server';
 import type { Histogram, Member } from '@conclave/member';
 import { endOfPrefix, type Permissions } from '@conclave/protocol';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
 import { version } from './host-process.ts';
+import { JobCensus, type JobCounts } from './job-census.ts';
 import { standardError } from './line-writer.ts';
 
 interface Sample {

@@ -52,7 +52,7 @@ export class StateLoader {
   /** The approximate share of the state that has been added, from 0 to 1. */
   get progress(): number {
     const { blocks, keys, tracker } = this.#state;
-    return (tracker.digest.count + keys.timeline.end) / (this.#options.digest.count + blocks.storedVersions);
+    return (tracker.digest.count + keys.byRevision.end) / (this.#options.digest.count + blocks.storedVersions);
   }
 
   finish(): StateMachine {

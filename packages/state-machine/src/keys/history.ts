@@ -54,15 +54,15 @@ export function historyPage(state: State, from: Revision, maxBytes: number): His
 /** Incremental `historyPage`. Entries may be applied between steps, as long as `from` is not compacted. */
 export function* historyPageInSteps(state: State, from: Revision, maxBytes: number): Steps<HistoryPage> {
   const { counters, keys } = state;
-  const { timeline } = keys;
+  const { byRevision } = keys;
   const first = Math.max(from, 1);
   if (first > counters.revision) return { revisions: [], next: first, done: true };
   checkReadable(state, first);
   const revisions: RevisionEvents[] = [];
   let bytes = 0;
-  for (let position = timeline.find(first); position < timeline.end; ) {
-    const revision = keys.revision(timeline.at(position));
-    const versions = timeline.versionsOf(revision, position, limits.maxEventsPerPart + 1);
+  for (let position = byRevision.find(first); position < byRevision.end; ) {
+    const revision = keys.revision(byRevision.at(position));
+    const versions = byRevision.versionsOf(revision, position, limits.maxEventsPerPart + 1);
     const revisionBytes = wholeRevisionBytes(keys, versions, (version) => previousOf(state, version));
     if (revisionBytes === null) return { revisions, next: revision, done: false };
     bytes += revisionBytes;
@@ -113,11 +113,11 @@ function* findVersions({ keys }: State, revision: Revision, spans: readonly Span
     const versions = few.flatMap((latest) => keys.versionAt(latest, revision) ?? []);
     return versions.filter((version) => keys.revision(version) === revision).toSorted((a, b) => keys.compareAge(a, b));
   }
-  const { timeline } = keys;
+  const { byRevision } = keys;
   const versions: Version[] = [];
-  for (let position = timeline.find(revision), end = timeline.find(revision + 1); position < end; position++) {
-    const key = keys.key(timeline.at(position));
-    if (spans.some(({ high, low }) => low <= key && key < high)) versions.push(timeline.at(position));
+  for (let position = byRevision.find(revision), end = byRevision.find(revision + 1); position < end; position++) {
+    const key = keys.key(byRevision.at(position));
+    if (spans.some(({ high, low }) => low <= key && key < high)) versions.push(byRevision.at(position));
     if (position % keysPerStep === 0) yield;
   }
   return versions;

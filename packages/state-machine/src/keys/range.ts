@@ -258,9 +258,9 @@ function withoutSegment(value: Uint8Array): Uint8Array {
  */
 export function* countAt(state: State, span: Span, revision: Revision): Steps<number> {
   const { counters, keys } = state;
-  // Keys with extended retention can be read below the compacted revision, where the timeline is incomplete.
+  // Keys with extended retention can be read below the compacted revision, where the version queue is incomplete.
   if (revision < counters.compacted) return yield* countByScan(state, span, revision);
-  const changes = keys.timeline.end - keys.timeline.find(revision + 1);
+  const changes = keys.byRevision.end - keys.byRevision.find(revision + 1);
   if (changes === 0) return keys.count(span);
   if (changes > keys.size) return yield* countByScan(state, span, revision);
   return yield* countBack(state, span, revision);
@@ -268,12 +268,12 @@ export function* countAt(state: State, span: Span, revision: Revision): Steps<nu
 
 /** Subtracts the changes after `revision` from the current count. Ignores changes applied after the first step. */
 function* countBack({ keys }: State, span: Span, revision: Revision): Steps<number> {
-  const { timeline } = keys;
-  const { end } = timeline;
+  const { byRevision } = keys;
+  const { end } = byRevision;
   let count = keys.count(span);
-  for (let position = timeline.find(revision + 1); position < end; position++) {
+  for (let position = byRevision.find(revision + 1); position < end; position++) {
     if ((end - position) % visitsPerStep === 0) yield;
-    const version = timeline.at(position);
+    const version = byRevision.at(position);
     const key = keys.key(version);
     if (key < span.low || key >= span.high) continue;
     if (!keys.isPut(version)) count += 1;

@@ -3,8 +3,8 @@ import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { itemBytes } from '../item-bytes.ts';
 import { slotsPerBlock } from '../mvcc/block-format.ts';
 import type { BlockStore } from '../mvcc/block-store.ts';
-import { RevisionTimeline } from '../mvcc/timeline.ts';
 import type { Version } from '../mvcc/version.ts';
+import { VersionQueue } from '../mvcc/version-queue.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import { type ExtendedPrefixes, findExtendedPrefix, floorsOfOwners } from './extended-prefixes.ts';
 
@@ -30,9 +30,9 @@ interface Horizon {
   readonly prefixes: ExtendedPrefixes;
 }
 
-/** One owner's versions that have left the store's timeline. */
+/** One owner's versions that have left the store's version queue. */
 interface Deferred {
-  readonly versions: RevisionTimeline;
+  readonly versions: VersionQueue;
   bytes: number;
 }
 
@@ -79,13 +79,13 @@ export class Sweeper {
   /** Yields the number of removed versions after each step. Each key's versions are removed oldest first. */
   *#sweepTo(horizon: Horizon): Generator<number, void> {
     const { floor, prefixes } = horizon;
-    const { timeline } = this.#keys;
+    const { byRevision } = this.#keys;
     const hasNewOwners = !hasSameOwners(prefixes, this.#horizon.prefixes);
     this.#horizon = horizon;
     if (hasNewOwners) yield* this.#reassign();
 
-    const compactedEnd = timeline.find(floor);
-    while (timeline.start < compactedEnd) yield this.#expireOrDefer(timeline.shift());
+    const compactedEnd = byRevision.find(floor);
+    while (byRevision.start < compactedEnd) yield this.#expireOrDefer(byRevision.shift());
 
     // Versions exactly at a floor stay in their queue, but the versions before them can no longer be read.
     const floors = floorsOfOwners(prefixes);
@@ -95,7 +95,7 @@ export class Sweeper {
       while (versions.start < expiredEnd) yield this.#expire(this.#take(deferred));
       for (const version of versions.versionsOf(floors.get(owner)!)) yield this.#removePrevious(version);
     }
-    for (const version of timeline.versionsOf(floor)) {
+    for (const version of byRevision.versionsOf(floor)) {
       const owner = this.#ownerOf(version);
       yield owner !== null && floors.get(owner)! < floor ? 0 : this.#removePrevious(version);
     }
@@ -107,7 +107,7 @@ export class Sweeper {
   *#reassign(): Generator<number, void> {
     const queues = [...this.#deferred.values()].map(({ versions }) => versions).filter(({ end, start }) => start < end);
     this.#deferred = new Map();
-    const firstRevision = (queue: RevisionTimeline): Revision => this.#keys.revision(queue.at(queue.start));
+    const firstRevision = (queue: VersionQueue): Revision => this.#keys.revision(queue.at(queue.start));
     while (queues.length > 0) {
       const oldest = queues.reduce((a, b) => (firstRevision(a) <= firstRevision(b) ? a : b));
       yield this.#expireOrDefer(oldest.shift());
@@ -120,7 +120,7 @@ export class Sweeper {
     if (owner === null) return this.#expire(version);
     let deferred = this.#deferred.get(owner);
     if (deferred === undefined) {
-      deferred = { versions: new RevisionTimeline((item) => this.#keys.revision(item)), bytes: 0 };
+      deferred = { versions: new VersionQueue((item) => this.#keys.revision(item)), bytes: 0 };
       this.#deferred.set(owner, deferred);
     }
     deferred.versions.push(version);

@@ -8,7 +8,7 @@
 //                                3  │ 1   │ 13       │ put    │ 1        │ 8.0 ──┐   └─────────────────┘
 //     OrderedKeys: IDs by key    4  │ 2   │ 14       │ delete │ 2        │ 8.1 ──┴─▶ block 8, in memory until
 //     [1, 2]                                                                         its checkpoint is durable
-//                               RevisionTimeline: rows by revision
+//                               VersionQueue: rows by revision
 //                               [1, 2, 3, 4]
 //
 // A version is a row of numbers in typed arrays, not an object. Values and authors exist only in the blocks. Rows never
@@ -25,9 +25,9 @@ import { ColumnTable } from './column-table.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys, type ScanOptions } from './ordered-keys.ts';
 import { Shortcuts } from './shortcuts.ts';
-import { RevisionTimeline } from './timeline.ts';
 import { maxPackedBytes, ValueCache } from './value-cache.ts';
 import { type Origin, type Version, type VersionFields, type VersionKind, versionKinds } from './version.ts';
+import { VersionQueue } from './version-queue.ts';
 
 export class VersionStore {
   readonly #rows = new ColumnTable<Version>({ rowBytes: 72 });
@@ -59,7 +59,7 @@ export class VersionStore {
   readonly #digest: RunningDigest;
 
   /** Complete from the compacted revision on. The sweep takes older versions from its front. */
-  readonly timeline: RevisionTimeline = new RevisionTimeline((version) => this.revision(version));
+  readonly byRevision: VersionQueue = new VersionQueue((version) => this.revision(version));
 
   /** Estimated memory of the existing keys with their current puts, and of the whole store. */
   liveBytes = 0;
@@ -239,7 +239,7 @@ export class VersionStore {
     this.#cache.add(version, value);
   }
 
-  /** Removes a key's oldest version, and the key if it has no other. The version must have left the timeline. */
+  /** Removes a key's oldest version, and the key if it has no other. The version must have left the version queue. */
   remove(version: Version): void {
     const id = this.#key.get(version);
     const next = this.#next.get(version);
@@ -309,7 +309,7 @@ export class VersionStore {
     this.#next.set(version, null);
     this.#keys.latest.set(id, version);
     this.#shortcuts.addNewest(id, version);
-    this.timeline.push(version);
+    this.byRevision.push(version);
   }
 
   #setLocation(version: Version, { block, high, low, slot }: Location): void {

@@ -24,9 +24,9 @@ export const leasesTable: Table<State> = defineTable({
   key: ({ id }) => [id],
   load: (state, row) => addLease(state, new Lease(row)),
   restore: (state) => {
-    const { timeline } = state.keys;
-    for (let position = timeline.start; position < timeline.end; position++) {
-      const version = timeline.at(position);
+    const { byRevision } = state.keys;
+    for (let position = byRevision.start; position < byRevision.end; position++) {
+      const version = byRevision.at(position);
       if (state.keys.isLatest(version)) attachToLease(state, version);
     }
   },

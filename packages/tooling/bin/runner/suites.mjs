@@ -115,7 +115,7 @@ export const suites = [
       'packages/cli/src/commands/login/',
       'docs/examples/page/',
       'docs/examples/shop/',
-      ...sources('sign-in'),
+      ...sources('operator'),
       ...docs('operations/proxies', 'operations/sign-in'),
     ],
   },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { TimelineEntry } from '@conclave/config/internal';
+import type { TimelineEntry } from '@conclave/operator';
 import { type Fold, foldIncidents, foldSimilar } from './folding.ts';
 
 function lost(name: string, timeMs: number): TimelineEntry {

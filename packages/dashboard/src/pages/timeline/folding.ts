@@ -1,4 +1,4 @@
-import type { TimelineEntry } from '@conclave/config/internal';
+import type { TimelineEntry } from '@conclave/operator';
 
 /** Similar entries, newest first. */
 export type Fold = [newest: TimelineEntry, ...older: TimelineEntry[]];

@@ -1,5 +1,5 @@
 import { listIncidents } from '@conclave/client/internal';
-import { describeIncident, readTimeline } from '@conclave/config/internal';
+import { describeIncident, readTimeline } from '@conclave/operator';
 import { client } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { chosenNamespace } from '../../router.ts';

@@ -41,7 +41,7 @@ test('the staleness bound holds on a follower that receives heartbeats while its
 
   const resume = cluster.stallDisk(follower);
   await writer.call(put('k', 'new'));
-  const overwrittenMs = cluster.timeline.nowMs;
+  const overwrittenMs = cluster.virtualTime.nowMs;
   let sentMs = overwrittenMs;
   let last = await readLocally(reader);
   while (last.stalenessMs < 200) {
@@ -50,7 +50,7 @@ test('the staleness bound holds on a follower that receives heartbeats while its
       assert.ok(last.stalenessMs >= sinceMs, `${last.stalenessMs} ms, of a value overwritten ${sinceMs} ms ago`);
     }
     await cluster.sleep(5);
-    sentMs = cluster.timeline.nowMs;
+    sentMs = cluster.virtualTime.nowMs;
     last = await readLocally(reader);
   }
   assert.equal(last.value, 'old');

@@ -13,11 +13,11 @@ import {
 import { type Applied, isStandby, lockKey, processIn, toLatin1 } from '@conclave/state-machine';
 import { seesLock, type Viewer, visibleRequester } from '../../access/visibility.ts';
 import type { Component, MemberContext } from '../../component.ts';
-import { Activities, prefixOf } from './activities.ts';
-import type { Activity } from './activity.ts';
 import type { Figures } from './figures.ts';
 import { LockMeters } from './lock-meters.ts';
 import { startOf } from './periods.ts';
+import { prefixOf, Tracker } from './tracker.ts';
+import type { Usage } from './usage.ts';
 
 /** The figures of one name, or of the names from there up to `end`. */
 interface Summary {
@@ -35,7 +35,7 @@ export class LockStats implements Component {
   /** The previous process has counted the entries up to here in its metrics. */
   readonly #replayedIndex: number;
   #meters = new Map<string, LockMeters>();
-  #activities = new Activities();
+  #tracker = new Tracker();
   /** Wall-clock time since which no transition was missed. */
   #sinceMs = 0;
 
@@ -50,7 +50,7 @@ export class LockStats implements Component {
       const namespace = this.#context.machine.locks.namespaceOf(transition.key);
       const standby = isStandby(transition.key);
       if (transition.atMs < this.#sinceMs) this.#sinceMs = transition.atMs;
-      this.#activities.record(transition, namespace, standby);
+      this.#tracker.record(transition, namespace, standby);
       if (index <= this.#replayedIndex) continue;
       (this.#meters.get(namespace) ?? this.meters().get(namespace))?.count(transition, standby);
     }
@@ -58,7 +58,7 @@ export class LockStats implements Component {
 
   /** Starts over, because figures with a gap would mislead. */
   snapshotInstalled(): void {
-    this.#activities = new Activities();
+    this.#tracker = new Tracker();
     this.#addCurrentWaits();
   }
 
@@ -66,7 +66,7 @@ export class LockStats implements Component {
     const { locks } = this.#context.machine;
     this.#sinceMs = this.#nowMs;
     for (const wait of [...locks.waits()].toSorted((a, b) => a.atMs - b.atMs))
-      this.#activities.record(wait, locks.namespaceOf(wait.key), isStandby(wait.key));
+      this.#tracker.record(wait, locks.namespaceOf(wait.key), isStandby(wait.key));
   }
 
   /** Returns the metrics of the root and of every namespace, and forgets those of deleted namespaces. */
@@ -80,22 +80,22 @@ export class LockStats implements Component {
     const nowMs = this.#nowMs;
     const fromMs = startOf(span, nowMs);
     const start = toLatin1(prefix);
-    const rank = (activities: readonly Activity[], endOf: (name: Uint8Array) => Summary['end']): Map<string, Summary> =>
+    const rank = (usages: readonly Usage[], endOf: (name: Uint8Array) => Summary['end']): Map<string, Summary> =>
       new Map(
-        activities
+        usages
           .filter(({ key, name }) => key.startsWith(start, 1) && seesLock(viewer, name, endOf(name.name)))
-          .map((activity) => ({ activity, figures: activity.figures(fromMs, nowMs) }))
+          .map((usage) => ({ usage, figures: usage.figures(fromMs, nowMs) }))
           .filter(({ figures }) => figures.waits > 0)
           .toSorted((a, b) => b.figures.waitMs - a.figures.waitMs)
           .slice(0, limit)
-          .map(({ activity: { key, name }, figures }) => [key, { name, end: endOf(name.name), figures }]),
+          .map(({ usage: { key, name }, figures }) => [key, { name, end: endOf(name.name), figures }]),
       );
-    const tracked = this.#activities.locks.all;
+    const tracked = this.#tracker.locks.all;
     const locks = rank(tracked, () => null);
-    const prefixes = rank(this.#activities.prefixes.all, endOfPrefix);
-    for (const activity of tracked) {
-      for (const summary of [locks.get(activity.key), prefixes.get(prefixOf(activity.key))])
-        if (summary !== undefined) this.#addBlockingHolds(summary.figures, activity, nowMs);
+    const prefixes = rank(this.#tracker.prefixes.all, endOfPrefix);
+    for (const usage of tracked) {
+      for (const summary of [locks.get(usage.key), prefixes.get(prefixOf(usage.key))])
+        if (summary !== undefined) this.#addBlockingHolds(summary.figures, usage, nowMs);
     }
     const list = (summaries: Map<string, Summary>): RankedLock[] =>
       Array.from(summaries.values(), (summary) => ({ name: summary.name, figures: describe(viewer, summary) }));
@@ -111,19 +111,19 @@ export class LockStats implements Component {
     const nowMs = this.#nowMs;
     const fromMs = startOf(span, nowMs);
     const sinceMs = Math.max(fromMs, this.#sinceMs);
-    const activity = seesLock(viewer, name) ? this.#activities.find(lockKey(name)) : null;
-    if (activity === null) return { about: 'lockActivity', sinceMs, figures: null, requests: [] };
-    const figures = activity.figures(fromMs, nowMs);
-    this.#addBlockingHolds(figures, activity, nowMs);
-    const requests = activity.requests.map((request) => visibleRequester(viewer, name, request));
+    const usage = seesLock(viewer, name) ? this.#tracker.find(lockKey(name)) : null;
+    if (usage === null) return { about: 'lockActivity', sinceMs, figures: null, requests: [] };
+    const figures = usage.figures(fromMs, nowMs);
+    this.#addBlockingHolds(figures, usage, nowMs);
+    const requests = usage.requests.map((request) => visibleRequester(viewer, name, request));
     return { about: 'lockActivity', sinceMs, figures: describe(viewer, { name, end: null, figures }), requests };
   }
 
   /** Without the holds that others are waiting for, a stuck lock would not name its holder. */
-  #addBlockingHolds(figures: Figures, activity: Activity, nowMs: number): void {
-    if (activity.isStandby || activity.waiting.size === 0) return;
+  #addBlockingHolds(figures: Figures, usage: Usage, nowMs: number): void {
+    if (usage.isStandby || usage.waiting.size === 0) return;
     const { locks } = this.#context.machine;
-    for (const hold of locks.holds(activity.key, lockStatsLimits.maxHolders, nowMs)) figures.addHold(hold);
+    for (const hold of locks.holds(usage.key, lockStatsLimits.maxHolders, nowMs)) figures.addHold(hold);
   }
 
   get #nowMs(): number {

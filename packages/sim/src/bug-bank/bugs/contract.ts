@@ -33,7 +33,7 @@ const planted: readonly Bug[] = [
     onlyWith: 'tasks',
     edits: [
       {
-        file: 'client/src/error.ts',
+        file: 'client/src/call/error.ts',
         find: "(code === 'LOCK_LOST' ? 'unknown' : 'not-applied')",
         replace: "'not-applied'",
       },

@@ -185,7 +185,7 @@ const planted: readonly Bug[] = [
         file: 'state-machine/src/checkpoint/load.ts',
         find: '    return new StateMachine({ values: this.#options.values }, { state, applied });\n',
         replace:
-          '    const { timeline } = state.keys;\n    state.counters.revision = timeline.end === 0 ? 0 : state.keys.revision(timeline.at(timeline.end - 1));\n    return new StateMachine({ values: this.#options.values }, { state, applied });\n',
+          '    const { byRevision } = state.keys;\n    state.counters.revision = byRevision.end === 0 ? 0 : state.keys.revision(byRevision.at(byRevision.end - 1));\n    return new StateMachine({ values: this.#options.values }, { state, applied });\n',
       },
     ],
   },

@@ -1,0 +1,75 @@
+// The SDK gets all time, randomness and I/O from here, so that the simulator can run it deterministically.
+
+import type { SessionMetadata } from '@conclave/protocol';
+import type { ConclaveError } from '../call/error.ts';
+import type { Tracer } from './tracer.ts';
+
+export interface Clock {
+  /** Monotonic milliseconds since an arbitrary origin. All deadlines use this clock. */
+  nowMs(): number;
+  /** Milliseconds since the Unix epoch. */
+  wallMs(): number;
+}
+
+export type Cancel = () => void;
+
+export interface Timers {
+  /** Starts a timer that keeps the process alive until it fires or is canceled. */
+  after(delayMs: number, run: () => void): Cancel;
+  /** Runs the callback at the end of this event loop turn, after pending I/O. */
+  soon(run: () => void): void;
+  /** Runs the callback at the end of every turn, without keeping the event loop awake. Only Node.js can do that. */
+  readonly everyTurn?: ((run: () => void) => Cancel) | undefined;
+}
+
+/** The runtime's functions from which the real clock and timers are built. */
+export interface HostTimers {
+  readonly performance: { now(): number };
+  setTimeout(this: void, run: () => void, delayMs?: number): unknown;
+  clearTimeout(this: void, timer: unknown): void;
+  readonly setImmediate?: (run: () => void) => unknown;
+}
+
+export interface Random {
+  /** Returns a number in [0, 1), for jitter. */
+  fraction(): number;
+  /** Returns cryptographically secure bytes, for secrets and idempotency keys. */
+  bytes(length: number): Uint8Array;
+}
+
+export interface SocketEvents {
+  opened(): void;
+  received(frame: Uint8Array): void;
+  /** The last event. `isPermanent` means that further attempts at this URL will fail the same way. */
+  closed(reason: string, isPermanent?: boolean): void;
+}
+
+export interface Socket {
+  send(frame: Uint8Array): void;
+  /** Closes the socket. No events follow. */
+  close(): void;
+}
+
+/** The certificate authorities that one client trusts, as PEM text. Its TLS sessions are cached under this object. */
+export interface Trust {
+  readonly ca?: string | undefined;
+}
+
+/** Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. */
+export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust, metadata?: SessionMetadata) => Socket;
+
+export interface Environment {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly openSocket: OpenSocket;
+  /** Adds the labels that describe this process to the metadata of a new session. */
+  readonly labelSession?: ((metadata: SessionMetadata) => SessionMetadata) | undefined;
+  /** Reports an error that has no caller, such as an exception from a listener. */
+  readonly report: (error: unknown, where: string) => void;
+  /** Reports a probable mistake in the application. Without it, the client does not look for any. */
+  readonly warn?: ((message: string) => void) | undefined;
+  readonly tracer?: Tracer | undefined;
+  /** Returns why no member can serve the client, if that is known. The client sets it, to explain its timeouts. */
+  readonly linkError?: () => ConclaveError | null;
+}

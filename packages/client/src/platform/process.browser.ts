@@ -1,0 +1,22 @@
+// A page or a Cloudflare Worker has no files, host name or process ID.
+
+import type { Credentials } from '../link/credentials.ts';
+import type { Environment, HostTimers, Timers } from './environment.ts';
+
+export const hostTimers: HostTimers = globalThis;
+
+export const everyTurn: Timers['everyTurn'] = undefined;
+
+export function explainFakeTimers(): string | null {
+  return null;
+}
+
+export function tokenFileCredentials(): Credentials | undefined {
+  return undefined;
+}
+
+export const labelSession: Environment['labelSession'] = undefined;
+
+export function readOptionalVariable(_name: string): string | undefined {
+  return undefined;
+}

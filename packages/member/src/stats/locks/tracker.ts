@@ -1,0 +1,80 @@
+import { fromLatin1, isElection, type LockTransition, toLatin1 } from '@conclave/state-machine';
+import { BoundedTable } from './bounded-table.ts';
+import { hourMs, startOf } from './periods.ts';
+import { LockUsage, Usage } from './usage.ts';
+
+const maxTableBytes = { locks: 3 * 2 ** 20, prefixes: 2 ** 20, elections: 2 ** 20 };
+const maxUntracked = 1_024;
+
+/** Returns the key up to its last slash, or an empty string. */
+export function prefixOf(key: string): string {
+  return key.slice(0, key.lastIndexOf('/') + 1);
+}
+
+/**
+ * Decides which locks and prefixes are tracked. A name gets a row while there is spare room, and otherwise with its
+ * first waiter. A flood of uncontended names therefore only passes through a ring buffer.
+ */
+export class Tracker {
+  readonly locks: BoundedTable<LockUsage> = new BoundedTable(maxTableBytes.locks);
+  readonly prefixes: BoundedTable<Usage> = new BoundedTable(maxTableBytes.prefixes);
+  readonly #elections = new BoundedTable<LockUsage>(maxTableBytes.elections);
+  /** The last transitions of locks that have no row. A new row starts with its own. */
+  readonly #untracked: LockTransition[] = [];
+  #nextUntracked = 0;
+  #sweptMs = 0;
+
+  record(transition: LockTransition, namespace: string, isStandby: boolean): void {
+    const { atMs, key, type } = transition;
+    if (Math.abs(atMs - this.#sweptMs) > hourMs) this.#sweep(atMs);
+    const isContended = type === 'queued' && !isStandby;
+    const table = this.#tableOf(key);
+    if (!table.record(key, transition)) {
+      // One entry can end or grant thousands of requests, so only a new request pays for a row.
+      const isNew = type === 'taken' || type === 'queued';
+      if (isContended || isElection(key) || (isNew && table.hasSpareRoom(namespace)))
+        table.add(this.#recall(key) ?? new LockUsage(key), namespace, transition);
+      else this.#keepUntracked(transition);
+    }
+    const prefix = isStandby ? '' : prefixOf(key);
+    if (prefix === '' || this.prefixes.record(prefix, transition)) return;
+    // The prefix is copied, because a slice would keep the whole name alive.
+    if (isContended || this.prefixes.hasSpareRoom(namespace))
+      this.prefixes.add(new Usage(toLatin1(fromLatin1(prefix))), namespace, transition);
+  }
+
+  /** Returns `null` if nothing is known about the lock. */
+  find(key: string): LockUsage | null {
+    return this.#tableOf(key).get(key) ?? this.#recall(key);
+  }
+
+  #tableOf(key: string): BoundedTable<LockUsage> {
+    return isElection(key) ? this.#elections : this.locks;
+  }
+
+  #keepUntracked(transition: LockTransition): void {
+    // A recalled wait might have ended in a row that was evicted since, and would then never end.
+    if (transition.type === 'queued') return;
+    this.#untracked[this.#nextUntracked] = transition;
+    this.#nextUntracked = (this.#nextUntracked + 1) % maxUntracked;
+  }
+
+  #recall(key: string): LockUsage | null {
+    if (isElection(key)) return null;
+    const ring = this.#untracked;
+    let usage: LockUsage | null = null;
+    for (let i = 0; i < ring.length; i++) {
+      const transition = ring[(this.#nextUntracked + i) % ring.length] as LockTransition;
+      if (transition.key !== key) continue;
+      usage ??= new LockUsage(key);
+      usage.record(transition);
+    }
+    return usage;
+  }
+
+  /** Elections stay, because one leader may last for weeks. */
+  #sweep(nowMs: number): void {
+    this.#sweptMs = nowMs;
+    for (const table of [this.locks, this.prefixes]) table.dropIdle(startOf('1d', nowMs));
+  }
+}

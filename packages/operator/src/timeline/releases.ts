@@ -1,0 +1,59 @@
+import type { Client, KeyEntry, ReadOptions } from '@conclave/client';
+import { perform } from '@conclave/client/internal';
+import { endingOf, type ReleaseRecord } from '@conclave/config/internal';
+import { configKeys, type KeyChange } from '@conclave/protocol';
+import { attribution, moment, type NamespaceOf, sentences, type Timeline, type TimelineEntry } from './entry.ts';
+
+/** The most recently released documents get one request each, for this many versions of their record. */
+const maxDocuments = 100;
+const maxVersions = 200;
+
+/** Returns the releases that have ended and the kill switches, from the history of these release records. */
+export async function readReleases(
+  root: Client,
+  records: readonly KeyEntry[],
+  namespaceOf: NamespaceOf,
+  since: Date,
+  read: ReadOptions,
+): Promise<Timeline> {
+  const entries: TimelineEntry[] = [];
+  let more = false;
+  for (const record of records.toSorted((a, b) => b.modRevision - a.modRevision).slice(0, maxDocuments)) {
+    const key = record.key.slice(configKeys.release.length);
+    const page = await perform(root, { type: 'history', key: record.keyBytes, before: null, limit: maxVersions }, read);
+    // The remaining records have last changed even earlier.
+    if ((page.changes[0]?.wallTimeMs ?? Number.POSITIVE_INFINITY) < since.getTime()) return { entries, more };
+    const recent = page.changes.filter(({ wallTimeMs }) => wallTimeMs !== null && wallTimeMs >= since.getTime());
+    more ||= page.more && recent.length === page.changes.length;
+    for (const change of recent) {
+      const words = describeChange(key, change);
+      const place = { namespace: namespaceOf(key), target: { type: 'document', key } } as const;
+      if (words !== null)
+        entries.push({ kind: 'release', ...words, ...moment(new Date(change.wallTimeMs!)), ...place });
+    }
+  }
+  return { entries, more: more || records.length > maxDocuments };
+}
+
+function describeChange(key: string, change: KeyChange): Pick<TimelineEntry, 'tone' | 'title' | 'detail'> | null {
+  const value = change.entry?.value ?? null;
+  if (value === null) return null;
+  const release = JSON.parse(new TextDecoder().decode(value)) as ReleaseRecord;
+  const { approver, author, outcome = '', reason, state, switchedOff, text } = release;
+  if (change.emergency === 'kill-switch' && switchedOff !== undefined) {
+    const detail = sentences(`The kill switch was used${attribution(change.author, change.reason)}`);
+    return { tone: 'warn', title: `The flag ${switchedOff} in ${key} was switched off`, detail };
+  }
+  // An empty text is the discarded candidate of a release that had already ended.
+  if (text === '') return null;
+  const proposal = author === null && !reason ? '' : `Proposed${attribution(author, reason)}`;
+  if (state === 'completed') {
+    const detail = sentences(proposal, approver === undefined ? '' : `Approved by ${approver}`);
+    return { tone: '', title: `A release of ${key} completed`, detail };
+  }
+  const ending = endingOf(release);
+  if (ending === null) return null;
+  const detail = sentences(ending === 'failed' ? `Cause: ${outcome}` : outcome, proposal);
+  if (ending === 'failed') return { tone: 'bad', title: `A release of ${key} failed and was rolled back`, detail };
+  return { tone: ending === 'rolled back' ? 'warn' : '', title: `A release of ${key} was ${ending}`, detail };
+}

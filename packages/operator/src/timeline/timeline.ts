@@ -1,0 +1,71 @@
+// Answers "what happened?" for the command line and the dashboard, from the records that the cluster already keeps.
+import type { CallOptions, Client, KeyEntry } from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import { listIncidents, listLostLocks, listNamespaces, unwrap } from '@conclave/client/internal';
+import { configKeys } from '@conclave/protocol';
+import type { Timeline } from './entry.ts';
+import { outcomeFolders, readFailedJobs } from './failed-jobs.ts';
+import { describeIncident } from './incidents.ts';
+import { describeLosses } from './lost-locks.ts';
+import { readReleases } from './releases.ts';
+
+interface TimelineOptions extends CallOptions {
+  readonly since: Date;
+  /** Leaves out other namespaces, but not the cluster's own entries. An empty string selects the root. */
+  readonly namespace?: string | undefined;
+  /** Default: 200. */
+  readonly limit?: number;
+}
+
+const maxLosses = 600;
+const maxReleaseRecords = 5_000;
+
+/**
+ * Returns the entries that the client may see, newest first. It reads the connected member's own state, so it works
+ * during an outage. It asks only for what is permitted, because a refusal would appear in the audit log.
+ */
+export async function readTimeline(client: Client, options: TimelineOptions): Promise<Timeline> {
+  const { limit = 200, namespace: chosen, since, ...call } = options;
+  const { root } = unwrap(client);
+  const read = { ...call, consistency: 'local' } as const;
+  const [{ allows }, declared] = await Promise.all([whoami(root, call), listNamespaces(root, read)]);
+  const known = chosen ? [chosen] : declared.map(({ prefix }) => prefix);
+  const namespaces = chosen === undefined ? ['', ...known] : [chosen];
+  const namespaceOf = (name: string): string => known.find((prefix) => name.startsWith(prefix)) ?? '';
+  const mayRead = (prefix: string): boolean => allows('keys read', { prefix });
+
+  const incidents = async (): Promise<Timeline> => {
+    const found = allows('cluster read') ? await listIncidents(root, { ...call, since }) : [];
+    return { entries: found.map(describeIncident), more: false };
+  };
+  const losses = async (): Promise<Timeline> => {
+    const prefix = chosen ?? '';
+    const recent = (await listLostLocks(root, { ...read, prefix, limit: maxLosses }))
+      .filter(({ lostAt }) => lostAt >= since)
+      .map((loss) => ({ ...loss, locks: loss.locks.filter(({ name }) => name.startsWith(prefix)) }));
+    return { entries: describeLosses(recent, namespaceOf), more: recent.length === maxLosses };
+  };
+  const releases = async (): Promise<Timeline> => {
+    const whole = configKeys.release + (chosen ?? '');
+    const folders = namespaces.map((namespace) => configKeys.release + namespace + configKeys.document);
+    const lists = await Promise.all(
+      (mayRead(whole) ? [whole] : folders.filter(mayRead)).map(async (prefix) =>
+        root.list({ prefix }, { ...read, keysOnly: true, limit: maxReleaseRecords }),
+      ),
+    );
+    const records = lists.flatMap((list): readonly KeyEntry[] => list.entries);
+    const found = await readReleases(root, records, namespaceOf, since, read);
+    return { ...found, more: [found, ...lists].some(({ more }) => more) };
+  };
+  const jobs = namespaces
+    .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
+    .filter(({ kind, namespace }) => mayRead(namespace + outcomeFolders[kind]))
+    .map(async (folder) => readFailedJobs(root, folder, since, read));
+
+  const parts = await Promise.all([incidents(), losses(), releases(), ...jobs]);
+  const entries = parts
+    .flatMap((part) => part.entries)
+    .filter(({ namespace }) => namespace === null || namespaces.includes(namespace))
+    .toSorted((a, b) => b.at.getTime() - a.at.getTime());
+  return { entries: entries.slice(0, limit), more: entries.length > limit || parts.some(({ more }) => more) };
+}

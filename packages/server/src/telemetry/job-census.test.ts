@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Client } from '@conclave/client';
+import { setNamespace } from '@conclave/client/internal';
+import { cron, deleteOnce, once } from '@conclave/client/jobs';
+import { ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
+import { censusLimits, JobCensus } from './job-census.ts';
+
+const none = { failed: 0, overdue: 0, unchecked: 0 };
+const fail = (): never => assert.fail('the job fails');
+
+async function open(cluster: ConfigCluster, name: string): Promise<Client> {
+  const client = await cluster.connect({ onError: () => {} });
+  await setNamespace(client, `${name}/`, name);
+  return client.namespace(`${name}/`);
+}
+
+const memberOf = (cluster: ConfigCluster, id = 1) => cluster.hosts.member(id) ?? assert.fail('there is no member');
+
+test('every member counts failed, hung and abandoned jobs by namespace, unless it has no leader', async () => {
+  await using cluster = await ConfigCluster.start({ members: 3 });
+  cron(await open(cluster, 'healthy'), 'job', '* * * * * *', () => {});
+  const failing = await open(cluster, 'failing');
+  cron(failing, 'job', '* * * * * *', fail);
+  await once(failing, 'import', fail);
+  const hung = await open(cluster, 'hung');
+  const last = new Date(memberOf(cluster).clock.wallMs() - 5 * 3_600_000);
+  await hung.put('jobs/cron/job', JSON.stringify({ schedule: '@hourly', timezone: 'UTC', last, running: null }));
+  cron(hung, 'job', '@hourly', async () => new Promise(() => {}), { catchUp: 'all' });
+  const abandoned = await open(cluster, 'abandoned');
+  const [stopped] = ['job', 'job2'].map((name) => cron(abandoned, name, '@yearly', () => {}));
+  await cluster.sleep(2_000);
+  await stopped?.close();
+  // Halfway between two firings, each instance holds its lock.
+  await cluster.sleep(1_500 - (memberOf(cluster).clock.wallMs() % 1_000));
+  for (const id of [1, 2, 3]) {
+    assert.deepEqual(Object.fromEntries(await new JobCensus(memberOf(cluster, id)).count()), {
+      '': none,
+      'healthy/': none,
+      'failing/': { ...none, failed: 2 },
+      'hung/': { ...none, overdue: 1 },
+      'abandoned/': { ...none, overdue: 1 },
+    });
+  }
+  for (const id of [2, 3]) await memberOf(cluster, id).stop();
+  await cluster.sleep(10_000);
+  assert.equal((await new JobCensus(memberOf(cluster)).count()).size, 0);
+});
+
+test('counts are cached', async () => {
+  await using cluster = await ConfigCluster.start();
+  const shop = await open(cluster, 'shop');
+  const census = new JobCensus(memberOf(cluster));
+  const countFailed = async (): Promise<unknown> => (await census.count()).get('shop/')?.failed;
+  await once(shop, 'import', fail);
+  assert.equal(await countFailed(), 1);
+  await deleteOnce(shop, 'import');
+  assert.equal(await countFailed(), 1);
+  await cluster.sleep(censusLimits.minCacheMs);
+  assert.equal(await countFailed(), 0);
+});
+
+test("invalid, huge or countless records hide no other namespace's jobs", async () => {
+  await using cluster = await ConfigCluster.start();
+  const { bytesPerNamespace, jobsPerNamespace } = censusLimits;
+  const many = await open(cluster, 'many');
+  const junk = ['null', '{', '{"running":7}', '['.repeat(500)];
+  await Promise.all(
+    Array.from({ length: jobsPerNamespace + 4 }, async (_, i) => many.put(`jobs/cron/${i}`, junk[i % 4] ?? '')),
+  );
+  await many.put(Buffer.concat([Buffer.from('jobs/cron/!'), Buffer.alloc(4_000, 0xff)]), Uint8Array.of(0xff));
+  const huge = await open(cluster, 'huge');
+  for (let i = 0; i < 16; i++) await huge.put(`jobs/once/${i}`, '['.repeat(bytesPerNamespace / 16));
+  await once(huge, 'last', fail);
+  await once(await open(cluster, 'shop'), 'import', fail);
+  assert.deepEqual(Object.fromEntries(await new JobCensus(memberOf(cluster)).count()), {
+    '': none,
+    'many/': { ...none, failed: jobsPerNamespace - 1, unchecked: 5 },
+    'huge/': { ...none, unchecked: 17 },
+    'shop/': { ...none, failed: 1 },
+  });
+});

@@ -1,1 +1,0 @@
-export { type Attempt, beginSignIn, finishSignIn, type Login, type Provider, refreshLogin } from './code-flow.ts';
