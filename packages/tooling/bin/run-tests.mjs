@@ -189,7 +189,7 @@ function listFiles(folder) {
       .map((name) => join(folder, name))
       .toSorted();
   } catch (error) {
-    if (error.code === 'ENOENT') return [];
+    if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return [];
     throw error;
   }
 }
