@@ -18,7 +18,7 @@ const runtimePackages = [
   'client',
   'config',
   'config-server',
-  'sign-in',
+  'operator',
   'dashboard',
   'cli',
 ];
