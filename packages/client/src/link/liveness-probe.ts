@@ -51,6 +51,8 @@ export class LivenessProbe implements LinkListener {
   /** When to report the loss of the quorum, or `null` if there is none. It outlasts connections. */
   #reportAtMs: number | null = null;
   #hasQuorum = false;
+  /** Whether the link is leaving its member because of a probe. A pong does not disprove any other reason. */
+  #isLeaving = false;
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
   /** When a member last reported no quorum. A welcome does not count, because nothing may correct it later. */
@@ -103,6 +105,10 @@ export class LivenessProbe implements LinkListener {
     if (this.#isResting) this.reschedule();
   }
 
+  stateChanged(): void {
+    this.#isLeaving = false;
+  }
+
   handleMessage(message: MemberMessage): boolean {
     if (message.type === 'watchProgress') {
       this.#progressMs = this.#environment.clock.nowMs();
@@ -116,7 +122,7 @@ export class LivenessProbe implements LinkListener {
     this.#respondedMs = this.#environment.clock.nowMs();
     this.#noteQuorum(message.hasQuorum, this.#respondedMs);
     // A renewal can be handled before the deadlines are checked, so it must not run the application's listeners (P3).
-    if (isPong && message.hasQuorum) this.#link.stay();
+    if (isPong && message.hasQuorum && this.#isLeaving) this.#link.stay();
     return isPong;
   }
 
@@ -179,8 +185,9 @@ export class LivenessProbe implements LinkListener {
     }
     const halfLimitMs = limitMs / 2 - bounds.timerToleranceMs;
     const problem = this.#link.isReady ? this.#findProblem(halfLimitMs, readMs) : null;
-    if (problem === null) this.#probeIfDue(halfLimitMs, readMs);
-    else this.#link.leave(problem);
+    if (problem === null) return this.#probeIfDue(halfLimitMs, readMs);
+    this.#link.leave(problem);
+    this.#isLeaving = true;
   }
 
   /** Returns a reason to leave the member, or `null`. */

@@ -111,6 +111,8 @@ test('a client keeps its lock if its new member answers probes but does not resu
   };
   await keepBusy(harness, client);
   assert.equal(countSent(network, 'sessionResume'), 1);
+  // The member then passes a probe before the next connection has opened.
+  network.acceptMs = 1_000;
   await sleep(harness, 10_000);
   lock.assertHeld();
 });

@@ -124,6 +124,7 @@ test('leases that fill the share of a client raise an alarm, and leave room for 
   const alarm = () => leader().stats.alarms.find(({ kind }) => kind === 'writesRefused');
   await until(() => alarm() !== undefined);
   assert.match(alarm()!.detail, /of client 10\.0\.0\.1 take/);
+  assert.equal(leader().isOutOfSpace, false, 'releases and webhooks would pause for all clients');
   await assert.rejects(
     repeat(async () => connect('10.0.0.1').openSession(limits.maxTtlMs)),
     shareIsFull,

@@ -70,12 +70,15 @@ export class MemoryGuard {
     }
   }
 
-  /** Why all clients' puts are rejected, or why one client was a moment ago. Otherwise `null`. */
+  /** Why all clients' puts are rejected, or `null` if they are not. */
   get shortage(): string | null {
-    const { clock, machine } = this.#context;
+    return this.#describeShortage(estimateMemory(this.#context.machine.memoryCounts));
+  }
+
+  /** Why a single client was rejected a moment ago, or `null`. */
+  get recentRefusal(): string | null {
     const refusal = this.#clientRefusal;
-    const recent = refusal !== null && clock.nowMs() - refusal.atMs < clientAlarmMs ? refusal.message : null;
-    return this.#describeShortage(estimateMemory(machine.memoryCounts)) ?? recent;
+    return refusal !== null && this.#context.clock.nowMs() - refusal.atMs < clientAlarmMs ? refusal.message : null;
   }
 
   /** Memory that the writes in flight may add at worst. `refusal` knows nothing of them until they are applied. */

@@ -130,7 +130,7 @@ export class AlarmMonitor {
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
     this.#set('memoryHigh', id, this.#sources.memory.problem);
-    this.#set('writesRefused', id, leader?.space.shortage ?? null);
+    this.#set('writesRefused', id, leader?.space.shortage ?? leader?.space.memory.recentRefusal ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     const stall =
       this.logStall ??

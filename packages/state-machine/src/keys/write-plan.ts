@@ -156,10 +156,11 @@ export function checkLeaseCapacity(lease: Lease, addedChanges: number, addedEven
   const { session } = lease;
   const changes = lease.keys.size + (session === null ? 0 : session.requestWeight) + addedChanges;
   if (changes > limits.maxLeaseChanges) {
-    throw limitExceeded(
-      `lease ${lease.id} would have too many keys and locks to end in one log entry`,
-      limits.maxLeaseChanges,
-    );
+    const problem =
+      session === null
+        ? `lease ${lease.id} would have too many keys`
+        : `session ${lease.id} would have too many keys and locks, and each lock counts twice`;
+    throw limitExceeded(problem, limits.maxLeaseChanges);
   }
   const bytes = lease.keyEventBytes + (session === null ? 0 : session.requestEventBytes) + addedEventBytes;
   if (bytes > limits.maxEventBytesPerEntry) {
