@@ -499,12 +499,6 @@ importers:
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@openfeature/core':
-        specifier: 'catalog:'
-        version: 1.12.0
-      '@openfeature/flagd-core':
-        specifier: 'catalog:'
-        version: 4.0.1(@openfeature/core@1.12.0)
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -557,9 +551,6 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
-      '@conclave/openfeature':
-        specifier: workspace:*
-        version: link:../openfeature
       '@conclave/operator':
         specifier: workspace:*
         version: link:../operator

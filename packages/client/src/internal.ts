@@ -79,8 +79,6 @@ export { beginCall, checkClient, getCore, type Unwrapped, unwrap } from './clien
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, parseDocument, readDocument, standardSchema } from './config/document.ts';
 export { findShapeProblem } from './config/document-shape.ts';
-export { booleanOperators, expandFlags, otherOperators } from './config/flagd-limits.ts';
-export { spellOutVersions } from './config/flagd-versions.ts';
 export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';

@@ -40,7 +40,7 @@ const maxDocumentKeyBytes = limits.maxKeyBytes - 256;
  * before anything about it can show in an error. Throws POLICY_VIOLATION for a malformed key or record.
  */
 export async function changesOf(
-  { inTurn, isEmergency, isKillSwitch, stored, writes, writtenValue }: ReviewRequest,
+  { inTurn, isEmergency, stored, writes, writtenValue }: ReviewRequest,
   authorize: (key: Uint8Array) => void,
 ): Promise<ReadonlyMap<string, DocumentChanges>> {
   const entries = new Map(stored.map((entry) => [textOf(entry.key), entry]));
@@ -70,7 +70,7 @@ export async function changesOf(
     release: change(releaseKey(key), (bytes) => parseRelease(key, bytes)),
   });
   const resolve = (changes: DocumentChanges): DocumentChanges =>
-    withLiveRelease(isEmergency && !isKillSwitch ? withoutSuperseded(changes) : changes, writtenValue);
+    withLiveRelease(isEmergency ? withoutSuperseded(changes) : changes, writtenValue);
   const documents = new Map<string, DocumentChanges>();
   // A small write can make the member parse megabytes of stored records.
   for (const key of keys) documents.set(key, await inTurn(() => resolve(describe(key))));

@@ -13,7 +13,6 @@ import {
   listInstances,
   rollbackConfig,
   setConfigs,
-  switchOffFlag,
   updatePolicy,
 } from '@conclave/config';
 import { createNamespace } from '@conclave/operator';
@@ -22,8 +21,7 @@ import { manage } from '../testing/documents.ts';
 
 const everyone = ['app', 'editor', 'reviewer', 'owner', 'oncall'];
 const people = everyone.slice(1);
-const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
-const flags = JSON.stringify({ flags: { sale: flag } });
+const initialText = '{"sale":true}';
 
 interface Scene {
   /** Both clients use the namespace under test. */
@@ -38,7 +36,7 @@ interface Scene {
 type Row = readonly [action: string, allowed: readonly string[], run: (scene: Scene) => Promise<unknown>];
 
 async function propose(client: Client, name: string, force = false): Promise<number> {
-  await setConfigs(client, [{ name, text: `${flags}\n` }], { force });
+  await setConfigs(client, [{ name, text: `${initialText}\n` }], { force });
   return (await inspectConfig(client, name)).revisions.release;
 }
 
@@ -73,7 +71,6 @@ const rows: readonly Row[] = [
   ['create a document', people, async (s) => propose(s.user, `${s.name}-new`)],
   ['propose', people, async (s) => propose(s.user, s.name)],
   ['roll back', people, async (s) => propose(s.admin, s.name).then(async () => rollbackConfig(s.user, s.name))],
-  ['switch off', people, async (s) => switchOffFlag(s.user, s.name, 'sale')],
   [
     'approve',
     ['reviewer'],
@@ -112,7 +109,7 @@ for (const job of everyone) {
     for (const namespace of namespaces) {
       for (const [i, [action, , run]] of rows.entries()) {
         const scene = { user: user.namespace(namespace), admin: admin.namespace(namespace), namespace, name: `n${i}` };
-        await manage(scene.admin, scene.name, { schema: 'flagd', approval: 'shop-reviewer' }, flags);
+        await manage(scene.admin, scene.name, { approval: 'shop-reviewer' }, initialText);
         if (await isAllowed(run(scene))) done.push(`${action} in ${namespace}`);
       }
     }

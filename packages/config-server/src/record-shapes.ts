@@ -25,9 +25,7 @@ function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): z.ZodInt {
 }
 
 const isSchema = (value: unknown): boolean =>
-  value === 'flagd' ||
-  typeof value === 'boolean' ||
-  (typeof value === 'object' && value !== null && !Array.isArray(value));
+  typeof value === 'boolean' || (typeof value === 'object' && value !== null && !Array.isArray(value));
 
 const isStep = (step: string): boolean => /^[^=]+=/.test(step) || (percentOf(step) ?? 0) > 0;
 
@@ -45,7 +43,7 @@ const principal = text(limits.maxPrincipalBytes);
 const reason = text(limits.maxReasonBytes);
 
 const policyShape = z.strictObject({
-  schema: z.custom(isSchema, 'must be a JSON Schema or "flagd"').optional(),
+  schema: z.custom(isSchema, 'must be a JSON Schema').optional(),
   approval: text(limits.maxRuleTextBytes, 1).optional(),
   people: text(limits.maxAuthorBytes, 1)
     .regex(/^[\w.@:+-]*$/, 'must be the name of an issuer')
@@ -73,7 +71,6 @@ const policyShape = z.strictObject({
     .max(maxRecipients, `must have at most ${maxRecipients} recipients`)
     .pipe(z.array(z.string().refine(isRecipient, 'must be an age public key of the form age1…')))
     .optional(),
-  killSwitch: z.boolean().optional(),
 });
 
 /** The first field of each pair would silently have no effect without the second. */
@@ -90,8 +87,7 @@ const releaseShape = z.strictObject({
   authorSub: principal.optional(),
   applied: text(limits.maxKeyBytes).optional(),
   reason: reason.nullable(),
-  emergency: z.enum(['rollback', 'kill-switch']).optional(),
-  switchedOff: text(configLimits.maxFlagNameBytes).optional(),
+  emergency: z.literal('rollback').optional(),
   approver: principal.optional(),
   comment: reason.optional(),
   id: integer(1).optional(),

@@ -202,7 +202,6 @@ test('a review parses the records of each document in a turn of its own', async 
         sender,
         client: '',
         isEmergency: false,
-        isKillSwitch: false,
         isWanted: () => true,
         inTurn,
         storedValue: () => null,

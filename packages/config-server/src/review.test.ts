@@ -233,7 +233,6 @@ test('R6: a release stays within one namespace', async () => {
     const steps = proposal(['shop/config/a', other]);
     await refused(client.txn({ then: steps }, { emergency: 'rollback' }), 'transition', /in another namespace/);
     await refused(client.txn({ if: never, then: [], else: steps }), 'transition', /in another namespace/);
-    await refused(client.txn({ then: steps }, { emergency: 'kill-switch' }), 'transition');
   }
   await client.txn({ then: proposal(['config/a', 'config/shop/config/a']) });
 });

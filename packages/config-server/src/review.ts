@@ -1,11 +1,10 @@
-// The rules for writes to managed documents, policies and releases. R1 to R8 are listed in
+// The rules for writes to managed documents, policies and releases. R1 to R7 are listed in
 // docs/internals/configuration.md.
 import type { Schema } from '@conclave/config';
 import { isOpen, policyKey, requiresRelease } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { describeGrant, findPlaintext, limits, marksOf, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
-import { checkKillSwitch, type Switched } from './kill-switch.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { violation } from './violation.ts';
 
@@ -16,14 +15,12 @@ export interface Validation {
   readonly recipients?: readonly string[] | undefined;
   /** The value that `value` replaces. Its secrets may stay, even if they are for other recipients. */
   readonly previous?: Uint8Array | null;
-  /** If set, `value` must be exactly `before` with this flag switched off, and nothing else is checked. */
-  readonly switched?: Omit<Switched, 'value'>;
 }
 
 /** The result of a failed validation. */
 export interface Problem {
   readonly in: 'schema' | 'value';
-  readonly rule: 'json' | 'schema' | 'plaintext' | 'secret' | 'kill-switch';
+  readonly rule: 'json' | 'schema' | 'plaintext' | 'secret';
   /** A JSON Pointer. */
   readonly path: string;
   /** Completes a sentence whose subject is the schema or the value. It never quotes the value. */
@@ -36,8 +33,6 @@ export type Validate = (validation: Validation, request: ReviewRequest) => Promi
 interface Checked {
   readonly changes: DocumentChanges;
   readonly transition: Transition | null;
-  /** `null` unless the write is a kill switch. */
-  readonly switched: readonly Switched[] | null;
 }
 
 /** Errors that another attempt with the same state would get again. */
@@ -52,15 +47,12 @@ export async function review(request: ReviewRequest, validate: Validate): Promis
     const check = (changes: DocumentChanges): Checked => {
       checkLifetime(changes);
       checkSize(changes);
-      const transition = checkTransition(changes, documents, request);
-      if (request.isKillSwitch) return { changes, transition, switched: checkKillSwitch(changes) };
+      const transition = checkTransition(changes, documents, request.sender);
       checkPath(changes, transition);
-      return { changes, transition, switched: null };
+      return { changes, transition };
     };
     const checked = await request.inTurn(() => [...documents.values()].map(check));
-    const run = async (validation: Validation): Promise<Problem | null> => validate(validation, request);
-    for (const { changes, switched, transition } of checked)
-      await (switched === null ? checkValue(changes, transition, request, run) : checkSwitched(changes, switched, run));
+    for (const { changes, transition } of checked) await checkValue(changes, transition, request, validate);
     return null;
   } catch (error) {
     if (error instanceof ProtocolError && refusalCodes.has(error.code)) return error;
@@ -127,26 +119,14 @@ function openRelease(key: string): ProtocolError {
   return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
 }
 
-/** R8. The schema has accepted these values in advance, so its limits and its time cannot stop a kill switch. */
-async function checkSwitched(
-  { key }: DocumentChanges,
-  values: readonly Switched[],
-  validate: (validation: Validation) => Promise<Problem | null>,
-): Promise<void> {
-  for (const { value, ...switched } of values) {
-    const problem = await validate({ schema: 'flagd', value, switched });
-    if (problem !== null)
-      throw violation(problem.rule, key, `the new value of ${key} ${problem.message}`, problem.path);
-  }
-}
-
 /** R1. A value that this policy has accepted before skips it, so that a rollback does not wait for the validator. */
 async function checkValue(
   { document, key, policy, release }: DocumentChanges,
   transition: Transition | null,
-  { isEmergency, storedValue }: ReviewRequest,
-  validate: (validation: Validation) => Promise<Problem | null>,
+  request: ReviewRequest,
+  validate: Validate,
 ): Promise<void> {
+  const { isEmergency, storedValue } = request;
   const wasAccepted = transition === 'complete' || (transition === 'undo' && policy.revision < release.revision);
   const isNew = policy.isWritten || (document.isWritten && !wasAccepted);
   if (policy.after === null || !(isNew || transition === 'propose')) return;
@@ -155,7 +135,7 @@ async function checkValue(
   const { recipients } = rules;
   // A rollback may bring back secrets for earlier recipients.
   const previous = recipients && (isEmergency || transition === 'undo' ? value : storedValue(bytesOf(key)));
-  const problem = await validate({
+  const validation = {
     // The schema stays unparsed while the validation waits for its turn.
     get schema() {
       return rules.schema ?? null;
@@ -163,7 +143,8 @@ async function checkValue(
     value,
     recipients,
     previous: previous ?? null,
-  });
+  };
+  const problem = await validate(validation, request);
   if (problem === null) return;
   const { message, path, rule } = problem;
   if (problem.in === 'schema') throw violation('record', key, `the schema of ${key} ${message}`, `/schema${path}`);

@@ -169,7 +169,7 @@ test('a rollback skips writes that changed nothing, undoes a deletion, and recor
   const result = await rollbackConfig(client, 'plain', { reason: 'slow' });
   const [latest] = (await listConfigHistory(client, 'plain')).revisions;
   assert.deepEqual([latest?.author, latest?.reason, latest?.emergency], ['ann', 'slow', 'rollback']);
-  const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first, keptOff: [] };
+  const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first };
   assert.deepEqual(result, { ...expected, changed: true, proposed: false, ended: [], previous: null });
   assert.deepEqual(await rollbackConfig(client, 'plain', { to: first }), { ...result, changed: false });
   await client.delete('config/plain');

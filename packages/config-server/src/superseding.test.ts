@@ -1,37 +1,27 @@
-// An emergency write ends the open releases in its way in the same transaction.
+// A rollback ends the open releases in its way in the same transaction.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  approveRelease,
-  inspectConfig,
-  inspectRelease,
-  rollbackConfig,
-  setConfigs,
-  switchOffFlag,
-} from '@conclave/config';
+import { approveRelease, inspectConfig, inspectRelease, rollbackConfig, setConfigs } from '@conclave/config';
 import { listDocumentHistory, releaseKey } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 import { Notifiers, Receiver } from '../testing/receiver.ts';
 
 const documents = ['config/a', 'config/b'];
-const noFlags = '{"flags":{}}';
-const proposal = { state: 'proposed', documents, text: noFlags, author: 'eve', reason: null };
+const empty = '{}';
+const proposal = { state: 'proposed', documents, text: empty, author: 'eve', reason: null };
 const put = (key: string, record: object) => ({ put: releaseKey(key), value: JSON.stringify(record) });
 
-function flags(description: string, defaultVariant = 'on'): string {
-  const x = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant, description };
-  return JSON.stringify({ flags: { x } });
-}
+const textOf = (x: string): string => JSON.stringify({ x });
 
-/** The document `a` has had three values. Eve has proposed to drop the flags of `a` and `b`, and Cy is on call. */
+/** The document `a` has had three values. Eve has proposed to empty `a` and `b`, and Cy is on call. */
 async function start() {
   const cluster = await ConfigCluster.start();
   const connect = await cluster.secure();
   const grants = ['keys read,write config/*', 'keys read,write conclave/*'];
   const [eve, cy] = [await connect('eve', 'editor', grants), await connect('cy', 'reviewer', grants)];
   for (const name of ['a', 'b'])
-    await manage(cluster.admin, name, { schema: 'flagd', approval: 'reviewer' }, flags('first'));
+    await manage(cluster.admin, name, { schema: { type: 'object' }, approval: 'reviewer' }, textOf('first'));
   const replace = async (text: string): Promise<number> => {
     await setConfigs(eve, [{ name: 'a', text }]);
     const { revisions } = await inspectConfig(cy, 'a');
@@ -39,7 +29,7 @@ async function start() {
     await cluster.ended(cluster.admin, 'a');
     return revisions.text;
   };
-  const [first, second] = [await replace(flags('second')), await replace(flags('third'))];
+  const [first, second] = [await replace(textOf('second')), await replace(textOf('third'))];
   const propose = async () => eve.txn({ then: documents.map((key) => put(key, proposal)) });
   await propose();
   return { cluster, cy, first, second, propose, [Symbol.asyncDispose]: async () => cluster.close() };
@@ -48,17 +38,16 @@ async function start() {
 type World = Awaited<ReturnType<typeof start>>;
 
 for (const [kind, act, text, event] of [
-  ['a kill switch', async ({ cy }: World) => switchOffFlag(cy, 'a', 'x'), flags('third', 'off'), /^cy switched off/],
   [
     'an undo',
     async ({ cy, second }: World) => rollbackConfig(cy, 'a', { to: second }),
-    flags('second'),
+    textOf('second'),
     /rolled back by cy/,
   ],
   [
     'a proposed rollback',
     async ({ cy, first }: World) => rollbackConfig(cy, 'a', { to: first }),
-    flags('third'),
+    textOf('third'),
     /^cy proposed/,
   ],
 ] as const) {
@@ -76,23 +65,23 @@ for (const [kind, act, text, event] of [
   test(`webhooks and the history tell of the release that ${kind} has ended`, async () => {
     await using world = await start();
     const { cluster, cy } = world;
-    const receiver = new Receiver({ events: ['flag.switched-off', 'release.rolled-back', 'release.proposed'] });
+    const receiver = new Receiver({ events: ['release.rolled-back', 'release.proposed'] });
     using _notifiers = new Notifiers(cluster, cluster.admin, receiver);
     await cluster.sleep(1_000);
     const { revision } = await inspectConfig(cy, 'a');
     await act(world);
     await cluster.sleep(10_000);
     const [ending = '', emergency = '', ...others] = receiver.summaries;
-    assert.match(ending, /^eve's change to config\/a, config\/b was replaced by cy.* in config\/a: x retired/);
+    assert.match(ending, /^eve's change to config\/a, config\/b was replaced by cy.* in config\/a: \/x removed/);
     assert.match(emergency, event);
     assert.deepEqual(others, []);
     for (const key of documents) {
       const { revisions } = await listDocumentHistory(cy, key);
       const failed = revisions.flatMap((item) => ('release' in item ? [item.revision, item.release.text] : []));
-      assert.deepEqual(failed, [revision + 1, noFlags]);
+      assert.deepEqual(failed, [revision + 1, empty]);
     }
     const shown = (await inspectRelease(cluster.admin, 'b'))?.documents.map(({ candidate }) => candidate);
-    assert.deepEqual(new Set(shown), new Set([noFlags]));
+    assert.deepEqual(new Set(shown), new Set([empty]));
     const repeated = await act(world);
     assert.equal('changed' in repeated && repeated.changed, false);
   });
@@ -109,14 +98,6 @@ test('a member lets only an emergency write supersede a release, and only the wh
   await refused(rollBack(a), 'transition', /together/);
   await refused(rollBack(a, put('config/b', { ...proposal, approver: 'cy' })), 'transition', /together/);
   await refused(rollBack(put('config/a', { ...own, text: '1' }), b), 'schema');
-  await refused(rollBack(put('config/a', { ...ended, id: 1 }), b, { put: 'config/a', value: noFlags }), 'transition');
-
-  const kill = async (value: string, ...others: (typeof a)[]) => {
-    const then = [{ put: 'config/a', value }, put('config/a', { ...ended, switchedOff: 'x' }), ...others];
-    return cy.txn({ then }, { emergency: 'kill-switch' });
-  };
-  await refused(kill(noFlags, b), 'kill-switch');
-  await refused(kill(flags('third', 'off')), 'transition', /together/);
-  await refused(kill(flags('third', 'off'), put('config/b', { ...ended, switchedOff: 'x' })), 'transition');
+  await refused(rollBack(put('config/a', { ...ended, id: 1 }), b, { put: 'config/a', value: empty }), 'transition');
   await rollBack(a, b);
 });

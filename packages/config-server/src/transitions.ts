@@ -15,17 +15,7 @@ import { limits, type ProtocolError } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';
 import { violation } from './violation.ts';
 
-export type Transition =
-  | 'propose'
-  | 'approve'
-  | 'advance'
-  | 'complete'
-  | 'withdraw'
-  | 'undo'
-  | 'switch-off'
-  | 'amend'
-  | 'stop'
-  | 'discard';
+export type Transition = 'propose' | 'approve' | 'advance' | 'complete' | 'withdraw' | 'undo' | 'discard';
 
 type Sender = ReviewRequest['sender'];
 type Field = keyof ReleaseRecord;
@@ -39,7 +29,6 @@ const fields: readonly Field[] = [
   'applied',
   'reason',
   'emergency',
-  'switchedOff',
   'approver',
   'comment',
   'id',
@@ -55,9 +44,6 @@ const changeable: Readonly<Record<Transition, readonly Field[]>> = {
   complete: ['state', 'id', 'text'],
   withdraw: ['state', 'outcome'],
   undo: ['state', 'outcome', 'text'],
-  'switch-off': ['state', 'documents', 'text', 'author', 'reason', 'emergency', 'switchedOff'],
-  amend: ['state', 'id', 'step', 'text', 'switchedOff'],
-  stop: ['state', 'outcome', 'switchedOff'],
   discard: ['documents', 'text'],
 };
 
@@ -65,37 +51,28 @@ const changeable: Readonly<Record<Transition, readonly Field[]>> = {
 export function checkTransition(
   changes: DocumentChanges,
   all: ReadonlyMap<string, DocumentChanges>,
-  { isKillSwitch, sender }: Pick<ReviewRequest, 'isKillSwitch' | 'sender'>,
+  sender: Sender,
 ): Transition | null {
   const { key, policy, release } = changes;
   const { after, before } = release;
   if (!release.isWritten || after === null) return null;
-  const transition = isKillSwitch ? classifyKillSwitch(before, after) : classify(key, before, after);
-  const isNew = transition === 'propose' || transition === 'switch-off';
-  const changed = firstDifference(isNew ? {} : (before ?? {}), after, changeable[transition]);
+  const transition = classify(key, before, after);
+  const changed = firstDifference(transition === 'propose' ? {} : (before ?? {}), after, changeable[transition]);
   if (changed !== undefined) throw refusal(key, `must not set ${changed} in this transition`, `/${changed}`);
   const left = changes.superseded?.documents.find((other) => !isEnded(all.get(other)));
   if (left !== undefined) throw refusal(key, `must end together with the release of ${left}`, '/documents');
   const siblings = siblingsOf(changes, after, all, transition);
   if (transition === 'propose') checkProposal(changes, after, siblings, sender);
-  else if (transition === 'switch-off') checkSwitchOff(changes, after, sender);
-  else if (transition === 'amend') checkRestart(key, after);
   else if (transition === 'approve') checkApproval(key, after, policy.after, sender);
   else if (transition === 'advance' || transition === 'complete') checkAdvance(key, after, policy.before, sender);
   else if (after.outcome === undefined) throw refusal(key, 'needs an outcome to be rolled back', '/outcome');
-  if (transition === 'amend' || transition === 'stop') checkBystander(changes, after, all);
   if (transition === 'complete' || transition === 'undo') checkSwap(changes, transition);
-  if ((transition === 'propose' || transition === 'amend') && key === after.documents[0]) checkSize(key, siblings);
+  if (transition === 'propose' && key === after.documents[0]) checkSize(key, siblings);
   return transition;
 }
 
 function isEnded(changes: DocumentChanges | undefined): boolean {
   return changes?.superseded !== undefined || changes?.release.after?.state === 'rolled-back';
-}
-
-function classifyKillSwitch(before: ReleaseRecord | null, after: ReleaseRecord): Transition {
-  if (!isOpen(before)) return 'switch-off';
-  return after.state === 'rolled-back' ? 'stop' : 'amend';
 }
 
 function classify(key: string, before: ReleaseRecord | null, after: ReleaseRecord): Transition {
@@ -139,7 +116,7 @@ function siblingsOf(
     const sibling = all.get(other);
     const isAlike =
       sibling?.release.isWritten === true &&
-      firstDifference(sibling.release.after ?? {}, after, ['text', 'step', 'switchedOff']) === undefined &&
+      firstDifference(sibling.release.after ?? {}, after, ['text', 'step']) === undefined &&
       (transition === 'propose' || sibling.release.revision === release.revision);
     if (isAlike) return sibling;
     throw refusal(key, `must change together with the release of ${other}`, '/documents');
@@ -156,7 +133,6 @@ function checkProposal(
     throw refusal(key, 'needs a document that exists and has a policy');
   if (after.author !== sender.author)
     throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
-  if (after.emergency === 'kill-switch') throw refusal(key, 'cannot be proposed as a kill switch', '/emergency');
   const problem = whyNotAuthor(policy.after, sender);
   if (problem !== null) throw violation('approval', key, `${key} requires approval, so ${problem}`);
   const person = personOf(policy.after, sender);
@@ -179,33 +155,6 @@ function checkSize(key: string, siblings: readonly DocumentChanges[]): void {
   throw refusal(key, `needs ${total} bytes for its old and new values, the limit is ${limits.maxValueBytes}`, '/text');
 }
 
-/** A kill switch without an open release leaves a completed one. R8 checks the document. */
-function checkSwitchOff({ document, key }: DocumentChanges, after: ReleaseRecord, sender: Sender): void {
-  if (after.state !== 'completed' || after.emergency !== 'kill-switch' || after.documents.length > 1)
-    throw refusal(key, 'must be a completed kill switch of this document alone', '/state');
-  if (after.author !== sender.author)
-    throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
-  if (!document.isWritten || after.text !== documentText(document.before))
-    throw refusal(key, 'must keep the value that the kill switch replaces', '/text');
-}
-
-function checkRestart(key: string, after: ReleaseRecord): void {
-  if (after.state !== 'proposed' || after.id !== undefined || after.step !== undefined)
-    throw refusal(key, 'must start again after a kill switch', '/state');
-}
-
-/** R8 checks each document that a kill switch writes. This checks the other documents of the open release. */
-function checkBystander(
-  { document, key, release }: DocumentChanges,
-  after: ReleaseRecord,
-  all: ReadonlyMap<string, DocumentChanges>,
-): void {
-  if (document.isWritten) return;
-  const isBystander = after.documents.some((other) => all.get(other)?.document.isWritten === true);
-  if (!isBystander || after.text !== release.before?.text || after.switchedOff !== undefined)
-    throw refusal(key, 'can change only together with the document whose flag is switched off', '/text');
-}
-
 function checkApproval(key: string, after: ReleaseRecord, policy: Policy | null, sender: Sender): void {
   const refuse = (problem: string): ProtocolError =>
     violation('approval', key, `cannot approve the release of ${key}: ${problem}`);
@@ -223,7 +172,6 @@ function checkAdvance(key: string, after: ReleaseRecord, policy: Policy | null, 
 }
 
 function checkSwap({ document, key, release }: DocumentChanges, transition: Transition): void {
-  if (release.before?.emergency === 'kill-switch') throw refusal(key, 'is a kill switch, and cannot be undone');
   if (transition === 'undo' && document.revision !== release.revision)
     throw refusal(key, 'cannot be undone, because the document has changed since');
   const isSwapped =

@@ -1,12 +1,8 @@
 // Runs schemas, which may be hostile. A member calls this only in a child process (`validator.ts`).
 import { validate as evaluate, type Schema } from '@cfworker/json-schema';
 import { findShapeProblem } from '@conclave/client/internal';
-import { flagsOf, withFlagOff } from '@conclave/config/internal';
-import { compareBytes } from '@conclave/protocol';
 import { explain } from './explain.ts';
-import { validateFlags } from './flagd.ts';
 import { parseStrictJson } from './json.ts';
-import type { Switched } from './kill-switch.ts';
 import type { Problem, Validation } from './review.ts';
 import { readSchema, SchemaError } from './schema.ts';
 import { checkSecrets } from './secrets.ts';
@@ -17,8 +13,7 @@ import { limitUniqueItems } from './unique-items.ts';
  * calls, and the library has no registry or cache, so the result depends only on the argument.
  */
 export async function validate(validation: Validation): Promise<Problem | null> {
-  const { schema, switched, value } = validation;
-  if (switched !== undefined) return compareSwitched(switched, value);
+  const { schema, value } = validation;
   let json: unknown;
   try {
     json = value === null ? undefined : parseStrictJson(value);
@@ -30,8 +25,6 @@ export async function validate(validation: Validation): Promise<Problem | null> 
   const secretProblem = checkSecrets(validation);
   if (schema === null) return secretProblem;
   if (hasInfinity(json)) return notJson(`has a number beyond ±${Number.MAX_VALUE}`);
-  if (schema === 'flagd')
-    return value === null ? null : (secretProblem ?? validateFlags(json, new TextDecoder().decode(value)));
   try {
     const subschemas = readSchema(schema);
     if (secretProblem !== null || json === undefined) return secretProblem;
@@ -50,18 +43,6 @@ export async function validate(validation: Validation): Promise<Problem | null> 
       message: 'refers to itself without end, or finds too many errors',
     };
   }
-}
-
-function compareSwitched(
-  { before, flag, unchanged }: Omit<Switched, 'value'>,
-  value: Uint8Array | null,
-): Problem | null {
-  const problem = (message: string): Problem => ({ in: 'value', rule: 'kill-switch', path: '', message });
-  const off = withFlagOff(before, flag);
-  if (value === null || compareBytes(value, new TextEncoder().encode(off ?? before)) !== 0)
-    return problem('must differ only in that the flag is off');
-  const isUnknown = off === null && unchanged?.every((text) => !flagsOf(text).has(flag)) === true;
-  return isUnknown ? problem('must have the flag to switch off') : null;
 }
 
 function notJson(message: string): Problem {

@@ -2,7 +2,7 @@ import { ProtocolError } from '@conclave/protocol';
 
 /** Enough to start a validator's process, or to check an ordinary document: 32 MiB. */
 export const minReservationBytes = 33_554_432;
-/** A kill switch must pass when memory is short, so emergencies may also use half of the member's smallest reserve. */
+/** A rollback must pass when memory is short, so emergencies may also use half of the member's smallest reserve. */
 const emergencyBytes = 67_108_864;
 
 export type Lane = 'ordinary' | 'emergency';

@@ -13,8 +13,7 @@ export type Rule =
   | 'open-release'
   | 'release-required'
   | 'transition'
-  | 'approval'
-  | 'kill-switch';
+  | 'approval';
 
 /** `key` is the document's, and `path` is a JSON Pointer into the value or record that breaks the rule. */
 export function violation(rule: Rule, key: string, message: string, path = ''): ProtocolError {

@@ -1,35 +1,51 @@
-// Describes a change to a document for people. The dashboard, the command line and notifications all use these words.
+// Shows a change to people. A reviewer approves what is on the screen, so two values that differ must never look the
+// same, and no value may pass for the structure around it. The dashboard, the command line and notifications therefore
+// show differences as JSON in printable ASCII.
 
 import { type Difference, differences } from './difference.ts';
-import { describeFlagChanges, type FlagChange } from './flags/flag-changes.ts';
-import { reveal } from './flags/words.ts';
-import { pointer } from './json-text.ts';
 
-/** Together, the two lists cover every difference. Names, paths and texts have escapes for invisible characters. */
-export interface Changes {
-  readonly flags: readonly FlagChange[];
-  /** The differences that no entry of `flags` describes. */
-  readonly others: readonly Difference[];
+/** Compares two versions of a document, where `null` is a missing one. Paths and texts are safe to show. */
+export function describeChanges(before: string | null, after: string | null): Difference[] {
+  return differences(before, after, 'by-item').map(revealDifference);
 }
 
-/** Compares two versions of a document, where `null` is a missing one. Flags are recognized by their shape. */
-export function describeChanges(before: string | null, after: string | null): Changes {
-  const flags = describeFlagChanges(before, after);
-  const all = differences(before, after, 'by-item');
-  const described = new Set(flags.map(({ name }) => pointer('/flags', name)));
-  return {
-    flags: flags.map((flag) => ({ ...flag, name: reveal(flag.name), action: reveal(flag.action) })),
-    others: all.filter(({ path }) => !described.has(path.split('/', 3).join('/'))).map(revealDifference),
-  };
-}
-
-function revealDifference(difference: Difference): Difference {
+/** Makes the path and the texts of a difference safe to show. */
+export function revealDifference(difference: Difference): Difference {
+  const { path } = difference;
   return {
     ...difference,
-    path: reveal(difference.path),
-    ...(difference.op !== 'add' && { previousText: reveal(difference.previousText) }),
-    ...(difference.op !== 'remove' && { valueText: reveal(difference.valueText) }),
+    // Without the quotes, a name with a space could imitate the value or the change that follows it.
+    path: /^[!-~]*$/.test(path) ? path : reveal(JSON.stringify(path)),
+    ...(difference.op !== 'add' && { previousText: revealValue(difference.previous, difference.previousText) }),
+    ...(difference.op !== 'remove' && { valueText: revealValue(difference.value, difference.valueText) }),
   };
+}
+
+function revealValue(value: unknown, text: string): string {
+  const isJson = value !== text;
+  return reveal(isJson ? text : `(not JSON) ${JSON.stringify(text)}`);
+}
+
+/**
+ * Writes repeated spaces and all characters outside printable ASCII as the escapes of JSON. No shorter list would be
+ * complete: characters can be invisible, imitate letters or quotes, or reverse the order of their neighbors.
+ */
+export function reveal(text: string): string {
+  return text.replace(/[^ -~]|(?<= ) /g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+const visibleLetter = /(?!\p{Default_Ignorable_Code_Point})[\p{L}\p{M}]/u;
+
+/**
+ * Returns a revealed line with its letters restored, so that people can read a text in any language. Returns `null` if
+ * the line has no escaped letters. Show the result below that line, and never instead of it.
+ */
+export function readingOf(line: string): string | null {
+  const reading = line.replace(/\\\\|\\u([\da-f]{4})/gi, (sequence, code?: string) => {
+    const character = code === undefined ? '' : String.fromCharCode(Number.parseInt(code, 16));
+    return visibleLetter.test(character) ? character : sequence;
+  });
+  return reading === line ? null : `reads as ${reading.trimStart()}`;
 }
 
 const maxSummarized = 5;
@@ -37,14 +53,11 @@ const maxPhraseLength = 150;
 const verbs = { add: 'added', remove: 'removed', replace: 'changed' } as const;
 
 /**
- * Names the changed flags and paths in one line, or returns `null` if there are none to name. The line quotes no value
- * and no condition of a rule, so it may go to people who cannot read the document.
+ * Names the paths of `describeChanges` in one line, or returns `null` if there are none to name. The line quotes no
+ * value, so it may go to people who cannot read the document.
  */
-export function summarizeChanges({ flags, others }: Changes): string | null {
-  const phrases = [
-    ...flags.map(({ action, name }) => `${name} ${action}`),
-    ...others.filter(({ path }) => path !== '').map(({ op, path }) => `${path} ${verbs[op]}`),
-  ];
+export function summarizeChanges(changes: readonly Difference[]): string | null {
+  const phrases = changes.filter(({ path }) => path !== '').map(({ op, path }) => `${path} ${verbs[op]}`);
   const shown = phrases
     .slice(0, maxSummarized)
     .map((phrase) => (phrase.length > maxPhraseLength ? `${phrase.slice(0, maxPhraseLength)}…` : phrase));

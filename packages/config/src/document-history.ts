@@ -98,6 +98,6 @@ export function toRelease(entry: Entry | null): ReleaseRecord | null {
 
 /** Returns the open release whose record a rollback has overwritten, as if its end had been stored. */
 export function supersededBy({ emergency, entry, previous }: Change): ReleaseRecord | null {
-  const before = emergency === null || emergency === 'kill-switch' ? null : toRelease(previous);
+  const before = emergency === null ? null : toRelease(previous);
   return before !== null && supersedes(before, toRelease(entry)) ? { ...before, ...replacedBy('rollback') } : null;
 }

@@ -3,7 +3,6 @@ export { type DocumentChange, deleteConfig, type SetResult, setConfigs, updatePo
 export { type LiveInstance, listInstances } from './fleet.ts';
 export { diffConfig, listConfigHistory } from './history.ts';
 export { type InstanceOptions, instance } from './instance/instance.ts';
-export { switchOffFlag } from './kill-switch.ts';
 export type { Policy, Release, Schema } from './records.ts';
 export { approveRelease, inspectRelease, type ReleaseStatus } from './releases.ts';
 export { rollbackConfig } from './rollback.ts';

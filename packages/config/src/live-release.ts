@@ -30,8 +30,7 @@ export async function findLiveRelease(client: Client, name: string, options: Cal
     const revision = stored.revisions.text;
     const first = await readStored(root, key, { ...options, revision });
     const { release } = first;
-    if (release?.state !== 'completed' || release.emergency === 'kill-switch' || first.revisions.release !== revision)
-      return null;
+    if (release?.state !== 'completed' || first.revisions.release !== revision) return null;
     const now = { ...options, revision: stored.revision };
     const current = await Promise.all(release.documents.map(async (other) => readStored(root, other, now)));
     const [older] = (await listKeyHistory(root, key, { ...options, before: revision, limit: 1 })).revisions;

@@ -1,8 +1,8 @@
 // The records that belong to a document. They are JSON in ordinary keys. See docs/internals/configuration.md.
 import { configKeys, type Revision, utf8Length } from '@conclave/protocol';
 
-/** A JSON Schema of draft 2020-12 or draft 7, or `flagd` for a document of feature flags. */
-export type Schema = Readonly<Record<string, unknown>> | boolean | 'flagd';
+/** A JSON Schema of draft 2020-12 or draft 7. */
+export type Schema = Readonly<Record<string, unknown>> | boolean;
 
 /** The rules for changing one document. A document with a policy is *managed*, and always holds valid JSON. */
 export interface Policy {
@@ -21,8 +21,6 @@ export interface Policy {
   readonly rollout?: RolloutPolicy;
   /** Up to 16 age public keys. Secrets, which the schema marks with `writeOnly: true`, are encrypted for them. */
   readonly recipients?: readonly string[];
-  /** `false` forbids `switchOffFlag`, so that switching a flag off needs a release too. Default: `true`. */
-  readonly killSwitch?: boolean;
 }
 
 /** How a release reaches the instances. */
@@ -52,10 +50,8 @@ export interface Release {
   /** The name of the directory from which `conclave config apply` proposed it, so a later run notices a revert. */
   readonly applied?: string;
   readonly reason: string | null;
-  /** `rollback` if its author says that it restores an older value. `kill-switch` if it only switched a flag off. */
-  readonly emergency?: 'rollback' | 'kill-switch';
-  /** The flag of this document that the latest kill switch during the release has switched off. */
-  readonly switchedOff?: string;
+  /** `rollback` if its author says that it restores an older value. */
+  readonly emergency?: 'rollback';
   /** The principal that approved it. */
   readonly approver?: string;
   /** The `reason` that the approver gave. */
@@ -114,9 +110,6 @@ export const configLimits = {
   maxAllowedAuthors: 16,
   maxSteps: 10,
   maxStepBytes: 128,
-  maxFlagNameBytes: 1_024,
-  /** A document of flags as a JSON string, with any of them off. A kill switch writes it twice in one transaction. */
-  maxFlagsBytes: 983_040,
   maxBakeMs: 604_800_000,
   maxBucket: 0xffff_ffff,
   maxInstanceIdBytes: 128,
@@ -139,8 +132,8 @@ export function isOpen(release: Release | null): boolean {
 }
 
 /**
- * Returns whether a write other than a kill switch puts another release in the place of an open one. That is the
- * proposal of a rollback, or the undone record of the live release.
+ * Returns whether a write puts another release in the place of an open one. That is the proposal of a rollback, or
+ * the undone record of the live release.
  */
 export function supersedes(before: Release | null, after: Release | null): boolean {
   if (!isOpen(before)) return false;

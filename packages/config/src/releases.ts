@@ -21,10 +21,7 @@ import { endedBy, type ReleaseChange, transition } from './transition.ts';
 
 /** Options for `approveRelease`. */
 export interface ApproveOptions extends WriteOptions {
-  /**
-   * The `revision` of the `ReleaseStatus` that the approver has read. It ties the approval to those exact values, so
-   * it no longer matches once a kill switch has changed one.
-   */
+  /** The `revision` of the `ReleaseStatus` that the approver has read. It ties the approval to those exact values. */
   readonly ifRevision: Revision;
 }
 
@@ -71,15 +68,12 @@ export async function undoRelease(
     if (release === null) throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
     if (release.state === 'rolled-back')
       throw new ConclaveError('NOT_FOUND', `the latest release of ${key} has already ended (${release.outcome})`);
-    if (release.emergency === 'kill-switch')
-      throw new ConclaveError('NOT_FOUND', `the latest change of ${key} is a kill switch, which no rollback undoes`);
     const isIntact = (other: StoredDocument): boolean =>
       other.revisions.text === revisions.release && other.revisions.release === revisions.release;
     const changed = isOpen(release) ? undefined : documents.find((other) => !isIntact(other));
     if (changed === undefined) return endedBy(author, release, options.reason);
-    const cause = changed.release?.emergency === 'kill-switch' ? 'had a kill switch' : 'changed';
     const advice = `restore an earlier revision of ${key}, which may need approval or force`;
-    const problem = `the release cannot be undone, because ${changed.key} has ${cause} since`;
+    const problem = `the release cannot be undone, because ${changed.key} has changed since`;
     throw new ConclaveError('NOT_FOUND', `${problem}: ${advice}`);
   });
 }

@@ -17,7 +17,6 @@ import { compareBytes } from '@conclave/protocol';
 import { readChanges } from './document-history.ts';
 import { replaceDocument, restoreDocument, type SetOptions } from './documents.ts';
 import { listConfigHistory } from './history.ts';
-import { keepKillSwitches } from './killed-flags.ts';
 import { findLiveRelease, undoLiveRelease } from './live-release.ts';
 import { isOpen, policyKey, type ReleaseState, releaseKey, requiresRelease } from './records.ts';
 import { undoRelease } from './releases.ts';
@@ -26,10 +25,7 @@ import { untilSuperseded } from './supersede.ts';
 
 /** Options for `rollbackConfig`. `force` requires `to`. */
 export interface RollbackOptions extends SetOptions {
-  /**
-   * Restores the value that the document had at this revision, but leaves flags off that a kill switch has switched
-   * off since. Default: undoes the latest change.
-   */
+  /** Restores the value that the document had at this revision. Default: undoes the latest change. */
   readonly to?: Revision;
   /**
    * Changes nothing unless the change to undo is at this revision: the `revision` of `inspectRelease` for a release,
@@ -51,8 +47,6 @@ export type RollbackResult =
       readonly documents: readonly string[];
       /** The revision that first wrote the restored value, or `null` if a release was rolled back. */
       readonly restored: Revision | null;
-      /** The flags that stay off because of a kill switch, although the restored revision has them on. */
-      readonly keptOff: readonly string[];
       /** The whole keys of the documents whose open release had to end. */
       readonly ended: readonly string[];
       /**
@@ -63,11 +57,7 @@ export type RollbackResult =
     }
   | { readonly ok: false };
 
-const emergencyPhrases = {
-  rollback: 'was already rolled back',
-  forced: 'was forced',
-  'kill-switch': 'had a flag switched off',
-} as const;
+const emergencyPhrases = { rollback: 'was already rolled back', forced: 'was forced' } as const;
 
 /** A release that restores an even older value counts as an ordinary one. */
 const maxConfirmingChanges = 20;
@@ -85,8 +75,7 @@ const rollbackRules: Rules<RollbackOptions> = {
  *
  * If `to` has the value before the release that is live, that release is undone at once too, even if others were
  * proposed since. With `to`, any open release that is in the way ends.
- * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback, a forced change and a
- * kill switch.
+ * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback and a forced change.
  * @throws `COMPACTED` if the revision `to` is no longer available.
  * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
  */
@@ -108,7 +97,7 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
   const stored = await readIfAllowed(client, key, pickCallOptions(call));
   const undo = async (revision: Revision | undefined): Promise<RollbackResult> => {
     const result = await undoRelease(client, name, revision, call);
-    return result.ok ? { ...result, changed: true, proposed: false, restored: null, keptOff: [], ended: [] } : result;
+    return result.ok ? { ...result, changed: true, proposed: false, restored: null, ended: [] } : result;
   };
   if (
     to === undefined &&
@@ -126,9 +115,8 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     : client.get(documentKey(name), { ...pickCallOptions(call), revision: to }));
   if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
-  const { root } = unwrap(client);
-  const { keptOff, value } = await keepKillSwitches(root, key, current?.text() ?? '{}', old, pickCallOptions(call));
-  const restoration = { documents: [key], restored: old.modRevision, keptOff, ended: [], previous: null };
+  const { value } = old;
+  const restoration = { documents: [key], restored: old.modRevision, ended: [], previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
     if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text) {
@@ -143,7 +131,7 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
       : await findLiveRelease(client, name, pickCallOptions(call));
   if (live !== null && live.revision === current?.modRevision && live.release.text === toExactText(value)) {
     const result = await undoLiveRelease(client, name, live.revision, call);
-    const undone = { documents: live.release.documents, restored: null, keptOff, previous: 'completed' } as const;
+    const undone = { documents: live.release.documents, restored: null, previous: 'completed' } as const;
     return result.ok ? { ...result, changed: true, proposed: false, ...undone } : result;
   }
   const text = toExactText(value);
@@ -185,17 +173,14 @@ async function checkNotRepeated(
   throw new ConclaveError('NOT_FOUND', `a rollback of ${key} is already ${state}, but is not live yet`);
 }
 
-/** Returns whether the document has a value that it had before, apart from flags that a rollback keeps off. */
+/** Returns whether the document has a value that it had before. */
 async function hasEarlierValue(root: Client, key: string, options: CallOptions): Promise<boolean> {
   let current: string | undefined;
   let searched = 0;
-  let hasKillSwitch = false;
-  for await (const { emergency, entry, previous } of readChanges(root, key, options)) {
+  for await (const { entry, previous } of readChanges(root, key, options)) {
     current ??= entry?.text() ?? '';
-    hasKillSwitch ||= emergency === 'kill-switch';
     if (previous === null || ++searched > maxConfirmingChanges) break;
-    const { value } = hasKillSwitch ? await keepKillSwitches(root, key, current, previous, options) : previous;
-    if (toExactText(value) === current) return true;
+    if (toExactText(previous.value) === current) return true;
   }
   return false;
 }

@@ -1,5 +1,5 @@
-// An emergency write ends the open releases in its way in the same transaction. With two, an editor could always
-// propose again in between.
+// A rollback ends the open releases in its way in the same transaction. With two, an editor could always propose
+// again in between.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { pickCallOptions, withUnknownOutcome } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
@@ -41,31 +41,22 @@ export async function supersede(
     distinct.map(async (stored) => readReleased(root, stored, pickCallOptions(options))),
   );
   const written = new Set(request.then.map((step) => ('put' in step ? step.put : null)));
-  const ending = replacedBy(options.emergency === 'kill-switch' ? 'kill switch' : 'rollback');
+  const ending = replacedBy('rollback');
   const rest = transition(
     releases.flat().filter(({ key }) => !written.has(releaseKey(key))),
     ending,
   );
-  const commit = async (
-    txn: Transaction,
-    write: WriteOptions,
-    ends: readonly StoredDocument[],
-  ): Promise<Revision | null> => {
-    const { ok, revision } = await root.txn(txn, write);
+  const commit = async (txn: Transaction, ends: readonly StoredDocument[]): Promise<Revision | null> => {
+    const { ok, revision } = await root.txn(txn, options);
     if (ok) ended.push(...ends.map(({ key }) => key));
     return ok ? revision : null;
   };
   try {
-    return await commit(
-      { if: [...request.if, ...rest.if], then: [...request.then, ...rest.then] },
-      options,
-      releases.flat(),
-    );
+    return await commit({ if: [...request.if, ...rest.if], then: [...request.then, ...rest.then] }, releases.flat());
   } catch (error) {
     if (!ConclaveError.is(error, 'TOO_LARGE') || releases.length === 0) throw error;
     // Each release is small enough to end in a write of its own.
-    for (const released of releases)
-      await commit(transition(released, ending), { ...options, emergency: 'rollback' }, released);
+    for (const released of releases) await commit(transition(released, ending), released);
     return null;
   }
 }

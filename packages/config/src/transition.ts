@@ -36,7 +36,7 @@ export function rolledBack(outcome: string): ReleaseChange {
   return { state: 'rolled-back', outcome: toReason(outcome) };
 }
 
-export function replacedBy(emergency: 'forced change' | 'rollback' | 'kill switch'): ReleaseChange {
+export function replacedBy(emergency: 'forced change' | 'rollback'): ReleaseChange {
   return rolledBack(`replaced by a ${emergency}`);
 }
 

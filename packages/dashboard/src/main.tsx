@@ -10,7 +10,6 @@ import './pages/cluster/cluster.css';
 import './pages/cluster/problems.css';
 import './pages/config/config.css';
 import './pages/events/events.css';
-import './pages/flags/flags.css';
 import './pages/inbox/inbox.css';
 import './pages/jobs/jobs.css';
 import './pages/keys/keys.css';

@@ -226,8 +226,6 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   readonly client: string;
   /** Whether the write is an emergency, which must not wait behind a flood of others. */
   readonly isEmergency: boolean;
-  /** Whether the write claims to do nothing but switch a flag off. */
-  readonly isKillSwitch: boolean;
   /** Returns false once the request has timed out or its client has left. */
   readonly isWanted: () => boolean;
   /** Runs a short piece of the review when it is the sender's turn to use the event loop. */

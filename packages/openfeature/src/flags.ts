@@ -1,7 +1,8 @@
 import type { StandardSchema } from '@conclave/client';
-import { expandFlags, spellOutVersions } from '@conclave/client/internal';
 import { FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
+import { expandFlags } from './limits.ts';
 import { correctOperators } from './operators.ts';
+import { spellOutVersions } from './versions.ts';
 
 const ignore = (): void => {};
 const silent = { debug: ignore, info: ignore, warn: ignore, error: ignore };

@@ -1,5 +1,6 @@
 // Runs the providers under the real OpenFeature SDKs, against members in virtual time.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import type { Client, ConfigCache } from '@conclave/client';
 import { setRole } from '@conclave/client/admin';
@@ -10,6 +11,7 @@ import { OpenFeature as WebOpenFeature, ProviderEvents as WebProviderEvents } fr
 import { ConclaveProvider, type ProviderOptions } from './server.ts';
 import { ConclaveProvider as WebProvider } from './web.ts';
 
+const schema = JSON.parse(readFileSync(new URL('../flags.schema.json', import.meta.url), 'utf8'));
 const off = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off' };
 const on = { ...off, defaultVariant: 'on' };
 const isStaff = { ends_with: [{ var: 'email' }, '@example.com'] };
@@ -114,7 +116,7 @@ test('rules see every type of context, and operators behave as flagd specifies',
     [{ some: [{ filter: [get('user.emails'), true] }, { '==': [get(''), 'a@x'] }] }, true],
     [{ substr: [get('missing'), 1] }, false],
   ];
-  await updatePolicy(admin, 'operators', () => ({ schema: 'flagd' }));
+  await updatePolicy(admin, 'operators', () => ({ schema }));
   await store(
     'operators',
     Object.fromEntries(cases.map(([rule], i) => [i, { ...off, targeting: { if: [rule, 'on', 'off'] } }])),
@@ -260,10 +262,10 @@ test('providers share a client and can be closed separately, twice, or while the
   await expectEvents(kept, 'Ready', 'sale', 'Stale');
 });
 
-test('a release reaches only the canary, whose health check sends it back', async () => {
+test('a release reaches only the canary, whose provider or health check sends a bad one back', async () => {
   const text = (sale: object): string => JSON.stringify({ flags: { sale } });
   const rollout = { steps: ['tier=canary', '100%'], bakeMs: 2_000, maxFailedPercent: 0 };
-  await updatePolicy(admin, 'released', () => ({ schema: 'flagd', rollout }), { initialText: text(off) });
+  await updatePolicy(admin, 'released', () => ({ schema, rollout }), { initialText: text(off) });
   let isHarmful = true;
   const health = async (): Promise<boolean> => !(isHarmful && (await canary.sale()));
   const canary = start(await cluster.connect({ onError: () => {} }), 'released', {
@@ -276,7 +278,9 @@ test('a release reaches only the canary, whose health check sends it back', asyn
     return (await cluster.ended(admin, 'released')).release.state;
   };
 
-  await assert.rejects(release({ ...on, defaultVariant: 'yes' }), /\/flags\/sale\/defaultVariant must name one of/);
+  await assert.rejects(release({ ...on, state: 'ON' }), /\/flags\/sale\/state/);
+  // No JSON Schema can tell that the variant is missing, but the canary's provider can.
+  assert.equal(await release({ ...on, defaultVariant: 'yes' }), 'rolled-back');
   assert.equal(await release(on), 'rolled-back');
   await expectEvents(canary, 'Ready', 'sale', 'sale');
   await expectEvents(other, 'Ready');

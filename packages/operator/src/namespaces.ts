@@ -96,7 +96,7 @@ function ownerGrants(namespace: string): string[] {
   return [...editorGrants(namespace), `keys write ${configKeys.policy}${namespace}${configKeys.document}`];
 }
 
-/** A rollback and a kill switch write the same keys as a proposal, so on call includes the grants of an editor. */
+/** A rollback writes the same keys as a proposal, so on call includes the grants of an editor. */
 function onCallGrants(namespace: string): string[] {
   return [...editorGrants(namespace, 'read,revoke'), `keys write ${namespace}${rerunsPrefix}`, 'cluster read'];
 }

@@ -38,8 +38,8 @@ export const reason = nullable(string(limits.maxReasonBytes));
 /** A client's account of why it could not renew a hold in time. */
 export const explanation = string(limits.maxExplanationBytes);
 /** A way back from a bad configuration value. */
-export type Emergency = 'rollback' | 'forced' | 'kill-switch';
-export const emergency = nullable(choice<Emergency>({ rollback: 1, forced: 2, 'kill-switch': 3 }));
+export type Emergency = 'rollback' | 'forced';
+export const emergency = nullable(choice<Emergency>({ rollback: 1, forced: 2 }));
 /** Page size of a list query. 0 requests as many entries as fit in one result. */
 export const pageLimit = integer(0, limits.maxListEntries);
 export const shortString = string(wireLimits.maxNameBytes);

@@ -22,7 +22,7 @@ const vueLookalike = 'A Promise<T> of {{ name }} or {{{ for { id }';
 const firstResults = {
   corrupt: 'operations/runbooks/data-lost',
   'environment variables': 'guides/environment-variables',
-  Unleash: 'guides/flags',
+  targetingKey: 'guides/flags',
   'disk full': 'operations/runbooks/disk-low',
   'restore backup': 'operations/disaster',
   'lost admin token': 'operations/security',

@@ -1,5 +1,6 @@
 import type { Client } from '@conclave/client';
 import { updatePolicy } from '@conclave/config';
+import flagsSchema from '@conclave/openfeature/flags.schema.json' with { type: 'json' };
 import { z } from 'zod';
 import { Settings } from '../settings.ts';
 
@@ -11,5 +12,5 @@ const flags = { 'fraud-check': { state: 'ENABLED', variants: { on: true, off: fa
 export async function createDocuments(owner: Client): Promise<void> {
   const schema = z.toJSONSchema(Settings.strict(), { io: 'input' });
   await updatePolicy(owner, 'settings', () => ({ schema, rollout }), { initialText: JSON.stringify(settings) });
-  await updatePolicy(owner, 'flags', () => ({ schema: 'flagd' }), { initialText: JSON.stringify({ flags }) });
+  await updatePolicy(owner, 'flags', () => ({ schema: flagsSchema }), { initialText: JSON.stringify({ flags }) });
 }

@@ -9,7 +9,6 @@ import { approve, status } from './config/releases.ts';
 import { render } from './config/render.ts';
 import { rollback } from './config/rollback.ts';
 import { rekey, secret } from './config/secrets.ts';
-import { switchOff } from './config/switch-off.ts';
 import { get, remove, set } from './config/values.ts';
 
 export const config: Command = {
@@ -30,7 +29,6 @@ export const config: Command = {
     history,
     diff,
     rollback,
-    'switch-off': switchOff,
     schema,
     policy,
     status,

@@ -35,7 +35,7 @@ export const signalRules: Rules<Pick<CallOptions, 'signal'>> = { signal: abortSi
 export const writeRules: Rules<WriteOptions> = {
   ...callRules,
   reason: shortText(limits.maxReasonBytes),
-  emergency: { ...oneOf('rollback', 'forced', 'kill-switch'), isHidden: true },
+  emergency: { ...oneOf('rollback', 'forced'), isHidden: true },
 };
 
 /** A symbol survives the spreading of options, and `checkOptions` does not see it. */

@@ -5,7 +5,6 @@ import { listKeyHistory } from '@conclave/client/history';
 import type { Policy } from '@conclave/config';
 import {
   configKeys,
-  isOpen,
   policyKey,
   type ReleaseRecord,
   readChanges,
@@ -13,15 +12,7 @@ import {
   toRelease,
 } from '@conclave/config/internal';
 import { compareBytes } from '@conclave/protocol';
-import {
-  type DatedChange,
-  type EventType,
-  expiryGap,
-  killSwitchEvent,
-  policyEvent,
-  releaseEvent,
-  type WebhookEvent,
-} from './events.ts';
+import { type DatedChange, type EventType, expiryGap, policyEvent, releaseEvent, type WebhookEvent } from './events.ts';
 
 /** The events that a webhook receives. */
 export interface Subscription {
@@ -83,7 +74,7 @@ export async function readBacklog(
   };
   let lostUpTo = 0;
   for (const kind of ['release', 'policy'] as const) {
-    if (!events.some((type) => (type === 'flag.switched-off' ? 'release' : type).startsWith(kind))) continue;
+    if (!events.some((type) => type.startsWith(kind))) continue;
     for await (const key of listChanged(client, configKeys[kind] + prefix, after.revision, revision, options)) {
       const document = key.slice(configKeys[kind].length);
       for await (const change of readChanges(client, key, { ...options, before: revision + 1 })) {
@@ -168,10 +159,10 @@ function standsForAll(document: string, prefix: string, { documents }: ReleaseRe
   return documents.find((key) => key.startsWith(prefix)) === document;
 }
 
-/** Returns the second event of a rollback or a kill switch that has also ended an open release. */
+/** Returns the second event of a rollback that has also ended an open release. */
 function endingEvent(document: string, prefix: string, change: DatedChange): WebhookEvent | null {
-  const release = change.emergency === 'kill-switch' ? toRelease(change.entry) : supersededBy(change);
-  if (release?.state !== 'rolled-back' || !standsForAll(document, prefix, release)) return null;
+  const release = supersededBy(change);
+  if (release === null || !standsForAll(document, prefix, release)) return null;
   const event = releaseEvent(document, change, release, null);
   return event && { ...event, identity: `superseded ${event.identity}` };
 }
@@ -184,10 +175,6 @@ async function readReleaseEvent(
   options: CallOptions,
 ): Promise<WebhookEvent | null> {
   const release = toRelease(change.entry);
-  if (change.emergency === 'kill-switch') {
-    const flag = release?.switchedOff;
-    return flag === undefined ? null : killSwitchEvent(document, change, flag, isOpen(release));
-  }
   if (release === null || !standsForAll(document, prefix, release)) return null;
   // This write only discards the candidate of a release whose end has been reported.
   if (release.state === 'rolled-back' && release.text === '') return null;

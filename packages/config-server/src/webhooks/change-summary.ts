@@ -19,7 +19,7 @@ export type Summarize = (comparison: Comparison, signal: AbortSignal) => Promise
 const maxComparedLength = 524_288;
 const maxSummarizedDocuments = 3;
 
-/** Appends the names of the flags and paths that the event changes in the documents under `prefix`. */
+/** Appends the paths that the event changes in the documents under `prefix`. */
 export async function withChanges(
   client: Client,
   event: WebhookEvent,
@@ -27,7 +27,6 @@ export async function withChanges(
   summarize: Summarize,
   signal: AbortSignal,
 ): Promise<WebhookEvent> {
-  if (event.type === 'flag.switched-off') return event;
   const { documents = [], revision = 0 } = event.data as { documents?: readonly string[]; revision?: Revision };
   let { summary } = event;
   let remaining = maxComparedLength;

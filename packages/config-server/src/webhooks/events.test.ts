@@ -6,7 +6,6 @@ import {
   type DatedChange,
   expiryGap,
   formatBody,
-  killSwitchEvent,
   policyEvent,
   refusalGap,
   releaseEvent,
@@ -30,7 +29,6 @@ test('the data of each type of event has its documented fields', () => {
   assert.equal(ofRelease({ state: 'rolled-back', outcome: 'rejected' }), `${common} cause step by comment`);
   const policy = policyEvent('a', change, false);
   assert.equal(fieldsOf(policy), 'revision documents author reason fields forced removed');
-  assert.equal(fieldsOf(killSwitchEvent('a', change, 'f', true)), 'revision documents author reason flag amended');
   const alarm = { kind: 'diskLow', member: 1, severity: 'warning' } as const;
   assert.equal(fieldsOf(alarmEvent(alarm, 'low', 1, time)), 'kind member severity detail');
   assert.equal(fieldsOf(expiryGap(1, time)), 'cause revision');

@@ -10,7 +10,6 @@ export type EventType =
   | 'release.approved'
   | 'release.completed'
   | 'release.rolled-back'
-  | 'flag.switched-off'
   | 'policy.changed'
   | 'alarm.raised'
   | 'alarm.cleared'
@@ -72,21 +71,6 @@ export function releaseEvent(
   const ending = cause === 'failed' ? 'rolled back' : cause;
   const summary = `${whose} was ${ending} by ${nameOf(by)}${comment === null ? '.' : `: ${comment}`}`;
   return event('release.rolled-back', summary, { cause: ending, step, by, comment });
-}
-
-/** `key` is the document whose `flag` a kill switch has switched off. */
-export function killSwitchEvent(key: string, change: DatedChange, flag: string, amended: boolean): WebhookEvent {
-  const { author, reason, revision, time } = change;
-  const action = `switched off the flag ${truncateUtf8(flag, maxNameBytes)} in ${nameAll([key])}`;
-  const release = amended ? ' The open release now has it off too.' : '';
-  return {
-    type: 'flag.switched-off',
-    identity: `${revision} ${key}`,
-    time,
-    summary: `${nameOf(author)} ${action}${quoted(reason)}.${release}`,
-    page: documentPage(key, 'history'),
-    data: { revision, documents: [key], author, reason, flag, amended },
-  };
 }
 
 /**

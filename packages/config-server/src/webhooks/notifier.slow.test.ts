@@ -115,7 +115,7 @@ test('a change that skips its release counts as forced, whatever its reason says
   );
 });
 
-test('events name the flags and paths that change, and quote no value or condition', async () => {
+test('events name the paths that change, and quote no value', async () => {
   const receiver = new Receiver({ events: ['release.proposed', 'release.rolled-back', 'policy.changed'] });
   await using world = await start(1, receiver);
   const { client, cluster } = world;
@@ -129,15 +129,10 @@ test('events name the flags and paths that change, and quote no value or conditi
   await rollbackConfig(client, 'limits');
   await setConfigs(client, [{ name: 'limits', text: second }], { force: true });
   await cluster.sleep(10_000);
-  const changes = 'sale switched on (1 rule, then off for everyone else); /token changed.';
+  const changes = '/flags/sale/targeting/if added; /token changed.';
   assert.deepEqual(
     receiver.summaries.map((summary) => /(Changes|Not released): .*/.exec(summary)?.[0]),
-    [
-      'Changes: sale created (off for everyone).',
-      `Changes: ${changes}`,
-      `Not released: ${changes}`,
-      `Changes: ${changes}`,
-    ],
+    [undefined, `Changes: ${changes}`, `Not released: ${changes}`, `Changes: ${changes}`],
   );
   assert.doesNotMatch(JSON.stringify(receiver.attempts), /hunter2/);
 });

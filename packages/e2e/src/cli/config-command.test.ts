@@ -81,7 +81,6 @@ test('config history, diff and rollback work across a member restart', {
     proposed: false,
     documents: ['config/limits'],
     restored: first,
-    keptOff: [],
     ended: [],
     previous: null,
   });

@@ -171,13 +171,6 @@ const config: readonly Step[] = [
   { script: 'echo secret | conclave config secret db /password', renews: /^key \["config\/db",/ },
   { script: 'conclave config rekey db --identity age.key --yes', renews: /^key \["config\/db",/ },
   { script: 'conclave config delete db', refusal: 1 },
-  {
-    script: 'conclave config switch-off flags a',
-    async before() {
-      await client.put('config/flags', '{"flags":{"a":{"state":"ENABLED","variants":{"a":1},"defaultVariant":"a"}}}');
-      await sh('conclave config schema flags --flagd');
-    },
-  },
   { script: 'conclave config render limit limit.txt --once --reload "echo ran >> reload.log"' },
   { script: 'conclave config export exported' },
   { script: 'echo 7 > exported/documents/limit.json; conclave config apply exported' },

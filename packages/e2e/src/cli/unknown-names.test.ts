@@ -11,7 +11,7 @@ import { loadProgram } from '@conclave/cli/src/commands.ts';
 import { connect } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { once } from '@conclave/client/jobs';
-import { instance, updatePolicy } from '@conclave/config';
+import { instance } from '@conclave/config';
 import { conclave, conclaveScript, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { createNamespace } from '@conclave/operator';
@@ -86,11 +86,8 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'config secret NAME': ['config secret limtis /password', 'limits'],
   'config secret FIELD': ['config secret limits /pasword', /secret field/],
   'config rekey NAME': ['config rekey limtis --identity age.key', 'limits'],
-  'config switch-off NAME': ['config switch-off limtis checkout', 'limits'],
-  'config switch-off FLAG': ['config switch-off features chekcout', 'checkout'],
   'config promote NAME': ['config promote limtis --source staging/', 'limits'],
   'config promote --source': ['config promote features --source stagign/', 'staging/'],
-  'config promote --flag': ['config promote features --source staging/ --flag chekcout', 'checkout'],
   'config render NAME': ['config render limtis out --once', /not found/],
   'config policy --approval': [`${policy} --approval reveiwer`, 'reviewer'],
   'config policy --people': [`${policy} --approval reviewer --people gtihub`, 'github'],
@@ -127,7 +124,7 @@ const exempt = [
   // Only another party knows these. Its tests cover them.
   /^(?:issuer set --(?:issuer|audience|subject-claim|sign-in)|import-etcd .*|.* --sse-kms-key-id)$/,
   // The parser knows all values.
-  /^(?:audit list --subject|config policy --kill-switch)$/,
+  /^audit list --subject$/,
 ];
 
 const cluster = await ProcessCluster.start({ members: 1 });
@@ -170,12 +167,8 @@ before(async () => {
   running.push(application);
   await application.put('config/limits', '{}');
   await application.config('limits', z.object({}), { rollout: instance({ id: 'web', labels: { tier: 'canary' } }) });
-  const initialText = JSON.stringify({
-    flags: { checkout: { state: 'ENABLED', variants: { a: 1 }, defaultVariant: 'a' } },
-  });
-  await updatePolicy(host, 'features', () => ({ schema: 'flagd' }), { initialText });
   await createNamespace(host, 'staging/');
-  await host.put('staging/config/features', initialText);
+  await host.put('staging/config/features', '{}');
   await application.lock('deploy', { ttlMs: 300_000 });
   await once(application, 'migrate', () => {});
   await admin.setAccessMode(host, 'enforce');

@@ -4,15 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createToken } from '@conclave/client/admin';
-import {
-  approveRelease,
-  inspectConfig,
-  type Policy,
-  rollbackConfig,
-  setConfigs,
-  switchOffFlag,
-  updatePolicy,
-} from '@conclave/config';
+import { approveRelease, inspectConfig, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -124,23 +116,6 @@ test("status and history show the approver's comment", async () => {
   await release('commented', '2');
   assert.match((await ann('status commented')).stdout, /^comment +load test passed$/m);
   assert.match((await ann('history commented')).stdout, /Z +cy +sale; approved by bo: load test passed/);
-});
-
-test('apply and the reviewer still know of a kill switch after another release', async () => {
-  const flag = (defaultVariant: string): object => ({
-    state: 'ENABLED',
-    variants: { on: true, off: false },
-    defaultVariant,
-  });
-  const flags = (a: string, b: string): string => JSON.stringify({ flags: { a: flag(a), b: flag(b) } });
-  await manage('flags', flags('on', 'off'), { schema: 'flagd' });
-  await switchOffFlag(cy, 'flags', 'a', { reason: 'crashes' });
-  await release('flags', flags('off', 'on'));
-  await ann('export stale');
-  writeFileSync(join(cwd, 'stale/documents/flags.json'), flags('on', 'on'));
-  assert.match((await ann('apply stale --dry-run', 1)).stderr, /^flags: it switches the flag a on again/);
-  await setConfigs(cy, [{ name: 'flags', text: flags('on', 'on') }]);
-  assert.match((await ann('status flags')).stdout, /undoes the kill switch of a, by cy at revision \d+: crashes$/m);
 });
 
 test('a refusal says who can delete a managed document, and hints at a forgotten namespace', async () => {

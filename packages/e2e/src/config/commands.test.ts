@@ -116,7 +116,8 @@ test('a value that violates the schema is refused through the SDK, a transaction
 test('schema and policy change only their own settings, and the last --clear removes the policy', async () => {
   await shop.put('config/settings', '{"n":1}');
   writeFileSync(join(cwd, 'schema.json'), JSON.stringify(schema));
-  assert.match((await run('schema settings --flagd', 1)).stderr, /the stored value of shop\/config\/settings/);
+  writeFileSync(join(cwd, 'list.json'), '{"type":"array"}');
+  assert.match((await run('schema settings list.json', 1)).stderr, /the stored value of shop\/config\/settings/);
   writeFileSync(join(cwd, 'document.json'), '{"flags":{}}');
   assert.match((await run('schema settings document.json', 1)).stderr, /is not a supported keyword/);
   await run('schema settings schema.json');

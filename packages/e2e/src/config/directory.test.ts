@@ -221,19 +221,6 @@ test('apply finds a forced change in the history of its policy, if that of the d
   assert.match((await run('apply brief --namespace brief:', 1)).stderr, /^a: it replaces .*\(forced: incident\)/);
 });
 
-test('`config switch-off` outlasts a file and a revision with the flag on, and a policy can forbid it', async () => {
-  const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
-  const policy = { schema: 'flagd', rollout } as const;
-  writeFiles('killed', { 'documents/f.json': JSON.stringify({ flags: { a: flag } }), 'policies/f.json': policy });
-  await apply('killed');
-  const before = await currentRevision();
-  assert.match((await run('switch-off f a --namespace killed/')).stdout, /^switched off a in f at revision \d+$/);
-  assert.match((await apply('killed', 1)).stderr, /^f: it switches the flag a on again/);
-  assert.match((await run(`rollback f --to ${before} --namespace killed/`)).stdout, /^flag a stays off/m);
-  assert.match((await run('policy f --kill-switch forbid --namespace killed/')).stdout, /kill switch +forbidden/);
-  assert.match((await run('switch-off f a --namespace killed/', 1)).stderr, /forbids the kill switch/);
-});
-
 test('a commit message does not make a change a rollback, and a rollback to the stable value stops a release', async () => {
   const app = client.namespace('worded/');
   const { revision } = await app.put('config/a', '1');

@@ -9,14 +9,12 @@ import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { listInstances } from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { Child } from '@conclave/harness/processes/child';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { waitFor } from '@conclave/harness/processes/wait-for';
 import { createNamespace } from '@conclave/operator';
 import { root } from '@conclave/tooling/workspace';
 import { type BuildOptions, build, stop as stopEsbuild, transform } from 'esbuild';
@@ -61,7 +59,8 @@ before(async () => {
   // From source, the validator can take longer to start than a command waits.
   await cluster.admin.put('conclave/policy/config/warm-up', '{"schema":true}');
   for (const [index, command] of block('sh').trim().split('\n').entries()) {
-    const args = command.replace('conclave ', '').replace('"$(cat flags.json)"', 'FILE').split(' ');
+    const line = command.replace('conclave ', '').replace('node_modules/@conclave', join(root, 'packages'));
+    const args = line.replace('"$(cat flags.json)"', 'FILE').split(' ');
     const { code, stderr } = await runConclave(
       args.map((arg) => (arg === 'FILE' ? block('json') : arg)),
       { env: { ...(index === 0 ? editor : cluster.environment), CONCLAVE_NAMESPACE: namespace } },
@@ -106,20 +105,10 @@ test('the server prints what the guide says, and exits', async () => {
   assert.equal(server.lines.map(({ text }) => `${text}\n`).join(''), block('text'));
 });
 
-test('the canary becomes an instance', async () => {
-  await using canary = await start('canary.ts');
-  await waitFor(
-    async () => (await listInstances(client, 'flags')).length === 1,
-    timeoutMs,
-    () => canary.output(),
-  );
-});
-
-test('a mistake gets the error that the reference quotes', async () => {
-  const quoted = /as in `(.+)`/.exec(readFileSync(join(root, 'docs/reference/documents.md'), 'utf8'))?.[1];
-  await assert.rejects(client.put('config/flags', block('json').replace('Variant": "off"', 'Variant": "of"')), {
+test('the schema that the guide stores refuses a mistake', async () => {
+  await assert.rejects(client.put('config/flags', block('json').replace('targeting', 'targetting')), {
     code: 'POLICY_VIOLATION',
-    message: new RegExp(`${quoted}$`),
+    message: /targetting/,
   });
 });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { createToken } from '@conclave/client/admin';
-import { inspectConfig, type Policy, rollbackConfig, switchOffFlag, updatePolicy } from '@conclave/config';
+import { inspectConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { encryptSecret } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -24,9 +24,9 @@ async function promote(line: string, expectedCode = 0): Promise<string> {
   return stderr + stdout;
 }
 
-async function manage(name: string, initialText: string, more: Policy = {}): Promise<void> {
+async function manage(name: string, initialText: string): Promise<void> {
   const options = { initialText, timeoutMs: waitTimeoutMs };
-  await updatePolicy(prod, name, () => ({ approval: 'prod-reviewer', ...more }), options);
+  await updatePolicy(prod, name, () => ({ approval: 'prod-reviewer' }), options);
 }
 
 test('a promotion proposes the exact text, and records its source', async () => {
@@ -39,19 +39,14 @@ test('a promotion proposes the exact text, and records its source', async () => 
   assert.match(await promote('ids --namespace staging/', 2), /must differ/);
 });
 
-test('one flag leaves the others alone, and only --reapply undoes a kill switch', async () => {
-  const flag = (defaultVariant: string) => ({ state: 'ENABLED', variants: { on: true, off: false }, defaultVariant });
-  const flags = (a: string, b: string): string => JSON.stringify({ flags: { a: flag(a), b: flag(b) } });
-  await manage('flags', flags('on', 'off'), { schema: 'flagd' });
-  await admin.put('staging/config/flags', flags('on', 'on'));
-  assert.equal(await promote('flags --flag a'), 'no changes');
-  await switchOffFlag(prod, 'flags', 'a');
-  await promote('flags --flag b');
-  assert.equal((await inspectConfig(prod, 'flags')).release?.text, flags('off', 'on'));
-  await rollbackConfig(prod, 'flags');
-  for (const line of ['flags', 'flags --flag a']) assert.match(await promote(line, 1), /switches the flag a on again/);
-  await promote('flags --flag a --reapply');
-  assert.equal((await inspectConfig(prod, 'flags')).release?.text, flags('on', 'off'));
+test('only --reapply undoes a forced change', async () => {
+  await manage('sale', 'true');
+  await admin.put('staging/config/sale', 'true');
+  assert.equal(await promote('sale'), 'no changes');
+  await setConfigs(prod, [{ name: 'sale', text: 'false' }], { force: true });
+  assert.match(await promote('sale', 1), /pass --reapply/);
+  await promote('sale --reapply');
+  assert.equal((await inspectConfig(prod, 'sale')).release?.text, 'true');
 });
 
 test('a promotion neither copies nor removes a secret', async () => {

@@ -321,26 +321,31 @@ test('an instance that rejects the stable value is shown with its reason', optio
   await expectText(alice.getByRole('listitem'), /worker-1 .*the pool is too large/);
 });
 
-test('a phone switches a flag on by a release, and the admin by force', options, async () => {
-  const flags =
-    '{"flags": {"beta": {"state": "ENABLED", "variants": {"on": true, "off": false}, "defaultVariant": "off"}}}';
-  await updatePolicy(team.owner, 'flags', () => ({ schema: 'flagd', approval: 'shop-reviewer' }), {
-    initialText: flags,
-  });
-  await rows(alice).filter({ hasText: 'flags' }).click();
-  await alice.setViewportSize(phone);
-  await alice.getByRole('switch').click();
-  await confirm(alice, 'Propose');
-  await expectState(alice, 'Proposed');
-  assert.equal(await textOf('flags'), flags);
+test('a review shows a look-alike letter in a rule, and the admin forces another value', options, async () => {
+  const flagsOf = (domain: string, defaultVariant: string): string => {
+    const targeting = { if: [{ ends_with: [{ var: 'email' }, domain] }, 'on'] };
+    const beta = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant, targeting };
+    return JSON.stringify({ flags: { beta } }, null, 2);
+  };
+  const [initialText, forced] = [flagsOf('@example.com', 'off'), flagsOf('@example.org', 'off').replaceAll(/\s/g, '')];
+  await updatePolicy(team.owner, 'flags', () => ({ approval: 'shop-reviewer' }), { initialText });
+  await setConfigs(shop, [{ name: 'flags', text: flagsOf('@ex\u0430mple.com', 'on') }], { reason: 'open the beta' });
+  await reviewer.evaluate(`location.hash = '#/config?key=shop/config/flags&show=release'`);
+  await expectText(reviewer, '/flags/beta/targeting/if/0/ends_with/1: "@ex\\u0430mple.com"');
+  await reviewer.getByText('Show in context').click();
+  await expectText(reviewer.locator('details'), '"@ex\\u0430mple.com"');
+  await checkAppearance(reviewer, 'config-flags-review');
   await rows(admin).filter({ hasText: 'flags' }).click();
   await admin.getByRole('heading', { level: 2, name: 'shop/config/flags', exact: true }).waitFor();
   await button(admin, 'Value').click();
-  await admin.getByRole('switch').click();
+  await saveScreenshot(admin, 'config-flags');
+  await button(admin, 'Edit').click();
+  await replaceText(admin.getByLabel('New value'), forced);
   await admin.getByLabel('Emergency').check();
   await checkAppearance(admin, 'config-force');
-  await confirm(admin, 'Force now');
+  await button(admin, 'Force now').click();
+  await expectText(admin, 'Saved shop/config/flags');
   const { release, text } = await inspectConfig(shop, 'flags');
-  assert.deepEqual([release?.state, text], ['rolled-back', flags.replace('"off"}', '"on"}')]);
+  assert.deepEqual([release?.state, text], ['rolled-back', forced]);
   assert.deepEqual(team.problems.flat(), []);
 });

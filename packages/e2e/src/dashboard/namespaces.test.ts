@@ -1,12 +1,10 @@
 // Staging and production on one cluster. The tests share one member, and depend on running in order.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
 import { setNamespace } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, inspectRelease, setConfigs, updatePolicy } from '@conclave/config';
-import { readFlags } from '@conclave/config/internal';
 import { requires } from '@conclave/harness/processes/requires';
 import { createNamespace } from '@conclave/operator';
 import type { Locator, Page } from 'playwright-core';
@@ -107,22 +105,11 @@ test('a document under a plain prefix is listed, with a warning until that is a 
   await admin.getByText('conclave namespace create').waitFor({ state: 'detached' });
 });
 
-function flagsText(defaultVariant: string): string {
-  const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant };
-  const wallet = { ...flag, metadata: { description: 'Pay with a stored balance' } };
-  return JSON.stringify({ flags: { wallet, refunds: flag, cards: { ...flag, defaultVariant: 'on' } } });
-}
-
-async function flagsThatAreOn(client: Client): Promise<string[]> {
-  const { text } = await inspectConfig(client, 'flags');
-  return readFlags(text ?? '{}').flatMap(({ name, state }) => (state === 'on' ? name : []));
-}
-
-test('on call sees health, jobs, hosts and history, and revokes, rolls back and switches off', options, async () => {
+test('on call sees health, jobs, hosts and history, and revokes and rolls back', options, async () => {
   const owner = team.cluster.admin.namespace(production);
   const approval = 'prod-pay-reviewer';
-  await updatePolicy(owner, 'flags', () => ({ schema: 'flagd', approval }), { initialText: flagsText('off') });
-  await setConfigs(owner, [{ name: 'flags', text: flagsText('on') }]);
+  await updatePolicy(owner, 'sale', () => ({ approval }), { initialText: 'false' });
+  await setConfigs(owner, [{ name: 'sale', text: 'true' }]);
   const { page } = await team.join('olga', ['prod-pay-oncall'], `overview?namespace=${production}`);
   const confirmInProduction = async (action: string): Promise<void> => {
     await expectText(page.getByRole('dialog'), `In the namespace ${production}`);
@@ -144,31 +131,17 @@ test('on call sees health, jobs, hosts and history, and revokes, rolls back and 
   await confirmInProduction('Revoke hold');
 
   await goTo(page, 'Config');
-  await page.getByRole('link', { name: 'config/flags' }).click();
-  await button(page, 'Value').click();
-  const flag = (name: string): Locator => page.getByRole('listitem', { name });
-  await expectText(flag('wallet'), 'Pay with a stored balance');
-  await expectText(flag('wallet'), 'Pending change');
-  assert.doesNotMatch(await flag('cards').innerText(), /Pending|Keep off/);
-  await checkAppearance(page, 'namespaces-pending');
-  await button(page, 'Keep off: wallet').click();
-  await confirmInProduction('Switch off');
-  await button(page, 'Keep off: wallet').waitFor({ state: 'detached' });
-
+  await page.getByRole('link', { name: 'config/sale' }).click();
   const { token } = await createToken(team.cluster.admin, 'bo', { roles: [approval] });
   const reviewer = (await team.cluster.connect(token)).namespace(production);
-  await approveRelease(reviewer, 'flags', { ifRevision: (await inspectRelease(owner, 'flags'))?.revision ?? 0 });
+  await approveRelease(reviewer, 'sale', { ifRevision: (await inspectRelease(owner, 'sale'))?.revision ?? 0 });
   await button(page, 'Release').click();
   await expectText(page.getByRole('status'), 'Completed');
-  assert.deepEqual(await flagsThatAreOn(owner), ['refunds', 'cards']);
   await button(page, 'Roll back').click();
   await confirmInProduction('Roll back');
-  await button(page, 'Value').click();
-  await flag('cards').getByRole('switch').click();
-  await confirmInProduction('Switch off');
-  assert.deepEqual(await flagsThatAreOn(owner), []);
+  assert.equal((await inspectConfig(owner, 'sale')).text, 'false');
   await button(page, 'History').click();
-  await button(page, /Kill switch incident 12 olga .*cards switched off/).waitFor();
+  await button(page, /Rollback .*incident 12/).waitFor();
 });
 
 test('a cluster without namespaces has no switcher', options, async () => {

@@ -60,7 +60,7 @@ test('a secret is encrypted in the browser, and shown only as changed', options,
   await checkAppearance(page, 'config-secret-dialog');
   await submit('Propose');
   await expectText(page, '/password: (new secret)');
-  await page.getByText('Changes to the JSON').click();
+  await page.getByText('Show in context').click();
   await expectText(page, '"key": (secret)');
   await checkAppearance(page, 'config-secret-release');
 

@@ -70,5 +70,8 @@ test('the service is short, and the shop imports only public entry points', () =
   const imported = files.flatMap(
     (name) => read(`${shop}/${name}`).match(/(?<=from '(@conclave|.*packages)\/)[^']+/g) ?? [],
   );
-  assert.deepEqual(new Set(imported), new Set(['client', 'client/jobs', 'config', 'openfeature/server']));
+  assert.deepEqual(
+    new Set(imported),
+    new Set(['client', 'client/jobs', 'config', 'openfeature/flags.schema.json', 'openfeature/server']),
+  );
 });

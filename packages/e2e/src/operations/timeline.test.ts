@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { revokeSession } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
-import { setConfigs, switchOffFlag } from '@conclave/config';
+import { setConfigs } from '@conclave/config';
 import { anything, ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
 import { manage } from '@conclave/config-server/testing/documents.ts';
 import { createNamespace, readTimeline } from '@conclave/operator';
@@ -19,11 +19,10 @@ function fail(): never {
   throw new Error('no database');
 }
 
-test('the timeline has the lost locks, failed jobs and kill switches that a principal may see', async () => {
+test('the timeline has the lost locks and failed jobs that a principal may see', async () => {
   await using cluster = await ConfigCluster.start();
   const connect = await cluster.secure();
   const admin = await connect('al', 'all', ['admin']);
-  const flags = { flags: { a: { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' } } };
   for (const namespace of ['shop/', 'bank/']) {
     await createNamespace(admin, namespace);
     const client = admin.namespace(namespace);
@@ -34,19 +33,16 @@ test('the timeline has the lost locks, failed jobs and kill switches that a prin
     await once(client, 'a/b', fail, { by: 'web' }).catch(() => {});
     await client.put('jobs/runs/invalid/1', '{');
     await cluster.sleep(1_000);
-    await manage(client, 'flags', { schema: 'flagd' }, JSON.stringify(flags));
-    await switchOffFlag(client, 'flags', 'a', { reason: 'errors' });
   }
   const expected = [
-    'shop/|warn|The flag a in shop/config/flags was switched off|The kill switch was used by al: errors.',
     'shop/|bad|The job a/b failed|On web: no database.',
     'shop/|warn|web lost the lock shop/a|Its session was revoked by al: stuck. It also lost shop/b.',
   ];
   assert.deepEqual(await linesOf(await connect('cy', 'cy', ['keys read shop/', 'locks read,revoke shop/'])), expected);
   assert.deepEqual(await linesOf(admin, 'shop/'), expected);
   assert.deepEqual(await linesOf(await connect('di', 'di', ['keys read shop/config/'])), []);
-  const { entries, more } = await readTimeline(admin, { since, limit: 5 });
-  assert.deepEqual([entries.length, more], [5, true]);
+  const { entries, more } = await readTimeline(admin, { since, limit: 3 });
+  assert.deepEqual([entries.length, more], [3, true]);
   const later = new Date(entries[0]!.at.getTime() + 1);
   assert.deepEqual(await readTimeline(admin, { since: later }), { entries: [], more: false });
 });

@@ -39,7 +39,7 @@ const tests = `
     runner.useFakeTimers();
     const cluster = await createTestCluster();
     const client = await cluster.connect();
-    await updatePolicy(client, 'flags', () => ({ schema: 'flagd' }), { initialText: '{"flags":{}}' });
+    await updatePolicy(client, 'flags', () => ({ schema: { required: ['flags'] } }), { initialText: '{"flags":{}}' });
     await use(client);
     await cluster.close();
   }, timeoutMs);

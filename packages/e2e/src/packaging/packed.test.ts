@@ -58,7 +58,7 @@ const entriesOf = (name: string): string[] => {
   const { exports } = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as {
     readonly exports: object;
   };
-  const paths = Object.keys(exports).filter((path) => path !== './package.json' && path !== './*.ts');
+  const paths = Object.keys(exports).filter((path) => !path.endsWith('.json') && path !== './*.ts');
   return paths.map((path) => `@conclave/${name}${path.slice(1)}`);
 };
 
@@ -74,10 +74,11 @@ test('npx conclave dev starts a cluster, and plain JavaScript uses it', () => {
   assert.equal(run(process.execPath, ['plain.js'], project), 'true 1.0.7\n');
 });
 
-test('an installed member checks a flags document', async () => {
+test('an installed member checks a document with the installed schema of flags', async () => {
+  const schema = JSON.parse(readFileSync(join(installed('openfeature'), 'flags.schema.json'), 'utf8'));
   await using client = await connect();
-  await updatePolicy(client, 'features', () => ({ schema: 'flagd' }), { initialText: '{"flags":{}}' });
-  await assert.rejects(client.put('config/features', '{}'), { code: 'POLICY_VIOLATION', message: /flags document/ });
+  await updatePolicy(client, 'features', () => ({ schema }), { initialText: '{"flags":{}}' });
+  await assert.rejects(client.put('config/features', '{}'), { code: 'POLICY_VIOLATION', message: /flags/ });
 });
 
 test('a stack trace names the original functions, and with source maps their TypeScript files', () => {

@@ -32,7 +32,6 @@ const managedKeys = documents.flatMap((key) => [
 ]);
 const policies = [
   { schema: { type: 'object', properties: { a: { type: 'integer', maximum: 2 } } } },
-  { schema: 'flagd' },
   { approval: 'user' },
   { rollout: { steps: ['tier=canary', '100%'], bakeMs: 1, maxFailedPercent: 0 } },
 ];

@@ -327,7 +327,7 @@ test('a command with the most extreme values that the log accepts reaches the le
     identity: { by: 'session', session: max, sequence: max, acknowledgedBelow: max, epoch: max },
     author: '\u{10ffff}'.repeat(limits.maxPrincipalBytes / 4),
     reason: '\0'.repeat(limits.maxReasonBytes),
-    emergency: 'kill-switch' as const,
+    emergency: 'forced' as const,
     flow: { client: 'c'.repeat(limits.maxClientNameBytes), connection: 0xffff },
     rulesIndex: max,
     review: { basis: [max], refusal: { code: 'INVALID_ARGUMENT', outcome: 'not-applied', message: '', details } },

@@ -8,7 +8,7 @@ import { attribution, moment, type NamespaceOf, sentences, type Timeline, type T
 const maxDocuments = 100;
 const maxVersions = 200;
 
-/** Returns the releases that have ended and the kill switches, from the history of these release records. */
+/** Returns the releases that have ended, from the history of these release records. */
 export async function readReleases(
   root: Client,
   records: readonly KeyEntry[],
@@ -39,11 +39,7 @@ function describeChange(key: string, change: KeyChange): Pick<TimelineEntry, 'to
   const value = change.entry?.value ?? null;
   if (value === null) return null;
   const release = JSON.parse(new TextDecoder().decode(value)) as ReleaseRecord;
-  const { approver, author, outcome = '', reason, state, switchedOff, text } = release;
-  if (change.emergency === 'kill-switch' && switchedOff !== undefined) {
-    const detail = sentences(`The kill switch was used${attribution(change.author, change.reason)}`);
-    return { tone: 'warn', title: `The flag ${switchedOff} in ${key} was switched off`, detail };
-  }
+  const { approver, author, outcome = '', reason, state, text } = release;
   // An empty text is the discarded candidate of a release that had already ended.
   if (text === '') return null;
   const proposal = author === null && !reason ? '' : `Proposed${attribution(author, reason)}`;

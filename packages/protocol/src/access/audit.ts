@@ -8,7 +8,7 @@ import type { Issuer } from '../operations/rules.ts';
 import { describeGrant, printable } from './permissions.ts';
 
 /** The subjects of audit records. Each has one key, so the records take no space once they are compacted. */
-export const auditSubjects = ['rules', 'members', 'settings', 'locks', 'sessions', 'flags'] as const;
+export const auditSubjects = ['rules', 'members', 'settings', 'locks', 'sessions'] as const;
 
 /** The kind of thing that an audited action changed. */
 export type AuditSubject = (typeof auditSubjects)[number];

@@ -71,7 +71,6 @@ const eventTypes = [
   'release.approved',
   'release.completed',
   'release.rolled-back',
-  'flag.switched-off',
   'policy.changed',
   'alarm.raised',
   'alarm.cleared',

@@ -160,8 +160,6 @@ export interface ConfigSettings {
   readonly documents: readonly string[];
   /** Without enforcement, one editor has no credentials and claims the name of an approver. */
   readonly isEnforced: boolean;
-  /** Whether the documents hold feature flags, which editors switch off. */
-  readonly hasFlags: boolean;
   /** Whether the cluster also has two namespaces, one of which churns. */
   readonly hasNeighbors: boolean;
   /** Mean duration of a validation. A slow one lets other writes outdate its verdict. */

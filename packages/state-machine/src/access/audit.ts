@@ -2,28 +2,22 @@ import {
   type AuditedAction,
   type AuditRecord,
   auditKey,
-  configKeys,
   describeAction,
   type Operation,
-  type Put,
-  printable,
   type Result,
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
-import { evaluateCompares } from '../keys/operations.ts';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { activateRetention } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
 import type { State } from '../state.ts';
-
-declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
 
 /** Limit on the total length of a record's details. Even fully escaped, they stay below `maxValueBytes`. */
 const maxDetailCharacters = 131_072;
 
 /** Returns the action to record if the operation takes effect, or `null`. Call it before the operation runs. */
 export function auditedAction(state: State, context: ApplyContext, operation: Operation): AuditedAction | null {
-  const { emergency, principal, review } = context;
+  const { principal } = context;
   const { type } = operation;
   if (type === 'put') return null;
   // The leader compacts when memory is short. Any writer could cause that often enough to push out older records.
@@ -34,24 +28,7 @@ export function auditedAction(state: State, context: ApplyContext, operation: Op
   }
   // A cluster that does not use access control keeps no audit trail.
   const isAudited = principal !== null || state.rules.current.mode !== 'off' || type === 'rulesSet';
-  if (!isAudited) return null;
-  if (type !== 'txn' || emergency !== 'kill-switch' || review !== 'passed') return describeAction(operation);
-  const steps = evaluateCompares(state, operation.compares) ? operation.then : operation.else;
-  const details = steps.flatMap((step) => (step.type === 'put' ? describeSwitch(step) : []));
-  return details.length === 0 ? null : { subject: 'flags', action: 'killSwitch', details };
-}
-
-/** The review has checked the release record, and that the write switches off exactly the flag that it names. */
-function describeSwitch({ key, value }: Put): string[] {
-  if (!toLatin1(key).startsWith(configKeys.release)) return [];
-  const document = printable(key.subarray(configKeys.release.length));
-  try {
-    const { switchedOff } = JSON.parse(new TextDecoder().decode(value)) as { readonly switchedOff?: string };
-    return switchedOff === undefined ? [] : [`switch off flag ${JSON.stringify(switchedOff)} in "${document}"`];
-  } catch {
-    // A bug in a review must not stop every member.
-    return [];
-  }
+  return isAudited ? describeAction(operation) : null;
 }
 
 /** Writes the audit record, unless the result shows that the operation changed nothing. */

@@ -101,8 +101,8 @@ export class WritePlan {
       // Any writer can use up the first overdraft, and any editor of releases the second. The controller's third goes
       // to proposals that claim to be rollbacks. No proposal can reach the fourth.
       const putsRecord = this.#writes.some(({ key, keys }) => keys >= 0 && isRecord(key));
-      if (isHostAdmin(principal) && emergency !== 'kill-switch') overdrafts = 3;
-      else overdrafts = isUndoOrKillSwitch(this.#writes) ? 4 : putsRecord ? 2 : 1;
+      if (isHostAdmin(principal)) overdrafts = 3;
+      else overdrafts = isUndo(this.#writes) ? 4 : putsRecord ? 2 : 1;
     }
     this.#state.prefixQuotas.check(this.#writes, overdrafts);
   }
@@ -175,8 +175,8 @@ function isRecord(key: string): boolean {
   return key.startsWith(configKeys.release) || key.startsWith(configKeys.policy);
 }
 
-/** Both put each document together with its release, which the review refuses for a proposal. */
-function isUndoOrKillSwitch(writes: readonly KeyGrowth[]): boolean {
+/** An undo puts each document together with its release, which the review refuses for a proposal. */
+function isUndo(writes: readonly KeyGrowth[]): boolean {
   const puts = new Set(writes.filter(({ keys }) => keys >= 0).map(({ key }) => key));
   const documents = [...puts].filter((key) => !key.startsWith(configKeys.release));
   return documents.length > 0 && documents.every((key) => puts.has(configKeys.release + key));

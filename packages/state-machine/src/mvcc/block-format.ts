@@ -19,7 +19,7 @@ import { type Origin, type VersionFields, versionKinds } from './version.ts';
 export const slotsPerBlock = 32;
 
 /** An emergency is stored as its position in this list. Never reorder. */
-const emergencies: readonly Emergency[] = ['rollback', 'forced', 'kill-switch'];
+const emergencies: readonly Emergency[] = ['rollback', 'forced'];
 
 const originTag = 0xff;
 const itemHeaderBytes = 4;

@@ -31,7 +31,7 @@ test('every public function, method and option has hover text, and every option 
 test('every public entry point has its page, and no page is left over', () => {
   const offered = published
     .flatMap(({ manifest, name }) => Object.keys(manifest.exports ?? {}).map((path) => name + path.slice(1)))
-    .filter((entry) => !/^cli\/|\/(?:internal\b|package\.json|\*)/.test(entry));
+    .filter((entry) => !/^cli\/|\.json$|\/(?:internal\b|\*)/.test(entry));
   assert.deepEqual(offered.toSorted(), Object.keys(entries).toSorted());
   assert.equal(readdirSync(folder).length, offered.length);
 });

@@ -26,7 +26,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   server: ['client', 'config-server', 'etcd', 'member', 'storage', 'protocol', 'trust'],
   client: ['protocol', 'trust'],
   cli: ['client', 'config', 'config-server', 'etcd', 'trust', 'server', 'operator', 'storage'],
-  dashboard: ['client', 'config', 'openfeature', 'operator'],
+  dashboard: ['client', 'config', 'operator'],
   playground: ['client', 'core', 'member', 'protocol', 'testing'],
   sim: [
     'member',

@@ -5,12 +5,12 @@ import { choice, given, integer, withDefault } from '../../command-line/flag.ts'
 import { report } from '../../output.ts';
 import { formatTime } from './tables.ts';
 
-const subjects = ['rules', 'members', 'settings', 'locks', 'sessions', 'flags'] as const;
+const subjects = ['rules', 'members', 'settings', 'locks', 'sessions'] as const;
 
 const list = command({
-  summary: 'List who changed rules, members or settings, revoked locks or sessions, or switched flags off.',
+  summary: 'List who changed rules, members or settings, or revoked locks or sessions.',
   flags: {
-    subject: choice('SUBJECT', 'rules, members, settings, locks, sessions or flags', subjects),
+    subject: choice('SUBJECT', 'rules, members, settings, locks or sessions', subjects),
     limit: withDefault(integer('N', 'maximum number of entries', 1, 1_000), 100),
     before: integer('N', 'list only entries before revision N', 1),
     ...clientFlags,

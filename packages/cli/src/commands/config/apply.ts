@@ -44,7 +44,7 @@ export const apply: Command = command({
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
     'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
     'values. It deletes nothing, and is safe to run again after an interruption.',
-    'It refuses a file that would undo a rollback, a forced change or a kill switch. It never ends an open release,',
+    'It refuses a file that would undo a rollback or a forced change. It never ends an open release,',
     'but exits with 1 if an earlier `apply` has proposed a value that DIR no longer has, as after a revert.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',

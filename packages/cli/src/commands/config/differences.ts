@@ -1,5 +1,12 @@
 import type { Difference } from '@conclave/config';
-import { abbreviateSecrets, describeChanges, isEncrypted, reveal } from '@conclave/config/internal';
+import {
+  abbreviateSecrets,
+  describeChanges,
+  isEncrypted,
+  readingOf,
+  reveal,
+  revealDifference,
+} from '@conclave/config/internal';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -13,7 +20,7 @@ export function jsonDifference(difference: Difference): object {
 }
 
 export function printDifferences(differences: readonly Difference[], indent: string): void {
-  printLines(differences.flatMap(formatDifference), indent);
+  printLines(differences.map(revealDifference).flatMap(formatDifference).flatMap(withReading), indent);
 }
 
 export function printChanges(before: string | null, after: string | null, indent = ''): void {
@@ -24,23 +31,17 @@ function printLines(lines: readonly string[], indent: string): void {
   for (const line of lines.length > 0 ? lines : ['no changes in content']) printLine(indent + line);
 }
 
-const noFlags = '{"flags":{}}';
-const marks = { added: '+', removed: '-', same: ' ' } as const;
-
-/** Returns the lines that describe each changed flag in words, and every other change by its path. */
+/** Returns the lines that describe every change by its path. */
 export function formatChanges(before: string | null, after: string | null): string[] {
-  const { flags, others } = describeChanges(before, after);
-  // A new or deleted document is a single difference, which would repeat all its flags as JSON.
-  if (flags.length > 0 && (before === null || after === null))
-    return formatChanges(before ?? noFlags, after ?? noFlags);
-  const described = flags.flatMap(({ action, lines, name }) => [
-    `flag ${name} ${action}`,
-    ...lines.map(({ kind, line }) => `  ${marks[kind]} ${abbreviateSecrets(line)}`),
-  ]);
-  return [...described, ...others.flatMap(formatDifference)];
+  return describeChanges(before, after).flatMap(formatDifference).flatMap(withReading);
 }
 
-/** Returns the lines that describe a difference. */
+function withReading(line: string): string[] {
+  const reading = readingOf(line);
+  return reading === null ? [line] : [line, `    ${reading}`];
+}
+
+/** Returns the lines that describe one result of `describeChanges`. */
 export function formatDifference(difference: Difference): string[] {
   const path = difference.path === '' ? '(all)' : difference.path;
   // Print the stored text, because JavaScript rounds long numbers.

@@ -9,6 +9,7 @@ import {
   keyOf,
   listDocumentHistory,
   readVersions,
+  reveal,
   summarizeChanges,
 } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
@@ -112,10 +113,9 @@ function formatRow(item: DocumentRevision | FailedRelease, previous: KeyRevision
 /** Returns the value itself if there is no earlier one, or if it was replaced as a whole. */
 function formatChange(previous: KeyRevision | undefined, text: string): string {
   const changes = describeChanges(previous?.entry ? formatValue(previous.entry.value) : null, text);
-  const [only, second] = changes.others;
-  if (changes.flags.length === 0 && only !== undefined && only.path !== '' && second === undefined)
-    return truncate(formatDifference(only).join(' '));
-  return summarizeChanges(changes) ?? truncate(text);
+  const [only, second] = changes;
+  if (only !== undefined && only.path !== '' && second === undefined) return truncate(formatDifference(only).join(' '));
+  return summarizeChanges(changes) ?? truncate(text.replace(/[^ \t\n]+/g, reveal));
 }
 
 /** Truncates a value for a terminal. Piped output is left intact. */

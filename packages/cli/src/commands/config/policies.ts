@@ -11,7 +11,7 @@ import {
 import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { choice, duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
+import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type Cell, formatError, printJson, printLine, report, warnOnce } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
@@ -25,17 +25,15 @@ export const schema: Command = command({
   arguments: ['NAME', '[FILE]'],
   mayBeStdin: '[FILE]',
   flags: {
-    flagd: toggle("require feature flags in flagd's format"),
-    clear: { ...toggle('remove the schema'), conflicts: ['flagd'] },
+    clear: toggle('remove the schema'),
     encrypt: toggle('also encrypt the stored values of the fields that FILE marks as secret, without a release'),
     reason,
     ...documentFlags,
   },
   async run(flags, name, file) {
-    if (file !== undefined && (flags.flagd || flags.clear))
-      throw new UsageError(`FILE cannot be combined with ${flags.clear ? '--clear' : '--flagd'}`);
+    if (file !== undefined && flags.clear) throw new UsageError('FILE cannot be combined with --clear');
     if (file === undefined && flags.encrypt) throw new UsageError('--encrypt requires FILE');
-    const wanted = file === undefined ? (flags.flagd ? 'flagd' : undefined) : await readSchema(file);
+    const wanted = file === undefined ? undefined : await readSchema(file);
     if (wanted === undefined && !flags.clear) return printSchema(flags, name);
     const { revision } =
       flags.encrypt && wanted !== undefined
@@ -53,7 +51,7 @@ export const policy: Command = command({
     'Settings that you leave out stay as they are, unless you pass --clear. A repeatable flag replaces its whole list.',
   ],
   json: [
-    '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?,recipients?,killSwitch?},revision?}',
+    '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?,recipients?},revision?}',
     'rollout is {steps,bakeMs,maxFailedPercent}.',
   ].join('\n'),
   arguments: ['NAME'],
@@ -71,10 +69,6 @@ export const policy: Command = command({
       defaultHelp: `${rolloutDefaults.maxFailedPercent}`,
     },
     recipient: repeatable(parsed('AGE_KEY', 'encrypt secret fields for this public key', parseRecipient)),
-    killSwitch: choice('MODE', 'allow or forbid `config switch-off`, which skips approval and steps', [
-      'allow',
-      'forbid',
-    ]),
     clear: toggle('remove all settings but the schema, and the recipients that it needs'),
     reason,
     ...documentFlags,
@@ -82,8 +76,7 @@ export const policy: Command = command({
   async run(flags, name) {
     const { allowAuthor, approval, bakeMs, clear, maxFailedPercent, people, recipient, steps } = flags;
     const [allowedAuthors, recipients] = [allowAuthor, recipient].map((list) => (list.length === 0 ? undefined : list));
-    const killSwitch = flags.killSwitch === undefined ? undefined : flags.killSwitch === 'allow';
-    const replaced = given({ approval, people, allowedAuthors, recipients, killSwitch });
+    const replaced = given({ approval, people, allowedAuthors, recipients });
     const settings = given({ steps, bakeMs, maxFailedPercent });
     const changesRollout = Object.keys(settings).length > 0;
     if (!changesRollout && Object.keys(replaced).length === 0 && !clear) {
@@ -148,13 +141,12 @@ async function changePolicy(
 function policyRows(shown: Policy): Cell[][] {
   const { allowedAuthors = [], approval, recipients = [], rollout, schema: stored } = shown;
   return [
-    ['schema', stored === undefined ? 'none' : stored === 'flagd' ? stored : 'JSON Schema'],
+    ['schema', stored === undefined ? 'none' : 'JSON Schema'],
     ['approval', approval === undefined ? 'none' : describeApprover(shown)],
     ...allowedAuthors.map((author) => ['allowed author', author]),
     ['steps', rollout?.steps.join(',') ?? 'none'],
     ...(rollout === undefined ? [] : [['bake time', `${rollout.bakeMs} ms`]]),
     ...(rollout === undefined ? [] : [['max failed', `${rollout.maxFailedPercent}%`]]),
-    ...(shown.killSwitch === false ? [['kill switch', 'forbidden']] : []),
     ...secretPaths(stored).map((path) => ['secret field', path || '/']),
     ...recipients.map((recipient) => ['recipient', recipient]),
   ];

@@ -1,9 +1,9 @@
 import { documentKey, unwrap } from '@conclave/client/internal';
 import { inspectConfig, type StoredDocument } from '@conclave/config';
-import { copyFlag, differences, secretsIn } from '@conclave/config/internal';
+import { differences, secretsIn } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { parsed, required, text } from '../../command-line/flag.ts';
+import { parsed, required } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { parseNamespace } from '../../namespace.ts';
 import { report } from '../../output.ts';
@@ -13,32 +13,27 @@ import { findReversal } from './reversals.ts';
 import { reapply, reportWrite, writeDocument } from './values.ts';
 
 export const promote: Command = command({
-  summary: 'Propose the value that the document, or one of its flags, has in another namespace.',
+  summary: 'Propose the value that the document has in another namespace.',
   details: [
     'It acts like `config set` with the stable value of the source, and copies no policy. It refuses secrets, and a',
-    'value that would undo a rollback, a forced change or a kill switch.',
-    'A flag brings the shared rules ($evaluators) that it uses. It is refused if they would change another flag.',
+    'value that would undo a rollback or a forced change.',
   ],
   json: '{revision,proposed}, where revision is null if nothing changed',
   arguments: ['NAME'],
   flags: {
     source: required(parsed('PREFIX', 'namespace to copy from', parseNamespace)),
-    flag: text('FLAG', 'promote only this feature flag'),
     reapply,
     reason: { ...reason, defaultHelp: 'the source and its revision' },
     ...documentFlags,
   },
   async run(flags, name) {
-    const { flag, source } = flags;
+    const { source } = flags;
     if (source === flags.namespace)
       throw new UsageError(`--source and --namespace must differ, but both are ${source}`);
     await withDocument(flags, name, async (connection) => {
       const original = await readSource(connection, source, name);
       const stored = await inspectConfig(connection.client, name, connection.call);
-      const value =
-        flag === undefined
-          ? original.text
-          : copyFlag(original.text, parseJson(stored.key, Buffer.from(stored.text ?? '{}')).text, flag);
+      const value = original.text;
       if (differences(stored.text, value).length === 0)
         return report(flags, { revision: null, proposed: false }, 'no changes');
       checkSecrets(stored, value);

@@ -1,6 +1,4 @@
-import { unwrap } from '@conclave/client/internal';
-import { approveRelease, inspectConfig, inspectRelease, listInstances, type ReleaseStatus } from '@conclave/config';
-import { findRevivedFlags, isOpen } from '@conclave/config/internal';
+import { approveRelease, inspectConfig, inspectRelease, listInstances } from '@conclave/config';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { integer, toggle } from '../../command-line/flag.ts';
@@ -41,7 +39,7 @@ export const status: Command = command({
       if (flags.json) printJson({ name, release: shown && jsonRelease(shown), instances: instances.length, rejecting });
       else {
         if (shown === null) printLine(`${name} has no release, and ${formatCount(instances.length, 'instance')}`);
-        else await printForReview(connection, shown);
+        else printRelease(shown);
         printInstances(
           'rejects the stable value',
           rejecting.map((instance) => [instance.id, instance.reason]),
@@ -86,18 +84,7 @@ async function askApprover(flags: DocumentFlags, connection: Connection, name: s
     const exact = formatCommand(flags, 'approve', name, '--if-revision', proposal.revision);
     throw new UsageError(`--if-revision is required in a script: review \`${review}\`, then run \`${exact}\``);
   }
-  await printForReview(connection, proposal);
+  printRelease(proposal);
   if (!(await confirm('Approve this release?'))) throw new UsageError('not confirmed, so nothing changed');
   return proposal.revision;
-}
-
-/** Also names the kill switches that an open release undoes, which its differences do not show. */
-async function printForReview({ call, client }: Connection, shown: ReleaseStatus): Promise<void> {
-  printRelease(shown);
-  for (const { base, candidate, key } of isOpen(shown.release) ? shown.documents : []) {
-    for (const killed of await findRevivedFlags(unwrap(client).root, key, base, candidate, call)) {
-      const origin = `by ${killed.author} at revision ${killed.revision}${killed.reason ? `: ${killed.reason}` : ''}`;
-      printLine(`in ${key}, this undoes the kill switch of ${killed.flag}, ${origin}`);
-    }
-  }
 }

@@ -2,7 +2,7 @@
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import { unwrap } from '@conclave/client/internal';
 import { type Difference, listConfigHistory, type StoredDocument } from '@conclave/config';
-import { differences, findRevivedFlags, isOpen, policyKey, readReleased, withFlagOff } from '@conclave/config/internal';
+import { differences, isOpen, policyKey, readReleased } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 
 /**
@@ -19,12 +19,7 @@ export async function findReversal(
   const text = texts.get(key) ?? null;
   if (text === null || text === stored.text || (isOpen(release) && text === release?.text)) return null;
   if (isOpen(release) && release?.emergency === 'rollback') return 'a rollback is under way';
-  const flag = release?.switchedOff;
-  // A kill switch may have changed only the candidate, and then only the record remembers it.
-  if (flag !== undefined && isOn(text, flag) && !isOn(stored.text ?? text, flag)) return revives(flag);
   if (stored.text === null || isSame(text, stored.text)) return null;
-  const [killed] = await findRevivedFlags(unwrap(connection.client).root, key, stored.text, text, connection.call);
-  if (killed !== undefined) return revives(killed.flag);
   if (release?.state === 'rolled-back' && isSame(text, release.text)) {
     // The fix for a release of several documents may be in just one of them.
     const released = await readReleased(unwrap(connection.client).root, stored, connection.call);
@@ -63,7 +58,7 @@ async function findInHistory(
       revision === stored.revisions.release && stored.release?.state === 'rolled-back' ? stored.release.text : null;
     // A fix may keep parts of a value that was rolled back, but every field of a forced change was deliberate.
     const undoes =
-      emergency === 'forced' || emergency === 'kill-switch'
+      emergency === 'forced'
         ? [before, candidate].some((replaced) => replaced !== null && sharesChange(after, replaced, text))
         : emergency === 'rollback' && isSame(text, before) && (candidate === null || !isSame(candidate, before));
     if (undoes) return `it undoes the change of revision ${revision} (${formatReason(change)})`;
@@ -74,14 +69,6 @@ async function findInHistory(
 /** Returns the reason of a change behind its emergency, such as `forced: outage`. */
 export function formatReason({ emergency, reason }: Pick<KeyRevision, 'emergency' | 'reason'>): string | null {
   return emergency === null || !reason ? (emergency ?? reason) : `${emergency}: ${reason}`;
-}
-
-function revives(flag: string): string {
-  return `it switches the flag ${flag} on again after its kill switch`;
-}
-
-function isOn(text: string, flag: string): boolean {
-  return (withFlagOff(text, flag) ?? text) !== text;
 }
 
 function isSame(a: string | null, b: string | null): boolean {

@@ -14,11 +14,11 @@ export const rollback: Command = command({
   details: [
     'If that is a release, this withdraws or undoes it, at once and in all of its documents. Otherwise it acts like',
     '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a',
-    'forced change. A flag stays off after its kill switch, even with --to.',
+    'forced change.',
     '--to ends an open release. If it has the value before the release that is live, that one is undone at once.',
   ],
   json: [
-    '{name,revision,changed,proposed,documents,restored,keptOff,ended,previous}',
+    '{name,revision,changed,proposed,documents,restored,ended,previous}',
     'restored is the revision of the restored value, and previous is the state of the undone release. One is null.',
     'ended has the documents whose open release had to end.',
   ].join('\n'),
@@ -39,11 +39,8 @@ export const rollback: Command = command({
         throw new NegativeResult(`nothing changed: ${error.message}. ${advice}`);
       });
       if (!result.ok) throw new NegativeResult(`${name} was not rolled back: another client has just changed it`);
-      const { changed, documents, ended, keptOff, previous, proposed, restored, revision } = result;
-      if (flags.json)
-        return printJson({ name, revision, changed, proposed, documents, restored, keptOff, ended, previous });
-      for (const flag of keptOff)
-        printLine(`flag ${flag} stays off after its kill switch: set a value to switch it on`);
+      const { changed, documents, ended, previous, proposed, restored, revision } = result;
+      if (flags.json) return printJson({ name, revision, changed, proposed, documents, restored, ended, previous });
       if (ended.length > 0) printLine(`ended the open release of ${ended.join(', ')}, which must be proposed again`);
       const subject = `${documents.join(', ')} at revision ${revision}`;
       if (proposed) await reportWrite(flags, connection, name, { revision, proposed });
@@ -58,7 +55,7 @@ export const rollback: Command = command({
         const undo = await formatUndo(flags, connection, name).catch(() => null);
         if (undo !== null) printLine(`if the live value is the problem, undo its release: ${undo}`);
       } else if (changed) printLine(`${name} rolled back to revision ${restored} (new revision ${revision})`);
-      else printLine(`${name} ${keptOff.length > 0 ? 'otherwise' : 'already'} matches revision ${restored}`);
+      else printLine(`${name} already matches revision ${restored}`);
     });
   },
 });

@@ -20,9 +20,7 @@ import {
 import { printNextSteps } from './release-status.ts';
 
 export const force: Flag<boolean> = toggle('skip approval and rollout, and roll back any open release');
-export const reapply: Flag<boolean> = toggle(
-  'apply values even if that undoes a rollback, a forced change or a kill switch',
-);
+export const reapply: Flag<boolean> = toggle('apply values even if that undoes a rollback or a forced change');
 
 export const get: Command = command({
   summary: 'Print the document.',

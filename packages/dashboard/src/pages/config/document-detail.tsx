@@ -8,7 +8,6 @@ import { BackLink, Segments } from '../../design/controls.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatDuration } from '../../design/format.ts';
 import { hrefTo, navigate, route } from '../../router.ts';
-import { FlagTable } from '../flags/flag-table.tsx';
 import { drafts, startDraft } from '../keys/drafts.ts';
 import { KeyEditor } from '../keys/key-editor.tsx';
 import { KeyHistory } from '../keys/key-history.tsx';
@@ -44,9 +43,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
     if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
     if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
     if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} isJsonOnly />;
-    return policy?.schema === 'flagd' && entry !== null ? (
-      <FlagTable document={document} entry={entry} policy={policy} release={release} />
-    ) : (
+    return (
       <>
         <DocumentValue live={value} release={isReleased ? release : null} />
         <SecretFields document={document} entry={entry} policy={policy} />
@@ -86,10 +83,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           onChange={(next) => navigate('config', { key, show: next })}
         />
         {section !== 'release' && isOpen(release) && !(section === 'value' && drafts.value.has(key)) ? (
-          <Callout tone="warn">
-            {describeOpenRelease(release)} The document keeps its stable value until then.
-            {policy?.schema === 'flagd' && policy.killSwitch !== false ? ' A flag can still be switched off.' : null}
-          </Callout>
+          <Callout tone="warn">{describeOpenRelease(release)} The document keeps its stable value until then.</Callout>
         ) : null}
         {section !== 'value' && value?.entry === null && !releaseRecord?.entry ? (
           <Callout tone="warn">There is no document {key}.</Callout>
@@ -129,9 +123,7 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
   if (drafts.value.has(name)) {
     return (
       <>
-        <p class="muted">
-          Each field is optional. For feature flags, the schema is <code>"flagd"</code>.
-        </p>
+        <p class="muted">Each field is optional.</p>
         <pre class="muted">{examplePolicy}</pre>
         <KeyEditor name={name} entry={entry} isJsonOnly />
       </>
@@ -144,7 +136,7 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
     <>
       <dl class="facts">
         <dt>Schema</dt>
-        <dd>{schema === undefined ? 'any JSON' : schema === 'flagd' ? 'feature flags for flagd' : 'JSON Schema'}</dd>
+        <dd>{schema === undefined ? 'any JSON' : 'JSON Schema'}</dd>
         <dt>Approval</dt>
         <dd>
           {approval === undefined ? 'not required' : `by ${describeApprover(policy)}`}
@@ -160,12 +152,6 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
             </p>
           )}
         </dd>
-        {schema === 'flagd' ? (
-          <>
-            <dt>Kill switch</dt>
-            <dd>{policy.killSwitch === false ? 'forbidden' : 'any editor can switch a flag off at once'}</dd>
-          </>
-        ) : null}
       </dl>
       <DocumentValue live={live} />
     </>

@@ -140,7 +140,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   const { documents, policy, release, revision } = status;
   const principal = user.value?.principal;
   const isApprover = user.value !== null && whyNotApprover(policy, release, user.value) === null;
-  const canUndo = entry?.modRevision === revision && release.emergency !== 'kill-switch';
+  const canUndo = entry?.modRevision === revision;
   const canRollBack = release.state === 'rolling' || (release.state === 'completed' && canUndo);
   const candidate = documents.find((item) => item.key === key)?.candidate;
   // Starting from the candidate would silently undo a later change to the document.

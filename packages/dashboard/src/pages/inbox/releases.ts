@@ -13,7 +13,7 @@ import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner }
 
 /** Each record can take more than a megabyte. */
 const maxRecords = 200;
-/** Comparing a megabyte of flag rules takes seconds, and any editor can propose that much. */
+/** Comparing a megabyte of JSON can freeze the page, and any editor can propose that much. */
 const maxChangeBytes = 65_536;
 
 /** Finds the releases that the user may approve, that have failed, or that the user has proposed. */
@@ -22,8 +22,7 @@ export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
   const keepIfNewer = async (record: KeyEntry): Promise<KeyEntry | null> => {
     const key = record.keyBytes.subarray(configKeys.release.length);
     const [stored] = (await client.list({ key }, { keysOnly: true, consistency: 'local', signal })).entries;
-    if (stored === undefined || stored.modRevision > record.modRevision) return null;
-    return stored.modRevision < record.modRevision || (await isAmended(record, signal)) ? record : null;
+    return stored !== undefined && stored.modRevision < record.modRevision ? record : null;
   };
   const findUnfinished = cachedReader(keepIfNewer);
   const readItems = cachedReader(async (record) => readItem(record, user, signal));
@@ -41,13 +40,6 @@ export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
     const items = [...Map.groupBy(current, ({ group }) => group).values()].flatMap(([first]) => first?.item ?? []);
     return { items, isPartial: more || unfinished.length > maxRecords };
   };
-}
-
-/** A kill switch writes a document together with its open release. The policy is read first, because it is small. */
-async function isAmended({ keyBytes }: KeyEntry, signal: AbortSignal): Promise<boolean> {
-  const read = async (key: Uint8Array): Promise<unknown> => (await client.get(key, { signal }))?.json() ?? null;
-  const policy = (await read(parseKey((documentOf(keyBytes) as Document).policy))) as Policy | null;
-  return policy?.schema === 'flagd' && isOpen((await read(keyBytes)) as Release | null);
 }
 
 function documentOf(recordKey: Uint8Array): Document | null {

@@ -16,7 +16,7 @@ export interface Item {
   readonly href: string;
   readonly badge: { readonly tone: string; readonly text: string };
   readonly lines: readonly string[];
-  /** The values of a release, if they are small. A scan never parses them, because it runs beside the kill switch. */
+  /** The values of a release, if they are small. A scan never parses them, so that it cannot hold up a rollback. */
   readonly change?: { readonly before: Uint8Array; readonly after: Uint8Array };
 }
 

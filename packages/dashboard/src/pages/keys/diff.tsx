@@ -1,4 +1,4 @@
-import { abbreviateSecrets } from '@conclave/config/internal';
+import { abbreviateSecrets, readingOf, reveal } from '@conclave/config/internal';
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
@@ -16,25 +16,16 @@ export interface DiffProps {
   readonly after: Uint8Array | null;
 }
 
-/** Shows flags in words and other JSON by path. Any other value gets a line diff. */
+/** Shows JSON by path. Any other value gets a line diff. */
 export function Diff({ after, before }: DiffProps): JSX.Element {
-  const groups = useMemo(() => changedFields(before, after), [before, after]);
+  const rows = useMemo(() => changedFields(before, after), [before, after]);
   const [isOpen, setOpen] = useState(false);
-  if (groups === null || groups.length === 0) return <LineDiff before={before} after={after} />;
+  if (rows === null || rows.length === 0) return <LineDiff before={before} after={after} />;
   return (
     <div class="changes">
-      {groups.map(({ flag, rows }, index) => (
-        <div key={index}>
-          {flag && (
-            <p>
-              <strong class="mono">{flag.name}</strong> {flag.action}
-            </p>
-          )}
-          {rows.length > 0 ? <Rows rows={rows} /> : null}
-        </div>
-      ))}
+      <Rows rows={rows} />
       <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-        <summary class="muted">Changes to the JSON</summary>
+        <summary class="muted">Show in context</summary>
         {isOpen ? <LineDiff before={before} after={after} /> : null}
       </details>
     </div>
@@ -57,13 +48,18 @@ function Rows({ rows }: { readonly rows: readonly Row[] }): JSX.Element {
   const removed = rows.flatMap(({ kind, line }) => (kind === 'removed' ? line : [])).join();
   return (
     <pre class="difference">
-      {rows.map(({ kind, line }, index) => (
-        <span key={`${index} ${line}`} class={kind}>
-          <i>{marks[kind] ?? ' '}</i>
-          {abbreviateSecrets(line, (secret) => kind === 'added' && !removed.includes(secret))}
-          {'\n'}
-        </span>
-      ))}
+      {rows.map(({ kind, line }, index) => {
+        const shown = abbreviateSecrets(line, (secret) => kind === 'added' && !removed.includes(secret));
+        const reading = readingOf(shown);
+        return (
+          <span key={`${index} ${line}`} class={kind}>
+            <i>{marks[kind] ?? ' '}</i>
+            {shown}
+            {'\n'}
+            {reading === null ? null : <em>{`${reading}\n`}</em>}
+          </span>
+        );
+      })}
     </pre>
   );
 }
@@ -93,7 +89,12 @@ function collapse(lines: readonly string[], isFirst: boolean, isLast: boolean): 
 
 function toDiffText(value: Uint8Array | null): string {
   if (value === null) return '';
-  const text = prettyJson(value) ?? formatValue(value, detectView(value));
+  // Indentation stays as it is. In plain text, backslashes are doubled so that they cannot imitate an escape.
+  const text =
+    prettyJson(value)?.replace(/[^ \n][^\n]*/g, reveal) ??
+    formatValue(value, detectView(value))
+      .replaceAll('\\', '\\\\')
+      .replace(/[^ \n]+/g, reveal);
   return text.endsWith('\n') || text === '' ? text : `${text}\n`;
 }
 

@@ -21,7 +21,7 @@ import { parseKey } from './key-name.ts';
 import { SaveDialog } from './saving.tsx';
 
 const pageSize = 20;
-const emergencies = { rollback: 'Rollback', forced: 'Forced', 'kill-switch': 'Kill switch' } as const;
+const emergencies = { rollback: 'Rollback', forced: 'Forced' } as const;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export interface KeyHistoryProps {

@@ -73,7 +73,7 @@ function FirstStep(): JSX.Element {
         </p>
         <pre class="command">npx conclave lock deploy --hold --endpoints {firstEndpoint().replace(/\/$/, '')}</pre>
         <p>
-          For settings or feature flags, <a href={hrefTo('config')}>create a document</a>.
+          For settings, <a href={hrefTo('config')}>create a document</a>.
         </p>
       </div>
     </section>

@@ -9,7 +9,6 @@ import { closing, given, type Row, read, row, type Scene } from './row.ts';
 
 const identity = await generateIdentity();
 const changes = [{ name: 'd', text: '{"n":2}' }];
-const flags = { flags: { f: { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' } } };
 
 const create = ({ other }: Scene) => other.put('config/d', '{"n":1}');
 const requireApproval = ({ other }: Scene) => manage(other, 'd', { approval: 'admin' });
@@ -89,8 +88,4 @@ export const configRows: readonly Row[] = [
     ({ client }, options, to) => config.rollbackConfig(client, 'd', { to, ...options }),
     writes,
   ),
-  row('switchOffFlag', ({ client }, options) => config.switchOffFlag(client, 'd', 'f', options), {
-    given: ({ other }) => manage(other, 'd', { schema: 'flagd' }, JSON.stringify(flags)),
-    ...writes,
-  }),
 ];

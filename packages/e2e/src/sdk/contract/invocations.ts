@@ -260,7 +260,6 @@ const configInvocations = [
       inspectRelease: [NAME, {}],
       approveRelease: [NAME, { ifRevision: 1 }],
       rollbackConfig: [NAME, {}],
-      switchOffFlag: [NAME, 'f', {}],
     },
   ),
   ...methods('', () => ({ ...config, fileCache }), {

@@ -86,13 +86,11 @@ export class Reviews {
       const inTurn = async <Result>(work: () => Result): Promise<Result> => scheduler.inTurn(flow, heldBytes, work);
       const { basis, ...changes } = subject;
       const storedValue = (key: Uint8Array): Uint8Array | null => machine.storedValue(key);
-      const isKillSwitch = intent.emergency === 'kill-switch';
       const refusal = await review({
         ...changes,
         sender,
         client,
         isEmergency,
-        isKillSwitch,
         isWanted,
         inTurn,
         storedValue,

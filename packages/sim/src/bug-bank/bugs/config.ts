@@ -159,19 +159,6 @@ const planted: readonly Bug[] = [
       },
     ],
   },
-  {
-    name: 'proposal-undoes-kill-switch',
-    what: 'a kill switch leaves the candidate of a waiting proposal alone, which then switches the flag on again',
-    seenIn: 'review rule R8',
-    edits: [
-      { file: 'config/src/kill-switch.ts', find: 'text: amendment ?? candidate', replace: 'text: candidate' },
-      {
-        file: 'config-server/src/kill-switch.ts',
-        find: 'isOpen(release.after))',
-        replace: 'isOpen(release.after) && release.before.text !== release.after.text)',
-      },
-    ],
-  },
 ];
 
 /** Bugs in reviews, releases and instances. Each invariant of a `--config` run catches at least one. */

@@ -32,9 +32,6 @@ export class ConfigCounts implements ConfigObserver {
     undos: 0,
     /** Values that changed together with a policy that requires releases. */
     forced: 0,
-    killSwitches: 0,
-    /** Those among them that changed an open release. */
-    amendments: 0,
     candidatesShown: 0,
     cacheStarts: 0,
     applicationRestarts: 0,
@@ -57,13 +54,8 @@ export class ConfigCounts implements ConfigObserver {
     else if (response?.type === 'error' && response.code === verdict.refusal?.code) this.counts.reviewsRefused++;
   }
 
-  onRevision({ documents, isKillSwitch, principal }: LoggedRevision): void {
+  onRevision({ documents, principal }: LoggedRevision): void {
     const { counts } = this;
-    if (isKillSwitch) {
-      counts.killSwitches++;
-      if (documents.some(({ after }) => isOpen(after.record))) counts.amendments++;
-      return;
-    }
     for (const { after, before, name, writes } of documents) {
       if (writes.text && writes.policy && (before.policy?.approval ?? before.policy?.rollout) !== undefined)
         counts.forced += Number(after.text !== null);

@@ -1,9 +1,9 @@
 import type { TxnStep } from '@conclave/client';
 import type { ReleaseRecord } from '@conclave/config/internal';
 import type { Random } from '@conclave/member/in-memory';
-import { type ConfigHistory, documentKey, isOpen, namesOf, releaseKey } from './history.ts';
+import { type ConfigHistory, documentKey, namesOf, releaseKey } from './history.ts';
 import { editors } from './principals.ts';
-import { switchedOff, type Values } from './values.ts';
+import type { Values } from './values.ts';
 
 interface World {
   readonly random: Random;
@@ -57,28 +57,4 @@ export function forgeTransition(author: string, name: string, { history, random,
     const write = { put: releaseKey(other), value: JSON.stringify({ ...after, text }) };
     return value === null ? [write] : [write, { put: documentKey(other), value }];
   });
-}
-
-/** Returns the writes of a handmade kill switch, which usually does more or less than it may. */
-export function forgeKillSwitch(author: string, name: string, flag: string, world: World): TxnStep[] {
-  const { history, random, values } = world;
-  const flaw = random.pick(['none', 'other value', 'other candidate', 'same candidate', 'approved', 'no release']);
-  const { record, text } = history.document(name);
-  const write = {
-    put: documentKey(name),
-    value: flaw === 'other value' ? values.safe() : switchedOff(text ?? '', flag),
-  };
-  if (flaw === 'no release') return [write];
-  if (record === null || !isOpen(record)) {
-    const fields = { state: 'completed', documents: [write.put], text, author, reason: null, emergency: 'kill-switch' };
-    return [write, { put: releaseKey(name), value: JSON.stringify({ ...fields, switchedOff: flag }) }];
-  }
-  const amended = flaw === 'same candidate' ? record.text : switchedOff(record.text, flag);
-  const own = { text: flaw === 'other candidate' ? values.safe() : amended, switchedOff: flag };
-  const restart = { state: 'proposed', id: undefined, step: undefined, switchedOff: undefined };
-  const records = namesOf(record).map((other) => {
-    const changes = { ...restart, ...(other === name && own), ...(flaw === 'approved' && { approver: author }) };
-    return { put: releaseKey(other), value: JSON.stringify({ ...history.document(other).record, ...changes }) };
-  });
-  return [write, ...records];
 }

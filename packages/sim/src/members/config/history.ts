@@ -56,8 +56,6 @@ export interface LoggedRevision {
   /** The authenticated writer. */
   readonly principal: string | null;
   readonly reason: string | null;
-  /** Whether the write was marked as a kill switch. */
-  readonly isKillSwitch: boolean;
   /** All keys that were put or deleted. */
   readonly keys: ReadonlySet<string>;
   readonly documents: readonly DocumentChange[];
@@ -71,8 +69,6 @@ export interface LoggedCandidate {
   readonly proposedAt: number;
   /** The latest version of the release's record. */
   record: ReleaseRecord;
-  /** The record before each kill switch, which starts the rollout again under a new ID. */
-  readonly interrupted: readonly ReleaseRecord[];
 }
 
 const missing: DocumentState = { text: null, policy: null, record: null, hasLease: false };
@@ -152,15 +148,14 @@ export class ConfigHistory implements MemberObserver {
           revision: event.entry.modRevision,
         });
     }
-    const isKillSwitch = command?.emergency === 'kill-switch';
-    const documents = this.#names.flatMap((name) => this.#update(name, keys, revision, isKillSwitch) ?? []);
+    const documents = this.#names.flatMap((name) => this.#update(name, keys, revision) ?? []);
     if (documents.some(({ writes }) => writes.text))
       this.stableStates.push(new Map(this.#names.map((name) => [name, this.document(name).text ?? ''])));
     const [principal, reason] = command === null ? [null, null] : [principalOf(command), command.reason];
-    this.#listener({ revision, atMs, principal, reason, isKillSwitch, keys, documents });
+    this.#listener({ revision, atMs, principal, reason, keys, documents });
   }
 
-  #update(name: string, keys: ReadonlySet<string>, revision: number, isKillSwitch: boolean): DocumentChange | null {
+  #update(name: string, keys: ReadonlySet<string>, revision: number): DocumentChange | null {
     const parts = [documentKey(name), policyKey(name), releaseKey(name)];
     const [writesText = false, writesPolicy = false, writesRecord = false] = parts.map((key) => keys.has(key));
     if (!writesText && !writesPolicy && !writesRecord) return null;
@@ -174,22 +169,12 @@ export class ConfigHistory implements MemberObserver {
     };
     this.#documents.set(name, after);
     if (text !== undefined) this.#stableTexts.add(text);
-    if (after.record !== null && isKillSwitch) this.#trackAmendment(name, after.record);
-    else if (after.record !== null) this.#trackCandidate(name, before.record, after.record, revision);
+    if (after.record !== null) this.#trackCandidate(name, before.record, after.record, revision);
     return { name, before, after, writes: { text: writesText, policy: writesPolicy, record: writesRecord } };
-  }
-
-  #trackAmendment(name: string, record: ReleaseRecord): void {
-    const latest = this.#latest.get(name);
-    if (latest === undefined || !isOpen(record)) return;
-    const candidate = { ...latest, text: record.text, record, interrupted: [...latest.interrupted, latest.record] };
-    this.#latest.set(name, candidate);
-    this.#candidates.set(record.text, candidate);
   }
 
   #trackCandidate(name: string, before: ReleaseRecord | null, record: ReleaseRecord, revision: number): void {
     const latest = this.#latest.get(name);
-    if (record.emergency === 'kill-switch') return;
     // This undoes an earlier release than the latest.
     if (before?.state === 'rolled-back' && record.state === 'rolled-back') return;
     if (latest !== undefined && isUndo(before, record) && isOpen(before)) {
@@ -200,7 +185,7 @@ export class ConfigHistory implements MemberObserver {
       latest.record = record;
       return;
     }
-    const candidate = { name, text: record.text, proposedAt: revision, record, interrupted: [] };
+    const candidate = { name, text: record.text, proposedAt: revision, record };
     this.#latest.set(name, candidate);
     this.#candidates.set(record.text, candidate);
   }

@@ -32,9 +32,7 @@ export function configHooks(
 }
 
 async function validateOnce(validation: Validation): Promise<Problem | null> {
-  const { schema, switched, value } = validation;
-  // A kill switch must keep the ID too.
-  if (switched !== undefined) return validate(validation);
+  const { schema, value } = validation;
   const key = JSON.stringify([schema, value && withoutId(textOf(value))]);
   const result = validations.get(key) ?? validate(validation);
   validations.set(key, result);

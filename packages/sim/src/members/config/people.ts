@@ -1,14 +1,6 @@
 import type { Client, ConclaveErrorCode, TxnStep, WriteOptions } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
-import {
-  approveRelease,
-  deleteConfig,
-  inspectRelease,
-  type Policy,
-  setConfigs,
-  switchOffFlag,
-  updatePolicy,
-} from '@conclave/config';
+import { approveRelease, deleteConfig, inspectRelease, type Policy, setConfigs, updatePolicy } from '@conclave/config';
 import { undoLiveRelease, undoRelease } from '@conclave/config/internal';
 import type { Random } from '@conclave/member/in-memory';
 import { Violation } from '../../violation.ts';
@@ -18,12 +10,12 @@ import type { ClientProcess } from '../client-process.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand } from '../oracle.ts';
 import type { ConfigSettings } from '../settings.ts';
-import { forgeKillSwitch, forgeTransition } from './forgery.ts';
+import { forgeTransition } from './forgery.ts';
 import { type ConfigHistory, documentKey, isOpen, policyKey } from './history.ts';
 import { callPrefix } from './invariants/reviewed-writes.ts';
 import type { ConfigObserver } from './observer.ts';
 import { editors, reviewer } from './principals.ts';
-import { flagNames, type Values } from './values.ts';
+import type { Values } from './values.ts';
 
 interface World {
   readonly settings: ConfigSettings;
@@ -86,7 +78,6 @@ export class People implements MemberObserver {
       [1, async (call) => this.#deleteRange(call)],
       [3, async (call) => this.#rollBack(call)],
     ]);
-    if (world.settings.hasFlags) editorActions.push(...Array.from({ length: 8 }, () => this.#switchOff));
     owner.process.spawn(async () => {
       const create: Action = async (call) => this.#create(call);
       const isEmpty = (): boolean => world.history.stableStates.length === 0;
@@ -168,8 +159,7 @@ export class People implements MemberObserver {
     const { random, values } = this.#world;
     const settings = random.chance(0.75) ? this.#usualPolicy : random.pick([{}, this.#randomPolicy()]);
     const policy = { ...settings, ...(random.chance(0.9) && { schema: values.schema(random) }) };
-    const limits = this.#world.settings.hasFlags && random.chance(0.2) ? { killSwitch: false } : {};
-    await updatePolicy(sdk, name, () => ({ ...policy, ...limits }), { ...options, initialText: values.safe() });
+    await updatePolicy(sdk, name, () => policy, { ...options, initialText: values.safe() });
     return true;
   }
 
@@ -221,14 +211,6 @@ export class People implements MemberObserver {
     // `rollbackConfig` could propose an earlier value again, but the invariants identify a candidate by its text.
     return (await undoRelease(sdk, name, undefined, options)).ok;
   }
-
-  readonly #switchOff: Action = async ({ client, name, options, sdk }) => {
-    const { random } = this.#world;
-    const flag = random.pick(flagNames);
-    if (random.chance(0.5)) return (await switchOffFlag(sdk, name, flag, options)).changed;
-    const steps = forgeKillSwitch(client.name, name, flag, this.#world);
-    return this.#transact(sdk, steps, { ...options, emergency: 'kill-switch' });
-  };
 
   async #forge({ client, name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;

@@ -54,7 +54,6 @@ export function configSettingsFor(seed: number, members: number | null, faultPha
       instanceTtlMs: random.pick([1_000, 2_000, 3_000]),
       applicationFaultEveryMs: random.pick([3_000, 10_000, Number.POSITIVE_INFINITY]),
       exitAfterChangeShare: random.pick([0, 0.2, 0.6]),
-      hasFlags: random.chance(0.25),
       hasNeighbors: random.chance(0.25),
     },
   };

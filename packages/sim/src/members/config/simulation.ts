@@ -13,7 +13,6 @@ import { Approvals } from './invariants/approvals.ts';
 import { AtomicReleases } from './invariants/atomic-releases.ts';
 import { EarnedSteps } from './invariants/earned-steps.ts';
 import { EndingRollouts } from './invariants/ending-rollouts.ts';
-import { KillSwitches } from './invariants/kill-switches.ts';
 import { ReportedTrials } from './invariants/reported-trials.ts';
 import { RequiredReleases } from './invariants/required-releases.ts';
 import { ReviewedWrites } from './invariants/reviewed-writes.ts';
@@ -48,7 +47,7 @@ export class ConfigSimulation {
   #areFaultsStopped = false;
 
   constructor(settings: ConfigSettings, random: Random, world: World) {
-    const { documents, harmfulShare, hasFlags, instances, isEnforced } = settings;
+    const { documents, harmfulShare, instances, isEnforced } = settings;
     const { scheduler } = world;
     this.#world = world;
     this.#random = random;
@@ -59,7 +58,7 @@ export class ConfigSimulation {
     const counter = new ConfigCounts(history);
     const { counts } = counter;
     this.counts = counts;
-    observers.push(new ReviewedWrites(), new KillSwitches(history));
+    observers.push(new ReviewedWrites());
     observers.push(new ValidDocuments(), new RequiredReleases(), new Approvals(this.#access));
     observers.push(new AtomicReleases(history), new ReportedTrials(history), new EarnedSteps(documents, history));
     observers.push(new StableReaders(history), counter);
@@ -67,7 +66,7 @@ export class ConfigSimulation {
     world.observers.unshift(this.#access, history, ...observers);
     createPrincipals(isEnforced, { ...world, random: random.fork('principals'), access: this.#access });
 
-    const shared = { settings, observers, values: new Values(random.fork('values'), harmfulShare, hasFlags) };
+    const shared = { settings, observers, values: new Values(random.fork('values'), harmfulShare) };
     const editorClients = editors.map((name) => this.#connect(name, name));
     if (!isEnforced) editorClients.push(this.#connect(editors[0], null));
     const people = { ...shared, history, random: random.fork('people') };

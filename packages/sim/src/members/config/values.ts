@@ -12,26 +12,22 @@ export type Harm = (typeof harms)[number];
 const sizes = [1, 20, 70, 'many'] as const;
 const maxSizes = [10, 50, 100];
 
-export const flagNames = ['f', 'g'] as const;
-
 /** Creates unique values, and remembers which applications each one harms. */
 export class Values {
   readonly #random: Random;
   readonly #harmfulShare: number;
   /** `victims` has one bit for each application. */
   readonly #harms = new Map<string, { readonly harm: Harm; readonly victims: number }>();
-  readonly #hasFlags: boolean;
   #count = 0;
 
-  constructor(random: Random, harmfulShare: number, hasFlags: boolean) {
-    this.#hasFlags = hasFlags;
+  constructor(random: Random, harmfulShare: number) {
     this.#random = random;
     this.#harmfulShare = harmfulShare;
   }
 
   /** Returns a harmless value that every schema accepts. */
   safe(): string {
-    return JSON.stringify({ id: ++this.#count, flags: this.#flags(), size: sizes[0] });
+    return JSON.stringify({ id: ++this.#count, size: sizes[0] });
   }
 
   /** Returns a value that may be harmful, too large for some schemas, or no JSON at all. */
@@ -39,7 +35,7 @@ export class Values {
     const random = this.#random;
     const text = JSON.stringify({
       id: ++this.#count,
-      flags: this.#flags(),
+
       size: random.chance(0.7) ? sizes[0] : random.pick(sizes),
     });
     if (random.chance(0.03)) return text.slice(0, -1);
@@ -48,17 +44,7 @@ export class Values {
     return text;
   }
 
-  #flags(): object | undefined {
-    if (!this.#hasFlags) return undefined;
-    const flag = (): object => {
-      const defaultVariant = this.#random.chance(0.8) ? 'on' : 'off';
-      return { defaultVariant, state: 'ENABLED', variants: { on: true, off: false } };
-    };
-    return Object.fromEntries(flagNames.map((name) => [name, flag()]));
-  }
-
   schema(random: Random): Schema {
-    if (this.#hasFlags && random.chance(0.9)) return 'flagd';
     return { required: ['size'], properties: { size: { type: 'integer', maximum: random.pick(maxSizes) } } };
   }
 
@@ -73,17 +59,13 @@ export function withoutId(text: string): string {
   return text.replace(/"id":\d+,/, '');
 }
 
-export function switchedOff(text: string, flag: string): string {
-  return text.replace(`"${flag}":{"defaultVariant":"on"`, `"${flag}":{"defaultVariant":"off"`);
-}
-
 export function isJson(text: string): boolean {
   return text.endsWith('}');
 }
 
 /** Evaluates a result of `Values.schema`. Without a schema, any JSON is valid. */
 export function satisfies(text: string, schema: Schema | undefined): boolean {
-  if (!isJson(text) || schema === undefined || schema === 'flagd') return isJson(text);
+  if (!isJson(text) || schema === undefined) return isJson(text);
   const { size } = JSON.parse(text) as { readonly size: unknown };
   const { properties } = schema as { readonly properties: { readonly size: { readonly maximum: number } } };
   return typeof size === 'number' && size <= properties.size.maximum;

@@ -19,7 +19,7 @@ export class Approvals implements ConfigObserver {
     this.#access = access;
   }
 
-  onRevision({ documents, isKillSwitch, principal, revision }: LoggedRevision): void {
+  onRevision({ documents, principal, revision }: LoggedRevision): void {
     const written = new Map<string, string>();
     for (const { after, before, name, writes } of documents) {
       if (!writes.record || after.record === null) continue;
@@ -29,10 +29,7 @@ export class Approvals implements ConfigObserver {
       const proposal = this.#proposals.get(name);
       const role = before.policy?.approval;
       if (role === undefined || proposal === undefined || state === 'rolled-back') continue;
-      if (isKillSwitch) {
-        // `KillSwitches` checks that only a flag has been switched off.
-        if (proposal.approved !== null) proposal.approved = text;
-      } else if (state !== 'proposed') {
+      if (state !== 'proposed') {
         const released = state === 'completed' ? after.text : text;
         assertInvariant(
           released === proposal.approved,

@@ -63,11 +63,8 @@ export class EarnedSteps implements ConfigObserver {
     }
   }
 
-  onRevision({ documents, isKillSwitch, revision }: LoggedRevision): void {
-    for (const change of documents) {
-      if (isKillSwitch && change.after.record?.step === undefined) this.#earned.delete(change.name);
-      else if (change.writes.record) this.#checkAdvance(change, revision);
-    }
+  onRevision({ documents, revision }: LoggedRevision): void {
+    for (const change of documents) if (change.writes.record) this.#checkAdvance(change, revision);
     for (const name of this.#names) {
       const { record } = this.#history.document(name);
       if (record?.state !== 'rolling') continue;

@@ -64,18 +64,17 @@ export class ReportedTrials implements ConfigObserver {
     const { instance, name } = witness;
     const candidate = this.#history.candidate(text);
     if (instance === null || candidate === undefined || this.#history.wasStable(text)) return null;
-    const attempts = [...candidate.interrupted, candidate.record].map((record) => {
-      const report = reportsPrefix(candidate.name, record.id ?? 0) + instance.id;
-      const first = this.#receivers.get(report) ?? witness;
-      const isChosen = this.#steps.get(nameOf(record))?.some((step) => isSelected(step, instance)) === true;
-      if (!isChosen) return { report, problem: 'without being selected' };
-      if (!this.#written.has(report)) return { report, problem: `before ${report} was committed` };
-      return { report, problem: first === witness ? null : `after ${first.name}, which had the same ID` };
-    });
-    // A candidate can be in several rollouts, if a kill switch has started its release again.
-    const allowed = attempts.filter(({ problem }) => problem === null);
-    const { report } = allowed.find((attempt) => !this.#adopted.has(attempt.report)) ?? allowed[0] ?? { report: '' };
-    assertInvariant(allowed.length > 0, this.name, () => `${name} received ${text} ${attempts.at(-1)?.problem}`);
+    const { record } = candidate;
+    const report = reportsPrefix(candidate.name, record.id ?? 0) + instance.id;
+    const first = this.#receivers.get(report) ?? witness;
+    const check = (holds: boolean, problem: string): void =>
+      assertInvariant(holds, this.name, () => `${name} received ${text} ${problem}`);
+    check(
+      this.#steps.get(nameOf(record))?.some((step) => isSelected(step, instance)) === true,
+      'without being selected',
+    );
+    check(this.#written.has(report), `before ${report} was committed`);
+    check(first === witness, `after ${first.name}, which had the same ID`);
     this.#receivers.set(report, witness);
     return report;
   }

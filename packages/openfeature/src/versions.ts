@@ -1,7 +1,4 @@
-/**
- * A replacer for `JSON.stringify`. flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. Members
- * and OpenFeature providers share it, because they must accept the same documents.
- */
+/** A replacer for `JSON.stringify`. flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. */
 export function spellOutVersions(name: string, value: unknown): unknown {
   if (name !== 'sem_ver' || !Array.isArray(value)) return value;
   return value.map((operand: unknown) => {

@@ -1,6 +1,6 @@
 // A small flags document can take unbounded time and memory: references multiply its size, and loops multiply its
-// steps. Members and OpenFeature providers share these limits, because they must accept the same documents.
-import { findShapeProblem } from './document-shape.ts';
+// steps.
+import { findShapeProblem } from '@conclave/client/internal';
 
 /** The parser builds a rule engine for each flag. */
 const maxFlags = 3_000;
@@ -14,12 +14,10 @@ const charactersPerStep = 16;
 const maxOperands = 10_000;
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
-export const booleanOperators: ReadonlySet<string> = words(
-  '== === != !== < <= > >= ! !! in all some none starts_with ends_with sem_ver',
-);
-export const otherOperators: ReadonlySet<string> = words(
-  '$ref var missing missing_some if and or + - * / % min max map filter reduce merge cat substr fractional',
-);
+export const operators: ReadonlySet<string> = new Set([
+  ...words('== === != !== < <= > >= ! !! in all some none starts_with ends_with sem_ver'),
+  ...words('$ref var missing missing_some if and or + - * / % min max map filter reduce merge cat substr fractional'),
+]);
 const loops = words('all some none filter map reduce');
 /** Each could multiply the size of the accumulator in every round of `reduce`. */
 const growing = words('cat merge map');
@@ -71,7 +69,7 @@ function stepsOf(flag: string, rule: unknown, around: readonly string[]): number
     const operands: readonly unknown[] = Array.isArray(value) ? value : [value];
     const [first = '', second, ...others] = operands;
     // The engine has more operators than flagd, such as `pipe`.
-    if (!booleanOperators.has(operator) && !otherOperators.has(operator)) throw refusal('an unknown operator');
+    if (!operators.has(operator)) throw refusal('an unknown operator');
     if (operands.length > maxOperands) throw refusal(`${operands.length} operands, the limit is ${maxOperands}`);
     if (growing.has(operator) && around.includes('reduce')) throw refusal(`"${operator}" inside "reduce"`);
     // With `../`, the engine lets each round read the whole list again.
