@@ -324,9 +324,6 @@ importers:
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
-      '@conclave/state-machine':
-        specifier: workspace:*
-        version: link:../state-machine
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
@@ -352,9 +349,6 @@ importers:
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
-      '@conclave/testing':
-        specifier: workspace:*
-        version: link:../testing
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -8,7 +8,6 @@ import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatLimits, measureLimits } from './benchmarks/fleet-limits.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
-import { formatPutCost, measurePutCost } from './benchmarks/put-cost.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
@@ -31,7 +30,6 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rollout [--connections N] [--sessions N] [--rounds N] [--ttl-ms MS] [--directory DIR] [--json]
-       npm run bench -- put-cost --baseline DIR [--rounds N] [--seconds N] [--json]
        npm run bench -- etcd-api [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json]
        npm run bench -- kubernetes [--keys N] [--rounds N] [--etcd PATH] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--rounds N] [--etcd PATH] [--directory DIR] [--json] [--save]
@@ -127,13 +125,6 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const ttlMs = parseInteger('ttl-ms', values['ttl-ms'] ?? '10000', 1_000, 300_000);
     return toOutcome(await measureRollout({ directory, progress, clients, instances, rounds, ttlMs }), formatRollout);
   },
-  'put-cost': async (values) => {
-    const { baseline } = values;
-    if (baseline === undefined) throw new CannotRunError(`--baseline is required\n${usage}`);
-    const rounds = parseInteger('rounds', values.rounds ?? '20', 2, 1_000);
-    const seconds = parseSeconds(values.seconds ?? '4');
-    return toOutcome(await measurePutCost({ baseline, progress, rounds, seconds }), formatPutCost);
-  },
   'etcd-api': async ({ directory, etcd, only, quick }) =>
     toOutcome(await measureEtcdApi({ directory, progress, quick, only, etcd }), formatEtcdApi),
   kubernetes: async (values) => {
@@ -189,7 +180,6 @@ interface Flags {
     readonly rounds?: string;
     readonly 'ttl-ms'?: string;
     readonly directory: string;
-    readonly baseline?: string;
     readonly 'same-address': boolean;
     readonly etcd: string;
     readonly save: boolean;
@@ -217,7 +207,6 @@ function parseFlags(): Flags {
         rounds: { type: 'string' },
         'ttl-ms': { type: 'string' },
         directory: { type: 'string', default: defaultDirectory },
-        baseline: { type: 'string' },
         'same-address': { type: 'boolean', default: false },
         etcd: { type: 'string', default: '/usr/bin/etcd' },
         save: { type: 'boolean', default: false },

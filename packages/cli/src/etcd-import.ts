@@ -1,6 +1,5 @@
 // Copies keys and their leases from etcd, and then compares both sides.
-import { ConclaveError, type Entry, type Selector } from '@conclave/client';
-import { grantLease } from '@conclave/client/admin';
+import { ConclaveError, type Entry, grantLease, type Selector } from '@conclave/client';
 import { describeLease, limits } from '@conclave/client/internal';
 import type { EtcdEntry, EtcdReader, EtcdSnapshot } from '@conclave/etcd/reader';
 import type { Connection } from './client.ts';

@@ -1,9 +1,9 @@
-// `@conclave/client/admin`: access rules, quotas, sessions, leases, locks, members, settings, upgrades and backups.
+// `@conclave/client/admin`: access rules, quotas, sessions, locks, history, members, settings, upgrades and backups.
 
 export { type AuditEntry, listAuditEntries } from './admin/audit.ts';
 export { type ClusterInfo, compact, inspectCluster, setCluster } from './admin/cluster.ts';
+export { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from './admin/key-history.ts';
 export {
-  grantLease,
   inspectLease,
   inspectSession,
   type LeaseDetails,
@@ -11,8 +11,6 @@ export {
   listLeaseKeys,
   listLeases,
   listSessions,
-  renewLease,
-  revokeLease,
   revokeSession,
 } from './admin/leases.ts';
 export {

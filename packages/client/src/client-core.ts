@@ -11,7 +11,6 @@ import {
 } from './call/call.ts';
 import { Emitter } from './call/emitter.ts';
 import { ConclaveError, clientClosedError } from './call/error.ts';
-import type { Codec } from './exchange/codec.ts';
 import {
   type ControlFields,
   type ControlOptions,
@@ -225,11 +224,10 @@ export class ClientCore {
     label: string,
     operation: Q,
     options: CallOptions & { readonly consistency?: Consistency | undefined },
-    codec?: Codec,
   ): Promise<Reply<ResultOf<Q['type']>>> {
     this.checkDeadlines();
     const deadline = toDeadline(this.environment, options);
-    return this.exchange.query(operation, { label, deadline, consistency: options.consistency }, codec);
+    return this.exchange.query(operation, { label, deadline, consistency: options.consistency });
   }
 
   /** Applies a mutation under `session`, or else under the identity chosen in `connect`. */
@@ -238,10 +236,9 @@ export class ClientCore {
     operation: M,
     options: WriteOptions,
     session?: SessionIdentity,
-    codec?: Codec,
   ): Promise<ResultOf<M['type']>> {
     // Encode first, because the operation may borrow a buffer and the check may run the application's listeners.
-    const mutation = encode(operation, codec);
+    const mutation = encode(operation);
     this.checkDeadlines();
     if (this.isClosed) throw clientClosedError();
     const { emergency, reason } = options;

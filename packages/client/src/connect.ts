@@ -69,10 +69,7 @@ export interface ConnectOptions extends CallOptions {
    * Default: `$CONCLAVE_NAMESPACE`, or else none.
    */
   readonly namespace?: Key;
-  /**
-   * How the cluster recognizes a retried write. `session`, the default, opens a session on the first write.
-   * `idempotency-key` sends a random key with each write instead, which suits short-lived processes.
-   */
+  /** @hidden Not public API. With `idempotency-key`, our own tools write without opening a session. */
   readonly identity?: 'session' | 'idempotency-key';
   /**
    * Whether `connect` waits for a connection. With `false` it resolves immediately and each call waits instead, so an
@@ -108,7 +105,7 @@ const connectRules: Rules<ConnectOptions> = {
   metadata: metadataRule,
   ca: textOrBytes,
   namespace: needsValue(textOrBytes),
-  identity: oneOf('session', 'idempotency-key'),
+  identity: { ...oneOf('session', 'idempotency-key'), isHidden: true },
   waitForReady: boolean,
   preferLeader: boolean,
   onError: callback,

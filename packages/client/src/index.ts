@@ -22,6 +22,7 @@ export { connect } from './connect.ts';
 export type { Candidate, Election, LeaderInfo, LeaderObserver, Leadership } from './election/election.ts';
 export type { Entry, KeyEntry } from './keys/entry.ts';
 export type { Key, Selector } from './keys/key-space.ts';
+export { type GrantLeaseOptions, grantLease, renewLease, revokeLease } from './keys/lease.ts';
 export type { List, Listing, ListOptions } from './keys/list.ts';
 export type { ReadOptions } from './keys/read.ts';
 export type { TxnCompare, TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';

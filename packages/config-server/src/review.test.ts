@@ -1,8 +1,7 @@
 // The rules R1 to R6, attacked through the plain key API.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Client, TxnStep } from '@conclave/client';
-import { grantLease } from '@conclave/client/admin';
+import { type Client, grantLease, type TxnStep } from '@conclave/client';
 import { deleteConfig, inspectConfig, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';

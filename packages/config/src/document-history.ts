@@ -1,7 +1,6 @@
 // A failed release never changes its document, so only the history of its record remembers it.
 import type { CallOptions, Client, Entry, Revision } from '@conclave/client';
-import { whoami } from '@conclave/client/admin';
-import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory, whoami } from '@conclave/client/admin';
 import { isOpen, type Release, type ReleaseRecord, releaseKey, supersedes } from './records.ts';
 import { replacedBy } from './transition.ts';
 

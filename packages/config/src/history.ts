@@ -1,5 +1,5 @@
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
-import { type HistoryOptions, type KeyHistory, listKeyHistory } from '@conclave/client/history';
+import { type HistoryOptions, type KeyHistory, listKeyHistory } from '@conclave/client/admin';
 import {
   beginCall,
   callRules,

@@ -1,7 +1,6 @@
 // A later proposal overwrites the record of a completed release, which then remains only in the history.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
-import { whoami } from '@conclave/client/admin';
-import { listKeyHistory } from '@conclave/client/history';
+import { listKeyHistory, whoami } from '@conclave/client/admin';
 import { pickCallOptions, unwrap } from '@conclave/client/internal';
 import { type ReleaseRecord, releaseKey, requiresRelease } from './records.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';

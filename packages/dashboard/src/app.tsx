@@ -9,7 +9,7 @@ import { Callout, Empty, Notices } from './design/feedback.tsx';
 import { formatError } from './design/format.ts';
 import { lazyPage, preloadPages } from './lazy-pages.tsx';
 import { UnknownNamespace } from './namespaces/switcher.tsx';
-import { offeredPages, pagePermissions, startPage } from './page-permissions.ts';
+import { findMissingGrant, startPage } from './page-permissions.ts';
 import { OverviewPage } from './pages/overview/overview-page.tsx';
 import { chosenNamespace, type PageName, pages, route } from './router.ts';
 import { Shortcuts } from './shortcuts.tsx';
@@ -74,14 +74,15 @@ function Page({ page }: { readonly page: PageName }): JSX.Element {
   useEffect(retry, [route.value]);
   if (error !== undefined) return <Callout tone="bad">This page cannot be shown: {formatError(error)}</Callout>;
   if (user.value === null) return <Empty title="Connecting…">Waiting for a member to respond.</Empty>;
+  const missingGrant = findMissingGrant(page);
   // The key restarts the page's queries and watches when the permissions change, and discards what they had loaded.
-  if (offeredPages.value.includes(page)) return <View key={user.value.grants.join('\n')} />;
+  if (missingGrant === null) return <View key={user.value.grants.join('\n')} />;
   return (
     <>
       <div class="page-head">
         <h1>{pages[page][1]}</h1>
       </div>
-      <NoPermission needs={pagePermissions[page].needs} />
+      <NoPermission needs={missingGrant} />
     </>
   );
 }

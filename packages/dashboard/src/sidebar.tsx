@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { AccountButton } from './auth/account.tsx';
+import { useQuery } from './cluster/polling.ts';
 import { problems, status } from './cluster/status.ts';
 import { ConnectionStatus } from './connection-status.tsx';
 import { Icon } from './design/icon.tsx';
@@ -10,14 +11,17 @@ import { offeredPages } from './page-permissions.ts';
 import { toneOf } from './pages/cluster/health.ts';
 import { inbox } from './pages/inbox/inbox.ts';
 import type { Item } from './pages/inbox/scan.ts';
-import { hrefTo, type PageName, pages, route } from './router.ts';
+import { listAnnounced } from './pages/services/announcements.ts';
+import { chosenNamespace, hrefTo, type PageName, pages, route } from './router.ts';
 
 /** On a phone, it becomes a bar at the top, with the pages behind a menu button. */
 export function Sidebar({ current }: { readonly current: PageName }): JSX.Element {
   const [isMenuOpen, setMenuOpen] = useState(false);
   const close = (): void => setMenuOpen(false);
   useEffect(close, [route.value]);
-  const groups = Map.groupBy(offeredPages.value, (page) => pages[page][2]);
+  const hasServices = useHasServices();
+  const listed = offeredPages.value.filter((page) => page !== 'services' || hasServices || page === current);
+  const groups = Map.groupBy(listed, (page) => pages[page][2]);
   return (
     <header class="sidebar">
       <div class="brand">
@@ -62,6 +66,16 @@ export function Sidebar({ current }: { readonly current: PageName }): JSX.Elemen
       </div>
     </header>
   );
+}
+
+/** Finding no service takes a pass over all leases, so the navigation asks rarely. */
+const servicesIdleMs = 30_000;
+
+/** Returns whether a process has announced itself in the chosen namespace. Many clusters never use that. */
+function useHasServices(): boolean {
+  const maySee = offeredPages.value.includes('services');
+  const findAny = async (): Promise<boolean> => maySee && (await listAnnounced().next()).done !== true;
+  return useQuery(`${maySee} ${chosenNamespace.value}`, findAny, servicesIdleMs).value ?? false;
 }
 
 /** The sections of the inbox that each page's badge counts. */

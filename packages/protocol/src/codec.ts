@@ -9,14 +9,7 @@ import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { ClusterLevel } from './operations/cluster.ts';
 import { KeyValue, Put } from './operations/keys.ts';
-import {
-  ApplicationOperation,
-  ApplicationResult,
-  type ClientOperation,
-  isClientOperation,
-  Operation,
-  Result,
-} from './operations/operation.ts';
+import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
@@ -27,16 +20,7 @@ const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function encodeOperation(operation: Operation, maxBytes: number = limits.maxOperationBytes): Uint8Array {
-  return encodeWithin(Operation, operation, maxBytes);
-}
-
-/** Like `encodeOperation`, but refuses administrative and internal operations, to keep them out of a bundle. */
-export function encodeApplicationOperation(operation: ClientOperation): Uint8Array {
-  return encodeWithin(ApplicationOperation, operation, limits.maxOperationBytes);
-}
-
-function encodeWithin<T>(schema: Schema<T>, operation: T, maxBytes: number): Uint8Array {
-  const view = encode(schema, operation, 'INVALID_ARGUMENT', 'operation');
+  const view = encode(Operation, operation, 'INVALID_ARGUMENT', 'operation');
   checkSize(view, maxBytes, 'operation');
   return messageSlabs.copy(view);
 }
@@ -66,11 +50,6 @@ export function encodeResult(result: Result): Uint8Array {
 
 export function decodeResult(input: Uint8Array): Result {
   return decode(Result, input, 'PROTOCOL', 'result');
-}
-
-/** Like `decodeResult`, for the operations of `encodeApplicationOperation`. */
-export function decodeApplicationResult(input: Uint8Array): Result {
-  return decode(ApplicationResult, input, 'PROTOCOL', 'result');
 }
 
 /** Encodes the events of a revision, or a part of them. The state machine has already bounded their size. */

@@ -13,7 +13,6 @@ export { brandClass } from './brand.ts';
 export * from './cluster-quotas.ts';
 export {
   canShareEntry,
-  decodeApplicationResult,
   decodeClientOperation,
   decodeCommand,
   decodeEntries,
@@ -22,7 +21,6 @@ export {
   decodeMetadata,
   decodeOperation,
   decodeResult,
-  encodeApplicationOperation,
   encodeCommand,
   encodeEntries,
   encodeEntryPayload,

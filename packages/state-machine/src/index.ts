@@ -16,7 +16,7 @@ export {
   toProtocolError,
   UnsupportedLevelError,
 } from './errors.ts';
-export { type AppliedEvents, isRewrite } from './keys/events.ts';
+export type { AppliedEvents } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
 export type { FirstByRevision } from './keys/range.ts';
 export { mayBeManaged, type ReviewSubject } from './keys/review.ts';

@@ -1,7 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, connect } from '@conclave/client';
-import { grantLease } from '@conclave/client/admin';
+import { type Client, connect, grantLease } from '@conclave/client';
 import type { Access } from '../harness/production-cluster.ts';
 
 const fixedKeys = 10_000;

@@ -1,5 +1,4 @@
-// Runs etcd's Go client against three systems in turn: etcd, Conclave's etcd API, and the floor. The floor shows what
-// this client, node:http2 and the I/O of replication cost on this machine.
+// Runs etcd's Go client against etcd and against Conclave's etcd API in turn.
 
 import { cpus } from 'node:os';
 import { alternate } from '../harness/alternate.ts';
@@ -12,12 +11,11 @@ import { select } from '../harness/selection.ts';
 import { sum } from '../harness/statistics.ts';
 import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
 import { EtcdLoad, etcdApiOf, type Flags } from './etcd-load.ts';
-import { startFloor } from './floor/floor.ts';
 import { medianResult } from './loads.ts';
 import { type MemberStart, measureMemberStarts } from './member-start.ts';
 import { checkPackages, type SideBySideOptions } from './side-by-side.ts';
 
-const systems = ['etcd', 'Conclave', 'floor'] as const;
+const systems = ['etcd', 'Conclave'] as const;
 type System = (typeof systems)[number];
 
 interface Workload {
@@ -93,7 +91,6 @@ async function measureWorkloads(
   const generator = await EtcdLoad.build();
   await using etcd = await EtcdCluster.start(command, directory);
   await using cluster = await ConclaveCluster.start(directory, { etcd: true });
-  await using floor = await startFloor(directory, valueBytes);
   const ours = etcdApiOf(cluster);
   for (const target of [etcd, ours]) await generator.fill(target, size.keys, valueBytes);
 
@@ -101,16 +98,11 @@ async function measureWorkloads(
   for (const { flags, name, target, work } of selected) {
     progress(name);
     if (work === 'get') await etcd.settle();
-    const targets = { etcd, Conclave: ours, floor };
+    const targets = { etcd, Conclave: ours };
     const run = async (system: System): Promise<RunResult> => generator.measure(targets[system], work, size, flags);
-    for (const system of ['Conclave', 'floor'] as const)
-      await generator.measure(targets[system], work, { ...size, seconds: jitSeconds }, flags);
+    await generator.measure(ours, work, { ...size, seconds: jitSeconds }, flags);
     const runs = await alternate(systems, size.rounds, run);
-    const results = {
-      etcd: medianResult(runs.etcd),
-      Conclave: medianResult(runs.Conclave),
-      floor: medianResult(runs.floor),
-    };
+    const results = { etcd: medianResult(runs.etcd), Conclave: medianResult(runs.Conclave) };
     const errors = sum(systems.flatMap((system) => runs[system].map((result) => result.errors)));
     const met = errors === 0 && results.Conclave.perSecond >= target * results.etcd.perSecond;
     measurements.push({ name, target, results, errors, met });

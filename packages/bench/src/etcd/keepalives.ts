@@ -1,6 +1,6 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { grantLease } from '@conclave/client/admin';
+import { grantLease } from '@conclave/client';
 import { realEnvironment, type SocketEvents } from '@conclave/client/internal';
 import { type ClientMessage, decodeMemberFrame, encodeClientFrame, protocolVersion } from '@conclave/protocol';
 import type { ConclaveCluster } from '../harness/conclave-cluster.ts';

@@ -5,7 +5,6 @@ import { readOutput } from '@conclave/harness/processes/conclave-program';
 /** The built command. Unlike tests, benchmarks never fall back to its source. */
 export const conclaveBin: string = join(import.meta.dirname, '../../../cli/bin/conclave.js');
 
-const startTimeoutMs = 60_000;
 const stopTimeoutMs = 60_000;
 const runTimeoutMs = 3_600_000;
 
@@ -23,11 +22,6 @@ export async function runProgram(args: readonly string[], options: ChildOptions 
   const { code } = await child.waitForExit(runTimeoutMs);
   if (code !== 0) throw new Error(`${args.join(' ')} exited with code ${code}:\n${child.output()}`);
   return readOutput(child, 'stdout');
-}
-
-/** Waits for the line in which a server prints its port, or its `host:port`. */
-export async function addressOf(server: Child): Promise<string> {
-  return server.line(/^[\d.:]+$/, startTimeoutMs);
 }
 
 /** Sends SIGTERM and waits for the exit. */

@@ -10,6 +10,8 @@ export interface Command<Values = Record<string, unknown>, Arguments extends rea
   readonly details?: readonly string[];
   /** The shape of the output under `--json`. */
   readonly json?: string;
+  /** Marks a diagnostic command, whose JSON is exempt from the promises of docs/reference/stability.md. */
+  readonly isJsonExperimental?: true;
   /**
    * Positional arguments: `NAME` is required, `[NAME]` optional and `NAME…` one or more. A final `[-- COMMAND…]`
    * receives the words after `--`, which otherwise count as positional arguments.
@@ -68,6 +70,7 @@ export function formatUsage({ node, path }: Located): string {
   return ['conclave', ...path, operands].join(' ').trim();
 }
 
-export function formatDescription({ details, json, summary }: Command): string {
-  return [summary, details?.join('\n'), json && `JSON: ${json}`].filter(Boolean).join('\n\n');
+export function formatDescription({ details, isJsonExperimental, json, summary }: Command): string {
+  const warning = isJsonExperimental && 'The JSON is experimental: a minor version can change it.';
+  return [summary, details?.join('\n'), json && `JSON: ${json}`, warning].filter(Boolean).join('\n\n');
 }

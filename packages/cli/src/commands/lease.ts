@@ -1,11 +1,5 @@
-import {
-  grantLease,
-  inspectLease,
-  type LeaseInfo,
-  listLeaseKeys,
-  listLeases,
-  renewLease,
-} from '@conclave/client/admin';
+import { grantLease, renewLease } from '@conclave/client';
+import { inspectLease, type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
 import { leaseTimesLeft, limits } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
 import { clientFlags, withClient } from '../client.ts';

@@ -25,6 +25,7 @@ export const top: Command = command({
     'Names such as orders/42 also add up under their prefix. You see only what you may read.',
     'Each member keeps these figures in its memory, so they begin anew when it restarts.',
   ],
+  isJsonExperimental: true,
   json: [
     '{since,locks:[{name,nameEncoding?,…}],prefixes:[{prefix,prefixEncoding?,…}]}',
     '  …:       kind,grants,waits,timeouts,losses,waitMs,maxWaitMs,holds,holdMs,maxHoldMs,holders',

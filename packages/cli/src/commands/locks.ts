@@ -103,6 +103,7 @@ const list = command({
 const inspect = command({
   summary: 'Show the holders, waiters, recent requests and losses of a lock.',
   details: clientDetails,
+  isJsonExperimental: true,
   json: [
     '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,requests,lost}',
     '  holders:  [{session,sequence,owner,process,mode,count,since,fence,delayMs,waitsFor:[{kind,name}],metadata}]',

@@ -1,4 +1,5 @@
-import { inspectLease, type LeaseInfo, listSessions, revokeLease } from '@conclave/client/admin';
+import { revokeLease } from '@conclave/client';
+import { inspectLease, type LeaseInfo, listSessions } from '@conclave/client/admin';
 import { clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parseInteger } from '../command-line/flag.ts';

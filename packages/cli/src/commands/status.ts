@@ -50,9 +50,8 @@ async function printStatus(
   const { alarms } = await clusterHealth(client, { timeoutMs });
   const catchUp = await describeCatchUp(client, majority, timeoutMs);
   if (clear) process.stdout.write('\u001b[H\u001b[J');
-  const { clusterId, incarnation, leader, leaseReads, level, members, revision, term } = majority;
+  const { clusterId, leader, members, revision, term } = majority;
   console.log(`cluster ${clusterId}   term ${term}   revision ${revision}   leader ${leader ?? 'none'}`);
-  console.log(`incarnation ${incarnation}   level ${level}   lease reads ${leaseReads ? 'on' : 'off'}`);
   for (const view of views) {
     if (!agree(view.status, majority))
       console.log(colorize('yellow', escapeControls(describeDisagreement(view, majority))));

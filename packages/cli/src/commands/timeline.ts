@@ -13,6 +13,7 @@ export const timeline: Command = command({
   details: [
     'Shows what you may see, newest first. The entries about the cluster itself need the permission cluster read.',
   ],
+  isJsonExperimental: true,
   json: '{entries:[{kind,tone,at,until,isOngoing,namespace,title,detail,target}],more}',
   flags: {
     sinceMs: withDefault(duration('how far to look back', 1_000, 365 * 24 * hourMs), 24 * hourMs),

@@ -1,18 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import {
-  grantLease,
-  inspectLease,
-  inspectLock,
-  listLeaseKeys,
-  listLeases,
-  listLocks,
-  renewLease,
-  revokeLease,
-  revokeLock,
-} from '../admin.ts';
+import { inspectLease, inspectLock, listLeaseKeys, listLeases, listLocks, revokeLock } from '../admin.ts';
 import { leaseTimesLeft } from '../internal.ts';
+import { grantLease, renewLease, revokeLease } from '../keys/lease.ts';
 
 test('inspectLock shows the holders and waiters', async (context) => {
   const harness = await Harness.start(context);

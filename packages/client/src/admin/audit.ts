@@ -6,12 +6,12 @@ import {
   limits,
   type Revision,
 } from '@conclave/protocol';
+import { listKeyHistory } from '../admin/key-history.ts';
 import { checkArgumentCount, integer, needsValue, oneOf, type Rules, revisionNumber } from '../call/argument.ts';
 import { type CallOptions, callRules } from '../call/call.ts';
 import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { beginCall, ClientHandle, getCore } from '../client-handle.ts';
-import { listKeyHistory } from '../history/key-history.ts';
 import { KeySpace } from '../keys/key-space.ts';
 
 /** An administrative action, such as a change to the access rules or the revocation of a lock. */

@@ -3,14 +3,13 @@ import {
   type LeaseDescription,
   type LeaseKeysResult,
   type LeaseListResult,
-  limits,
   wireLimits,
 } from '@conclave/protocol';
 import { check, checkArgumentCount, checkOptions, integer, needsValue, type Rules } from '../call/argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore, getInternals } from '../client-handle.ts';
+import { leaseId, revokeLease } from '../keys/lease.ts';
 import { perform } from './perform.ts';
 
 /** A lease or a session. */
@@ -34,54 +33,7 @@ export interface ListLeasesOptions extends CallOptions {
   readonly after?: number;
 }
 
-/** Options for `grantLease`. */
-export interface GrantLeaseOptions extends WriteOptions {
-  /** Milliseconds that the lease lasts without a renewal, from one second to 285 years. */
-  readonly ttlMs: number;
-}
-
-const leaseId = integer(1);
-const ttlRule = integer(limits.minTtlMs, limits.maxLeaseTtlMs);
-const grantRules: Rules<GrantLeaseOptions> = { ...writeRules, ttlMs: ttlRule };
 const listRules: Rules<ListLeasesOptions> = { ...callRules, after: needsValue(integer(0)) };
-
-/**
- * Creates a lease and returns its ID. Attach keys with the `lease` option of `put`. They are deleted when the lease is
- * revoked or is not renewed for `ttlMs`.
- */
-export async function grantLease(client: Client, options: GrantLeaseOptions): Promise<number> {
-  checkArgumentCount('grantLease', arguments, 2);
-  checkOptions(options, grantRules);
-  const { ttlMs, ...call } = options;
-  check('ttlMs', ttlMs, ttlRule);
-  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs }, call);
-  return lease;
-}
-
-/**
- * Renews a lease. Returns its TTL in milliseconds, counted from the call, or `null` if the lease does not exist.
- * @throws `FENCED` if the ID belongs to another client's session.
- */
-export async function renewLease(client: Client, lease: number, options: CallOptions = {}): Promise<number | null> {
-  checkArgumentCount('renewLease', arguments, 3);
-  check('lease', lease, leaseId);
-  checkOptions(options, callRules);
-  const { leases } = await getCore(client).control('lease.renew', 'keepalive', { leases: [lease], holds: [] }, options);
-  const [renewed] = leases;
-  if (renewed === undefined) throw new ConclaveError('FENCED', `lease ${lease} is a session of another client`);
-  return renewed.ttlMs;
-}
-
-/**
- * Revokes a lease or session and deletes its keys. A session's locks become free after its TTL. Returns `false` if the
- * lease does not exist.
- */
-export async function revokeLease(client: Client, lease: number, options: WriteOptions = {}): Promise<boolean> {
-  checkArgumentCount('revokeLease', arguments, 3);
-  check('lease', lease, leaseId);
-  const { existed } = await perform(client, { type: 'leaseRevoke', lease }, options);
-  return existed;
-}
 
 /**
  * Revokes a session, notifies its client and deletes its keys. Its locks become free after its TTL. Returns `false` if

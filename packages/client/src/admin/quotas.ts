@@ -20,7 +20,6 @@ import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getInternals } from '../client-handle.ts';
-import { mutate, query } from './perform.ts';
 
 /** Limits on the keys under a prefix. `null` removes a limit. */
 export interface PrefixQuota {
@@ -96,7 +95,7 @@ export async function listQuotas(client: Client, options: ListQuotasOptions = {}
   checkOptions(options, listRules);
   const { principal = null, ...call } = options;
   const { core, space } = getInternals(client);
-  const result = await query(core, 'listQuotas', { type: 'quotas', principal }, call);
+  const { result } = await core.query('listQuotas', { type: 'quotas', principal }, call);
   const prefixes = result.prefixes
     .filter(({ prefix }) => space.contains(prefix))
     .map((usage) => ({ ...usage, prefix: space.stripPrefix(usage.prefix) }));
@@ -151,22 +150,22 @@ async function change(
     const prefix = space.bound(name, 'quota.prefix');
     checkSize('quota.prefix', prefix, 0, limits.maxQuotaPrefixBytes);
     const prefixes = changesOf(given, prefixRules).map((limit) => ({ prefix, ...limit }));
-    const { counting } = await mutate(core, label, { ...noChanges, prefixes }, options);
+    const { counting } = await core.mutate(label, { ...noChanges, prefixes }, options);
     if (counting) await finishCounting(core, label, options);
   } else if ('principal' in quota) {
     const { principal, ...given } = quota;
     check('quota.principal', principal, nameRule);
     const principals = changesOf(given, principalRules).map((limit) => ({ principal, ...limit }));
-    await mutate(core, label, { ...noChanges, principals }, options);
+    await core.mutate(label, { ...noChanges, principals }, options);
   } else {
     const { cluster, ...given } = quota;
     if (!cluster) throw invalidArgument('quota', 'an object with prefix, principal or cluster: true', quota);
-    await mutate(core, label, { ...noChanges, cluster: changesOf(given, clusterRules) }, options);
+    await core.mutate(label, { ...noChanges, cluster: changesOf(given, clusterRules) }, options);
   }
 }
 
 /** Resolves once the cluster has counted the existing keys under every new prefix. */
 export async function finishCounting(core: ClientCore, label: string, options: WriteOptions): Promise<void> {
   let counting = true;
-  while (counting) ({ counting } = await mutate(core, label, noChanges, options).catch(failAfterWrite));
+  while (counting) ({ counting } = await core.mutate(label, noChanges, options).catch(failAfterWrite));
 }

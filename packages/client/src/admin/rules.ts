@@ -34,7 +34,6 @@ import type { Client } from '../client.ts';
 import { beginCall, getCore, getInternals } from '../client-handle.ts';
 import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
-import { mutate, query } from './perform.ts';
 
 /** A named list of grants. */
 export interface RoleInfo {
@@ -160,7 +159,7 @@ const issuerRules: Rules<IssuerDefinition> = {
 /** Returns all roles, principals, tokens and issuers from one read. */
 export async function getAccessRules(client: Client, options: CallOptions = {}): Promise<AccessRules> {
   checkOptions(options, callRules);
-  const result = await query(getCore(client), 'getAccessRules', { type: 'rules' }, options);
+  const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
   const { blocked, index, issuers, mode, principals } = result;
   const roles = [...builtInRoles, ...result.roles].map((role) => ({
     name: role.name,
@@ -384,5 +383,5 @@ async function change(
   options: WriteOptions,
 ): Promise<void> {
   checkOptions(options, writeRules);
-  await mutate(getCore(client), label, { type: 'rulesSet', changes, ifIndex: null }, options);
+  await getCore(client).mutate(label, { type: 'rulesSet', changes, ifIndex: null }, options);
 }

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { decodeResult } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { inspectLease, revokeLease } from '../admin.ts';
+import { inspectLease } from '../admin.ts';
+import { revokeLease } from '../keys/lease.ts';
 
 async function start(context: TestContext) {
   const harness = await Harness.start(context);

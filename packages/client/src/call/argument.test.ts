@@ -5,19 +5,18 @@ import { limitsSchema as anySchema } from '../../testing/documents.ts';
 import { Harness } from '../../testing/harness.ts';
 import {
   addMember,
-  grantLease,
+  listKeyHistory,
   listLeases,
   listLocks,
-  revokeLease,
   revokeLock,
   saveSnapshot,
   transferLeadership,
 } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { fileCache } from '../file-cache.ts';
-import { listKeyHistory } from '../history.ts';
 import { perform } from '../internal.ts';
 import { cron, deleteOnce, once } from '../jobs.ts';
+import { grantLease, revokeLease } from '../keys/lease.ts';
 import { checkOptions, integer, needsValue } from './argument.ts';
 import { toBytes } from './text.ts';
 

@@ -2,9 +2,11 @@ import {
   type ClientMessage,
   type ClientMutation,
   type Consistency,
+  decodeResult,
   type Emergency,
   type ErrorBody,
   encodeClientMessage,
+  encodeOperation,
   limits,
   type MemberMessage,
   ProtocolError,
@@ -21,7 +23,6 @@ import { asConclaveError, ConclaveError, canceledError, clientClosedError } from
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import type { Environment } from '../platform/environment.ts';
-import { applicationCodec, type Codec } from './codec.ts';
 import {
   DeadlineTimer,
   InFlightRequests,
@@ -101,15 +102,11 @@ export interface ControlOptions extends RequestOptions {
 export interface Encoded<T extends string> {
   readonly type: T;
   readonly bytes: Uint8Array;
-  readonly codec: Codec;
 }
 
-export function encode<O extends ClientMutation | Query>(
-  operation: O,
-  codec: Codec = applicationCodec,
-): Encoded<O['type']> {
+export function encode<O extends ClientMutation | Query>(operation: O): Encoded<O['type']> {
   try {
-    return { type: operation.type, bytes: codec.encode(operation), codec };
+    return { type: operation.type, bytes: encodeOperation(operation) };
   } catch (cause) {
     if (cause instanceof ProtocolError) {
       // Calls check their own arguments, and leave only the total size and overlapping writes to the codec.
@@ -161,9 +158,9 @@ export class Exchange implements LinkListener {
   }
 
   /** Reads replicated state. */
-  query<Q extends Query | Txn>(query: Q, options: QueryOptions, codec?: Codec): Promise<Reply<ResultOf<Q['type']>>> {
+  query<Q extends Query | Txn>(query: Q, options: QueryOptions): Promise<Reply<ResultOf<Q['type']>>> {
     const { consistency = 'linearizable', deadline, label, urgent = false } = options;
-    const operation = encode(query, codec).bytes;
+    const operation = encode(query).bytes;
     return this.#submit(deadline, {
       label,
       queue: urgent ? this.#urgentQueue : this.#defaultQueue,
@@ -171,7 +168,6 @@ export class Exchange implements LinkListener {
       mutates: false,
       retry: true,
       resultType: query.type,
-      codec,
       toMessage: (id, deadlineMs) => {
         const minRevision = this.#revision;
         return { type: 'query', id, consistency, minRevision, deadlineMs, operation };
@@ -185,7 +181,7 @@ export class Exchange implements LinkListener {
    * without a session, by a random idempotency key.
    */
   mutate<T extends string>(
-    { bytes: operation, codec, type }: Encoded<T>,
+    { bytes: operation, type }: Encoded<T>,
     { deadline, emergency, label, reason, retryWhile }: MutateOptions,
     session?: MutationSession,
     slot: SequenceSlot = { sequence: null },
@@ -203,7 +199,6 @@ export class Exchange implements LinkListener {
       mutates: true,
       retry: true,
       resultType: type === 'sessionClose' ? 'leaseRevoke' : type,
-      codec,
       toMessage: (id, deadlineMs) => {
         const identity = session?.identify(slot) ?? { by: 'key', key: (key ??= random.bytes(idempotencyKeyBytes)) };
         return {
@@ -423,9 +418,9 @@ export class Exchange implements LinkListener {
   }
 
   #handleResult(request: OutgoingRequest, message: MemberMessage): void {
-    const { codec = applicationCodec, isHistorical = false, label, resultType } = request.spec;
+    const { isHistorical = false, label, resultType } = request.spec;
     try {
-      const result = message.type === 'result' ? codec.decode(message.result) : message;
+      const result = message.type === 'result' ? decodeResult(message.result) : message;
       if (result.type !== resultType) throw new Error(`expected ${resultType}, got ${result.type}`);
       if ('revision' in result && !isHistorical) this.observeRevision(result.revision);
       if (message.type === 'result') request.complete(result, message.result.length, message.stalenessMs);

@@ -12,7 +12,6 @@ import {
 import { type Deadline, onAbort, startTimeout } from '../call/call.ts';
 import { type ConclaveError, canceledError, fromBody, timeoutError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-import type { Codec } from './codec.ts';
 import type { RequestSpan } from './trace.ts';
 
 /** A successful response. Times are monotonic milliseconds. */
@@ -67,7 +66,6 @@ export interface RequestSpec {
   readonly retry: boolean;
   /** The expected `type` of the result. */
   readonly resultType: string;
-  readonly codec?: Codec | undefined;
   /** Builds the message for one attempt. */
   readonly toMessage: (id: number, deadlineMs: number | null) => ClientMessage;
   /** Whether the request reads a past revision. */

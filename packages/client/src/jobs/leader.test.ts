@@ -5,11 +5,12 @@ import { setTimeout as realSleep } from 'node:timers/promises';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { blockPrincipal, inspectLock, revokeLease, revokeLock, setRole, unblockPrincipal } from '../admin.ts';
+import { blockPrincipal, inspectLock, revokeLock, setRole, unblockPrincipal } from '../admin.ts';
 import { createDeferred } from '../call/call.ts';
 import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { type LeaderContext, type LeaderOptions, runAsLeader } from '../jobs.ts';
+import { revokeLease } from '../keys/lease.ts';
 
 const ttlMs = 3_000;
 

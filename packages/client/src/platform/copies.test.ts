@@ -8,12 +8,11 @@ import { build } from 'esbuild';
 import { Harness } from '../../testing/harness.ts';
 import type * as admin from '../admin.ts';
 import { ConclaveError } from '../call/error.ts';
-import type * as history from '../history.ts';
 import type * as internal from '../internal.ts';
 import * as jobs from '../jobs.ts';
 import { sdkVersion } from './version.ts';
 
-const contents = ['admin', 'history', 'internal', 'jobs'].map((name) => `export * from './${name}.ts';`).join('');
+const contents = ['admin', 'internal', 'jobs'].map((name) => `export * from '../${name}.ts';`).join('');
 const { outputFiles } = await build({
   stdin: { contents, resolveDir: import.meta.dirname },
   bundle: true,
@@ -23,7 +22,7 @@ const { outputFiles } = await build({
   write: false,
 });
 
-type Sdk = typeof admin & typeof history & typeof internal & typeof jobs;
+type Sdk = typeof admin & typeof internal & typeof jobs;
 
 function loadCopy(version = sdkVersion): Sdk {
   const module = { exports: {} };

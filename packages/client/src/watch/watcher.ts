@@ -1,4 +1,4 @@
-import { limits, type Revision, type WatchedEvents, wireLimits } from '@conclave/protocol';
+import { limits, type Revision, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import {
   boolean,
@@ -32,8 +32,6 @@ export interface WatchOptions {
   readonly previous?: boolean;
   /** The event types to deliver. Default: `all`. */
   readonly events?: 'all' | 'put' | 'delete';
-  /** Skips puts that did not change the value. Default: `false`. */
-  readonly changedOnly?: boolean;
   /**
    * Milliseconds between progress batches while there are no events, 100 to 600,000, or `null` for none. Default:
    * 5,000.
@@ -61,7 +59,6 @@ const watchRules: Rules<WatchOptions> = {
   keysOnly: boolean,
   previous: boolean,
   events: oneOf('all', 'put', 'delete'),
-  changedOnly: boolean,
   progressMs: orNull(integer(wireLimits.minProgressMs, wireLimits.maxProgressMs)),
   onCompacted: oneOf('throw', 'resync'),
   maxBufferedBytes: integer(limits.maxKeyBytes, wireLimits.maxCreditBytes),
@@ -134,17 +131,12 @@ export function openWatch(
           : { at: 'revision', revision: Math.max(1, from) },
     keysOnly: options.keysOnly ?? false,
     previous: options.previous ?? false,
-    events: watchedEvents(options),
+    events: options.events ?? 'all',
     progressMs,
     onCompacted: options.onCompacted ?? 'throw',
     maxBufferedBytes,
   });
   return new WatchHandle(core, stream, signal);
-}
-
-function watchedEvents({ changedOnly = false, events = 'all' }: WatchOptions): WatchedEvents {
-  if (!changedOnly || events === 'delete') return events;
-  return events === 'all' ? 'changed' : 'changedPut';
 }
 
 export class WatchHandle implements Watcher {

@@ -1,7 +1,7 @@
 // Events are not stored. They are derived from the history of policies and releases, which every member keeps. A watch
 // could not do that, because it reaches back only as far as the history of ordinary keys, which may be seconds.
 import { type CallOptions, type Client, ConclaveError, type KeyEntry, type Revision } from '@conclave/client';
-import { listKeyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/admin';
 import type { Policy } from '@conclave/config';
 import {
   configKeys,

@@ -1,5 +1,5 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
-import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
 import { releaseKey, toRelease } from '@conclave/config/internal';
 import type { WebhookEvent } from './events.ts';
 

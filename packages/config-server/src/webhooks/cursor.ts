@@ -1,7 +1,7 @@
 // A cursor says what a webhook has received. It is written only after a delivery, so every cursor that a leader has
 // ever written is safe to resume from. An older one repeats events, and none skips any.
 import type { CallOptions, Client, Revision } from '@conclave/client';
-import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
 import type { Problem } from '@conclave/client/internal';
 import { statsLimits, wireLimits } from '@conclave/protocol';
 import * as z from 'zod';

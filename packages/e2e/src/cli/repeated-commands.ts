@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { listCommands } from '@conclave/cli/src/command-line/command.ts';
 import { loadProgram } from '@conclave/cli/src/commands.ts';
-import { connect } from '@conclave/client';
+import { connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { getAccessRules } from '@conclave/client/internal';
 import type { Child } from '@conclave/harness/processes/child';
@@ -130,7 +130,7 @@ const data: readonly Step[] = [
   { script: 'conclave lease grant --ttl 1h', adds: /^lease/ },
   {
     script: 'conclave lease renew $ID',
-    before: async () => setId(admin.grantLease(client, { ttlMs: 600_000 })),
+    before: async () => setId(grantLease(client, { ttlMs: 600_000 })),
   },
   { script: 'conclave lease revoke $ID', refusal: 1 },
   { script: 'conclave session revoke $ID', before: async () => setId(client.session()), refusal: 1 },

@@ -1,6 +1,7 @@
 // `npm run freeze` saves what the current version stores and sends, for all later versions to open.
+// An argument names another folder than `packages/e2e/frozen/VERSION`.
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
@@ -19,7 +20,7 @@ import {
   storeKeysAndLocks,
   storeSettings,
 } from './frozen-contents.ts';
-import { type Credentials, checksumFile, type Expected, FrozenRelease } from './frozen-release.ts';
+import { type Credentials, type Expected, FrozenRelease } from './frozen-release.ts';
 import { LoneMember, runJson } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
@@ -27,7 +28,7 @@ import { listPublicNames } from './public-names.ts';
 const omittedFiles = /^(?:reserve|LOG|LOG\.old|.*\.sock)$/;
 
 const { version } = JSON.parse(readFileSync(join(root, 'packages/cli/package.json'), 'utf8')) as { version: string };
-const release = new FrozenRelease(version);
+const release = new FrozenRelease(version, process.argv[2]);
 if (existsSync(release.folder)) {
   console.error(`${release.folder} exists, and a frozen release never changes.`);
   process.exit(2);
@@ -43,9 +44,9 @@ writeLines(
   draft.framesFile,
   listFrames().map((frame) => JSON.stringify(frame)),
 );
+writeLines(draft.checksumFile, draft.computeChecksums());
 cpSync(draft.folder, release.folder, { recursive: true });
-appendFileSync(checksumFile, `${release.computeChecksums().join('\n')}\n`);
-console.error(`Wrote ${release.folder}. Commit it together with ${checksumFile}.`);
+console.error(`Wrote ${release.folder}.`);
 
 /** Runs a cluster, and saves its backups and its data directory. */
 async function writeFiles(): Promise<Credentials> {

@@ -2,7 +2,7 @@
 // shows it.
 
 import { generateKeyPairSync } from 'node:crypto';
-import { type Client, connect } from '@conclave/client';
+import { type Client, connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { listIncidents } from '@conclave/client/internal';
 import { cron, once } from '@conclave/client/jobs';
@@ -33,7 +33,7 @@ export const lastingQueries: readonly string[] = [
   'config status limits',
 ];
 
-/** Commands that show the rest. */
+/** Commands that show the rest. Those with experimental JSON do not belong in either list. */
 export const otherQueries: readonly string[] = [
   'audit list',
   'config history limits',
@@ -42,8 +42,6 @@ export const otherQueries: readonly string[] = [
   'session list',
   'lease list',
   'locks list',
-  'locks inspect checkpointed/lock',
-  'locks inspect logged/lock',
 ];
 
 /** Sets up access rules and enforces them. Nothing expires, because later releases read this years from now. */
@@ -162,7 +160,7 @@ async function storeKeys(member: LoneMember, token: string, prefix: string): Pro
   for (const value of ['1', '2']) await scoped.put('config/banner', value);
   await scoped.put('deleted', '');
   await scoped.txn({ then: [{ delete: 'deleted' }, { put: 'größe', value: '☃' }] });
-  await scoped.put('leased', '', { lease: await admin.grantLease(client, { ttlMs: 86_400_000 }) });
+  await scoped.put('leased', '', { lease: await grantLease(client, { ttlMs: 86_400_000 }) });
   await using keyed = await connect({ endpoints: [member.endpoint], credentials: token, identity: 'idempotency-key' });
   await keyed.put(`${prefix}binary`, Uint8Array.of(0, 255));
 }

@@ -4,9 +4,7 @@ import { hashFiles } from '@conclave/harness/processes/fingerprint';
 import type { Sample } from '@conclave/protocol/testing/golden.ts';
 import type { VerifiedData } from '@conclave/server';
 
-export const frozenFolder: string = join(import.meta.dirname, '../../frozen');
-/** Lists every frozen file, in the format of `sha256sum`. */
-export const checksumFile: string = join(frozenFolder, 'SHA256SUMS');
+const frozenFolder = join(import.meta.dirname, '../../frozen');
 
 /** The JSON output of commands, by their command line. */
 export type Answers = Readonly<Record<string, unknown>>;
@@ -46,6 +44,8 @@ export class FrozenRelease {
   readonly expectedFile: string;
   readonly framesFile: string;
   readonly namesFile: string;
+  /** Lists all other files, in the format of `sha256sum`. */
+  readonly checksumFile: string;
 
   constructor(version: string, folder: string = join(frozenFolder, version)) {
     this.version = version;
@@ -57,6 +57,7 @@ export class FrozenRelease {
     this.expectedFile = join(folder, 'expected.json');
     this.framesFile = join(folder, 'frames.jsonl');
     this.namesFile = join(folder, 'names.txt');
+    this.checksumFile = join(folder, 'SHA256SUMS');
   }
 
   get expected(): Expected {
@@ -82,8 +83,10 @@ export class FrozenRelease {
 
   /** Returns the lines of `checksumFile` for the files as they are now. */
   computeChecksums(): string[] {
-    const hashes = Object.entries(hashFiles(this.folder)).toSorted(([a], [b]) => (a < b ? -1 : 1));
-    return hashes.map(([path, hash]) => `${hash}  ${relative(frozenFolder, path)}`);
+    const hashes = Object.entries(hashFiles(this.folder))
+      .filter(([path]) => path !== this.checksumFile)
+      .toSorted(([a], [b]) => (a < b ? -1 : 1));
+    return hashes.map(([path, hash]) => `${hash}  ${relative(this.folder, path)}`);
   }
 }
 

@@ -1,8 +1,11 @@
 // Every release must work with what earlier ones stored and sent. See docs/reference/stability.md.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
+import { listCommands } from '@conclave/cli/src/command-line/command.ts';
+import { loadProgram } from '@conclave/cli/src/commands.ts';
 import { listCronRuns, once } from '@conclave/client/jobs';
 import { createDecrypt, decryptSecrets } from '@conclave/config/internal';
 import { hashFiles } from '@conclave/harness/processes/fingerprint';
@@ -11,13 +14,22 @@ import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { negotiateVersion } from '@conclave/protocol';
 import { fromJson } from '@conclave/protocol/testing/golden.ts';
 import { exportData, verifyData } from '@conclave/server';
+import { root } from '@conclave/tooling/workspace';
 import { codecs, toHex } from './frames.ts';
 import { approve, password } from './frozen-contents.ts';
-import { checksumFile, FrozenRelease, listFrozenReleases, readLines } from './frozen-release.ts';
+import { FrozenRelease, listFrozenReleases, readLines } from './frozen-release.ts';
 import { LoneMember, runJson } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
-const releases = listFrozenReleases();
+const temporary = temporaryDirectory();
+after(() => temporary[Symbol.dispose]());
+
+/** Freezing the working tree tests the tool, so that it works on the day of a release. */
+const current = new FrozenRelease('the working tree', join(temporary.path, 'frozen'));
+const freeze = ['--import', 'tsx', '--conditions=conclave-source', 'packages/e2e/src/compatibility/freeze.ts'];
+execFileSync(process.execPath, [...freeze, current.folder], { cwd: root, stdio: 'pipe', timeout: 180_000 });
+
+const releases = [...listFrozenReleases(), current];
 
 /** Like `deepEqual`, except that objects in `actual` may have more fields, as a minor version allows. */
 function assertContains(actual: unknown, expected: unknown, label: string): void {
@@ -36,8 +48,24 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 test('no frozen file has changed', () => {
-  const checksums = releases.flatMap((release) => release.computeChecksums());
-  assert.deepEqual(checksums.toSorted(), readLines(checksumFile).toSorted());
+  for (const release of releases) assert.deepEqual(release.computeChecksums(), readLines(release.checksumFile));
+});
+
+test('experimental calls and experimental JSON are not frozen', async () => {
+  assert.ok(current.names.includes('api: @conclave/client grantLease'), 'plain leases are frozen');
+  assert.deepEqual(
+    current.names.filter((name) => name.includes('@conclave/client/admin')),
+    [],
+  );
+  const experimental = listCommands(await loadProgram())
+    .filter(({ node }) => node.isJsonExperimental)
+    .map(({ path }) => path.join(' '));
+  assert.deepEqual(experimental.toSorted(), ['locks inspect', 'locks top', 'timeline']);
+  const recorded = Object.keys(current.expected.started);
+  assert.deepEqual(
+    recorded.filter((line) => experimental.some((name) => line.startsWith(name))),
+    [],
+  );
 });
 
 for (const release of releases) {
@@ -134,7 +162,7 @@ for (const release of releases) {
 test('a directory of a newer level is rejected and left unmodified', async () => {
   using directory = temporaryDirectory();
   using scratch = temporaryDirectory();
-  new FrozenRelease('1.0.0-rc.3').copyData(directory.path);
+  current.copyData(directory.path);
   const path = join(directory.path, 'member.json');
   writeFileSync(path, readFileSync(path, 'utf8').replace('"level": 1', '"level": 99'));
   const before = hashFiles(directory.path);

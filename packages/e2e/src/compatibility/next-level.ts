@@ -42,8 +42,8 @@ const command: readonly Edit[] = [
     export const LeaseLabel = variant('leaseLabel', 31, { lease: LeaseId, label });
     export const LeaseLabelResult = variant('leaseLabel', 31, { previous: nullable(label) });`,
   ],
-  ['protocol/src/operations/operation.ts', 'const adminMutations = [', '$& leases.LeaseLabel,'],
-  ['protocol/src/operations/operation.ts', 'const adminResults = [', '$& leases.LeaseLabelResult,'],
+  ['protocol/src/operations/operation.ts', 'const clientMutations = [', '$& leases.LeaseLabel,'],
+  ['protocol/src/operations/operation.ts', 'const results = [', '$& leases.LeaseLabelResult,'],
   ['protocol/src/access/required-permissions.ts', 'clusterLevel: admin,', '$& leaseLabel: admin,'],
   [
     'state-machine/src/apply.ts',

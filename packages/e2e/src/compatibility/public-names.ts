@@ -40,9 +40,11 @@ export async function listPublicNames(endpoint: string): Promise<string[]> {
   });
 }
 
-/** Lists each export, and the members of each exported interface and class. */
+/** Lists each export that is not experimental, and the members of each exported interface and class. */
 function listExports(): string[] {
-  return sectionsOf('packages/tooling/api-report.md', /^## (@conclave\/\S+)$/m).flatMap(([entry, text]) =>
+  const sections = sectionsOf('packages/tooling/api-report.md', /^## (@conclave\/\S+)$/m);
+  const stable = sections.filter(([, text]) => !text.trimStart().startsWith('**Experimental**'));
+  return stable.flatMap(([entry, text]) =>
     text.split(/\n\n|```ts\n/).flatMap((declaration) => {
       const [, kind, name] = /^export (?:declare )?(\w+) (\w+)/.exec(declaration) ?? [];
       if (name === undefined) return [];

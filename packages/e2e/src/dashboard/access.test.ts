@@ -3,8 +3,15 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { blockPrincipal, createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
-import { listKeyHistory } from '@conclave/client/history';
+import {
+  blockPrincipal,
+  createToken,
+  listKeyHistory,
+  revokeToken,
+  setIssuer,
+  setRole,
+  whoami,
+} from '@conclave/client/admin';
 import { once } from '@conclave/client/jobs';
 import { updatePolicy } from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
@@ -129,6 +136,7 @@ for (const role of ['viewer', 'operator']) {
       if (role === 'operator') await button(page, name).first().waitFor();
       else assert.equal(await button(page, name).count(), 0, String(name));
     };
+    await page.getByRole('navigation').getByRole('link', { name: 'Services' }).waitFor();
     assert.equal(await offeredPages(page), 'Overview Timeline Locks Services Cluster Load Clients');
     await expectText(page, 'Voters online: 3 of 3, 1 can fail');
     assert.equal(await page.locator('.inbox').count(), 0);

@@ -159,13 +159,13 @@ test('on a phone, the menu shows the count, reaches every page, and closes', opt
   await checkAppearance(page, 'menu');
   await page.setViewportSize({ width: 320, height: 568 });
   const links = await page.getByRole('navigation').getByRole('link').all();
-  assert.equal(links.length, 12);
+  assert.equal(links.length, 11);
   for (const link of links) {
     const { height = 0, width = 0, x = 0, y = 0 } = (await link.boundingBox()) ?? {};
     assert.ok(height >= 40 && x + width <= 320 && y + height <= 568, await link.innerText());
   }
-  await navigationLink(page, 'Services').click();
+  await navigationLink(page, 'Clients').click();
   await page.getByRole('navigation').waitFor({ state: 'hidden' });
-  await expectText(page, 'No services announced');
+  await expectText(page, 'Watches & clients');
   assert.deepEqual(team.problems.flat(), []);
 });

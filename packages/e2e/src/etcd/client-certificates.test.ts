@@ -6,8 +6,14 @@ import { type ClientHttp2Session, connect as connectHttp2, type IncomingHttpHead
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
-import { blockPrincipal, deletePrincipal, setPrincipal, setRole, unblockPrincipal } from '@conclave/client/admin';
-import { listKeyHistory } from '@conclave/client/history';
+import {
+  blockPrincipal,
+  deletePrincipal,
+  listKeyHistory,
+  setPrincipal,
+  setRole,
+  unblockPrincipal,
+} from '@conclave/client/admin';
 import { openBrowser } from '@conclave/harness/processes/browser';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { chain, OpensslPki } from '@conclave/harness/processes/openssl-pki';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type Client, connect } from '@conclave/client';
+import { type Client, connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { assessUpgrade, clusterHealth, findProblems, type Problem } from '@conclave/client/internal';
 import { Harness } from '@conclave/client/testing/harness.ts';
@@ -209,7 +209,7 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
   }),
 
   massExpiry: inVirtualTime(async ({ client, operator }) => {
-    await Promise.all(Array.from({ length: 20 }, async () => admin.grantLease(client, { ttlMs: 5_000 })));
+    await Promise.all(Array.from({ length: 20 }, async () => grantLease(client, { ttlMs: 5_000 })));
     // The cause is outside the cluster, so the alarm must end with no change to the members.
     await operator.reads('massExpiry', 'Check the network');
   }),

@@ -287,7 +287,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   assert.equal((JSON.parse(damaged) as { intact: boolean }).intact, false);
 });
 
-test('cluster set changes lease reads and retention, and status and cluster inspect show the settings', {
+test('cluster set changes lease reads and retention, which cluster inspect shows and status leaves out', {
   timeout,
 }, async () => {
   await using cluster = await ProcessCluster.start();
@@ -309,7 +309,8 @@ test('cluster set changes lease reads and retention, and status and cluster insp
         () => `lease reads are not ${wanted}\n${cluster.output()}`,
       );
     }
-    assert.match(await run('status'), new RegExp(`lease reads ${wanted}`));
+    assert.doesNotMatch(await run('status'), /incarnation|level|lease reads/);
+    assert.match(await run('cluster', 'inspect'), new RegExp(`incarnation +1\nlevel +\\d+\nlease reads +${wanted}`));
     const { clusterId, history, level, ...shown } = JSON.parse(await run('cluster', 'inspect', '--json')) as {
       readonly clusterId: string;
       readonly history: { readonly oldest: number; readonly ms: number };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -13,7 +13,7 @@ import {
   startMember,
   verifyData,
 } from '@conclave/server';
-import { FrozenRelease } from '../compatibility/frozen-release.ts';
+import { LoneMember, runJson } from '../compatibility/lone-member.ts';
 
 const revisionsPerIncarnation = 2 ** 40;
 const ids = [3, 1, 2];
@@ -25,9 +25,23 @@ interface RestoreFixture {
   readonly directory: (name: string) => string;
 }
 
+/** The backup of a cluster with a key, a session and a held lock. */
+let backup: Uint8Array;
+
+before(async () => {
+  using temporary = temporaryDirectory();
+  await using member = await LoneMember.start(join(temporary.path, 'member'));
+  await using client = await member.connect();
+  await client.put('key', 'value');
+  await using _lock = await client.lock('lock');
+  const file = join(temporary.path, 'backup');
+  await runJson(['snapshot', 'save', file], { CONCLAVE_ENDPOINTS: member.endpoint });
+  backup = readFileSync(file);
+});
+
 function createFixture(temporary: string): RestoreFixture {
   const file = join(temporary, 'backup');
-  copyFileSync(new FrozenRelease('1.0.0-rc.3').backup, file);
+  writeFileSync(file, backup);
   const directory = (name: string): string => join(temporary, name);
   const common = { file, cluster: 'orders', members, reserveBytes: 0 };
   return {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import { ConclaveError, type ConfigChange } from '@conclave/client';
+import { ConclaveError, type ConfigChange, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { unwrap } from '@conclave/client/internal';
 import { instance } from '@conclave/config';
@@ -275,7 +275,7 @@ test('the error for a transaction that breaks a rule as a whole speaks of the re
 test('administrative calls see only their namespace, and return names without it', async () => {
   await using cluster = await createTestCluster({ members: 1 });
   const root = await cluster.connect();
-  const lease = await admin.grantLease(root, { ttlMs: 60_000 });
+  const lease = await grantLease(root, { ttlMs: 60_000 });
   const [shop, bank] = [root.namespace('shop/'), root.namespace('bank/')];
   for (const client of [shop, bank]) {
     await client.lock('l');

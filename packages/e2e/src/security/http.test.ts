@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { connect } from 'node:tls';
-import { setRole } from '@conclave/client/admin';
-import { listKeyHistory } from '@conclave/client/history';
+import { listKeyHistory, setRole } from '@conclave/client/admin';
 import { perform, setNamespace } from '@conclave/client/internal';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 

@@ -4,7 +4,7 @@ import { type Method, methodsByGrpcPath } from '@conclave/etcd/src/methods.ts';
 import { isClientOperation, isQuery, type Welcome } from '@conclave/protocol';
 import { ClientMessage } from '@conclave/protocol/src/messages/message.ts';
 import { Identity } from '@conclave/protocol/src/messages/requests.ts';
-import { ApplicationOperation, Operation } from '@conclave/protocol/src/operations/operation.ts';
+import { Operation } from '@conclave/protocol/src/operations/operation.ts';
 import { decodeExact } from '@conclave/protocol/src/schema/schema.ts';
 import { StatsQuery } from '@conclave/protocol/src/stats.ts';
 import { pack } from 'msgpackr';
@@ -62,13 +62,35 @@ export interface Shape {
   readonly genes: Genes;
 }
 
+const administrative: ReadonlySet<Operation['type']> = new Set([
+  'compact',
+  'retentionSet',
+  'memberAdd',
+  'memberUpdate',
+  'memberRole',
+  'clusterSet',
+  'clusterLevel',
+  'rulesSet',
+  'quotaSet',
+  'namespaceSet',
+  'lease',
+  'leases',
+  'leaseKeys',
+  'locks',
+  'lostHolds',
+  'members',
+  'rules',
+  'quotas',
+  'namespaces',
+]);
+
 export function listOperations(api: Api, cluster: Welcome): ApiOperation<PlainRequest>[] {
   const example = (variant: Variant): Operation => ({ type: nameOf(variant) }) as Operation;
   const carried = allowedIn(Operation)
     .filter((variant) => isClientOperation(example(variant)))
     .map((variant): ApiOperation<PlainRequest> => {
       const carrier = messages.get(isQuery(example(variant)) ? 'query' : 'mutate')!;
-      const isAdministrative = !variantsOf(ApplicationOperation).includes(variant);
+      const isAdministrative = administrative.has(example(variant).type);
       return {
         name: `${isAdministrative ? 'admin' : 'native'} ${nameOf(variant)}`,
         transport: 'native',

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { type Client, ConclaveError, connect } from '@conclave/client';
-import { createToken, listLeases, revokeLease, setRole } from '@conclave/client/admin';
+import { type Client, ConclaveError, connect, revokeLease } from '@conclave/client';
+import { createToken, listLeases, setRole } from '@conclave/client/admin';
 import { perform } from '@conclave/client/internal';
 import type { RuleChange } from '@conclave/protocol';
 import { adminSocketPath, createAuthority, issueCertificate } from '@conclave/server';

@@ -1,5 +1,4 @@
 import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } from '@conclave/protocol';
-import { isRewrite } from '@conclave/state-machine';
 import { selectsAny, toLatin1 } from './watch-index.ts';
 
 /** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */
@@ -25,11 +24,7 @@ export class WatchFilter {
   }
 
   matches(event: KeyEvent): boolean {
-    const { events } = this;
-    if (event.type === 'put' ? events === 'delete' : events === 'put' || events === 'changedPut') return false;
-    if (!selectsAny(this.selectors, keyOf(event))) return false;
-    // This check comes last, because it may read from disk.
-    return !((events === 'changed' || events === 'changedPut') && isRewrite(event));
+    return (this.events === 'all' || this.events === event.type) && selectsAny(this.selectors, keyOf(event));
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DamagedStateError } from '@conclave/state-machine';
-import { compact, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
+import { compact, put, remove } from '@conclave/state-machine/testing/operations.ts';
 import { key, type WatchConnection, WatchWorld } from '../../testing/watching.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
@@ -24,30 +24,6 @@ function fillOutput({ admission }: WatchWorld): Account {
   account.add(output.limits.total * 0.75);
   return account;
 }
-
-test('a watch for changes skips puts of the same value, both live and from history', () => {
-  const world = new WatchWorld();
-  const client = world.client();
-  client.watch(1, { events: 'changed' });
-  client.watch(2, { events: 'changedPut' });
-  client.watch(3);
-  for (const value of ['1', '1', '2']) world.do(put('a', value));
-  world.do(txn([put('a', '2'), put('b', '1')]));
-  world.do(remove(singleKey('a')));
-  world.do(put('a', '2'));
-  // After the checkpoint, values are read from the store.
-  world.state.checkpoint();
-  client.watch(4, { events: 'changed', from: { at: 'revision', revision: 1 } });
-  world.settle();
-  const changed = ['2: a=1', '4: a=2', '5: b=1', '6: -a', '7: a=2'];
-  assert.deepEqual(client.transcript(1), changed);
-  assert.deepEqual(client.transcript(4), changed);
-  assert.deepEqual(
-    client.transcript(2),
-    changed.filter((line) => !line.includes('-')),
-  );
-  assert.equal(client.transcript(3)[3], '5: a=2 b=1');
-});
 
 /** Makes the filters that ask for previous entries throw. */
 function plantError({ mock }: TestContext, error: Error): void {

@@ -22,12 +22,9 @@ export const WatchStart = union('watch start', [
   variantBy('at', 'snapshot', 2, {}),
 ]);
 
-/**
- * An event filter. `changed` and `changedPut` are like `all` and `put`, but skip a put that rewrites the same value,
- * unless the previous value has been compacted.
- */
+/** The types of events that a watch delivers. */
 export type WatchedEvents = Infer<typeof WatchedEvents>;
-export const WatchedEvents = choice({ all: 0, put: 1, delete: 2, changed: 3, changedPut: 4 });
+export const WatchedEvents = choice({ all: 0, put: 1, delete: 2 });
 
 /** Starts a watch. The response is `watchCreated`, or `watchEnded` with an error. */
 export interface WatchCreate extends Infer<typeof WatchCreate> {}

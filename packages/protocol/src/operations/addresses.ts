@@ -1,5 +1,4 @@
-// The operations that give a member its addresses. Their results are in cluster.ts, which every client loads. The
-// grammar of an address would add 1% to the bundle of an application.
+// The operations that give a member its addresses. Their results are in cluster.ts.
 
 import { memberId } from '../fields.ts';
 import { limits } from '../limits.ts';

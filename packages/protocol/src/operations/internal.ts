@@ -1,4 +1,4 @@
-// The operations that only members propose. They have their own file so that browser bundles can leave it out.
+// The operations that only members propose.
 
 import { LeaseId, memberId, sequence, term, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';

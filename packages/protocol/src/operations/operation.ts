@@ -16,8 +16,8 @@ import { RulesSet } from './rule-changes.ts';
 import * as rules from './rules.ts';
 import { Txn, TxnResult } from './txn.ts';
 
-/** Tags 1 to 31, together with `adminMutations`. */
-const applicationMutations = [
+/** Tags 1 to 31. */
+const clientMutations = [
   keys.Put,
   keys.Delete,
   Txn,
@@ -32,10 +32,6 @@ const applicationMutations = [
   locks.LockRevoke,
   locks.Proclaim,
   lostHolds.LossExplain,
-];
-
-/** Only `@conclave/client/admin` sends these. */
-const adminMutations = [
   history.Compact,
   history.RetentionSet,
   addresses.MemberAdd,
@@ -48,10 +44,12 @@ const adminMutations = [
   namespaces.NamespaceSet,
 ];
 
-/** Tags 32 to 47, together with `adminQueries`. */
-const applicationQueries = [keys.Range, locks.LockQuery, locks.LockRequestQuery, history.HistoryQuery];
-
-const adminQueries = [
+/** Tags 32 to 47. */
+const queries = [
+  keys.Range,
+  locks.LockQuery,
+  locks.LockRequestQuery,
+  history.HistoryQuery,
   leases.LeaseQuery,
   leases.LeaseList,
   leases.LeaseKeysQuery,
@@ -80,7 +78,7 @@ const internalMutations = [
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */
-const applicationResults = [
+const results = [
   keys.PutResult,
   keys.DeleteResult,
   keys.RangeResult,
@@ -99,9 +97,6 @@ const applicationResults = [
   locks.LockRequestResult,
   lostHolds.LossExplainResult,
   history.HistoryResult,
-];
-
-const adminResults = [
   leases.LeaseQueryResult,
   leases.LeaseListResult,
   leases.LeaseKeysResult,
@@ -125,63 +120,39 @@ const adminResults = [
 ];
 
 /** A mutation that a client may send. */
-export type ClientMutation = Infer<(typeof applicationMutations)[number] | (typeof adminMutations)[number]>;
+export type ClientMutation = Infer<(typeof clientMutations)[number]>;
 
 /** An operation that goes through the log. */
 export type Mutation = ClientMutation | Infer<(typeof internalMutations)[number]>;
 
 /** An operation that only reads and is never logged. */
-export type Query = Infer<(typeof applicationQueries)[number] | (typeof adminQueries)[number]>;
+export type Query = Infer<(typeof queries)[number]>;
 
 /** An operation that a client may send. */
 export type ClientOperation = ClientMutation | Query;
 
-/** A client's operations without the administrative ones, whose schemas an application's bundle does not need. */
-export const ApplicationOperation = union('operation', [
-  ...applicationMutations,
-  ...applicationQueries,
-]) as Schema<ClientOperation>;
-
 export type Operation = Mutation | Query;
-// Applications do not use this, so bundlers may drop it.
-export const Operation: Schema<Operation> = /* @__PURE__ */ (() =>
-  union('operation', [
-    ...applicationMutations,
-    ...adminMutations,
-    ...applicationQueries,
-    ...adminQueries,
-    ...internalMutations,
-  ]))();
+export const Operation: Schema<Operation> = union('operation', [...clientMutations, ...queries, ...internalMutations]);
 
-type ResultVariant = (typeof applicationResults)[number] | (typeof adminResults)[number];
+const wireResult = union('result', [...results, locks.LockAcquireResult]);
 
-export type Result = Infer<ResultVariant> | locks.LockAcquireResult;
-export const Result: Schema<Result> = /* @__PURE__ */ (() => resultOf([...applicationResults, ...adminResults]))();
-
-/** The result of an `ApplicationOperation`. */
-export const ApplicationResult: Schema<Result> = resultOf(applicationResults);
-
+export type Result = Infer<(typeof results)[number]> | locks.LockAcquireResult;
 /** The state in a `lockAcquire` result is nested on the wire but flat in memory, so that callers can narrow on it. */
-function resultOf(variants: readonly ResultVariant[]): Schema<Result> {
-  const wireResult = union('result', [...variants, locks.LockAcquireResult]);
-  return {
-    shape: wireResult.shape,
-    write: (value, writer) => {
-      if (value.type !== 'lockAcquire') return wireResult.write(value, writer);
-      wireResult.write({ type: 'lockAcquire', revision: value.revision, request: value }, writer);
-    },
-    read: (reader) => {
-      const value = wireResult.read(reader);
-      if (value.type !== 'lockAcquire') return value;
-      return { type: 'lockAcquire', revision: value.revision, ...value.request };
-    },
-  };
-}
+export const Result: Schema<Result> = {
+  shape: wireResult.shape,
+  write: (value, writer) => {
+    if (value.type !== 'lockAcquire') return wireResult.write(value, writer);
+    wireResult.write({ type: 'lockAcquire', revision: value.revision, request: value }, writer);
+  },
+  read: (reader) => {
+    const value = wireResult.read(reader);
+    if (value.type !== 'lockAcquire') return value;
+    return { type: 'lockAcquire', revision: value.revision, ...value.request };
+  },
+};
 
-const queryTypes = /* @__PURE__ */ (() =>
-  new Set([...applicationQueries, ...adminQueries].map(({ shape }) => shape.tag?.name)))();
-// Only members use this, so bundlers may drop it.
-const internalTypes = /* @__PURE__ */ new Set(/* @__PURE__ */ internalMutations.map(({ shape }) => shape.tag?.name));
+const queryTypes = new Set(queries.map(({ shape }) => shape.tag?.name));
+const internalTypes = new Set(internalMutations.map(({ shape }) => shape.tag?.name));
 
 export function isClientOperation(operation: Operation): operation is ClientOperation {
   return !internalTypes.has(operation.type);

@@ -1,4 +1,4 @@
-// Changes to the access rules. They have a file of their own, so that bundlers leave them out of an application.
+// Changes to the access rules.
 
 import { principal, wallTimeMs } from '../fields.ts';
 import { limits } from '../limits.ts';

@@ -1,5 +1,5 @@
-import type { Client } from '@conclave/client';
-import { inspectLock, revokeLease, revokeLock } from '@conclave/client/admin';
+import { type Client, revokeLease } from '@conclave/client';
+import { inspectLock, revokeLock } from '@conclave/client/admin';
 import type { Random } from '@conclave/member/in-memory';
 import type { LockKind } from '@conclave/protocol';
 import type { Calls } from './calls.ts';

@@ -1,7 +1,6 @@
 // Watch events, built lazily from versions. Read them before the next command is applied, since it may compact
 // the versions they refer to.
 import {
-  compareBytes,
   type DeleteCause,
   type Key,
   type KeyEvent,
@@ -94,18 +93,11 @@ export function keyEvent(
   return new DeleteEvent(keys, previous, fromLatin1(keys.key(version)), kind);
 }
 
-/** Returns whether a put left the value unchanged, or false if the previous value was compacted. */
-export function isRewrite(event: KeyEvent): boolean {
-  if (event.type !== 'put') return false;
-  return event instanceof PutEvent ? event.isRewrite : hasSameValue(event);
-}
-
 class PutEvent {
   readonly type = 'put';
   readonly entry: KeyValue;
   readonly #keys: VersionStore;
   readonly #previous: Version | null;
-  #isRewrite: boolean | null = null;
 
   constructor(keys: VersionStore, previous: Version | null, entry: KeyValue) {
     this.entry = entry;
@@ -115,13 +107,6 @@ class PutEvent {
 
   get previous(): KeyValue | null {
     return this.#previous === null ? null : this.#keys.entry(this.#previous);
-  }
-
-  /** Compares lengths first, which usually avoids reading the previous value. */
-  get isRewrite(): boolean {
-    const hasSameLength = this.#previous !== null && this.#keys.valueBytes(this.#previous) === this.entry.value?.length;
-    this.#isRewrite ??= hasSameLength && hasSameValue(this);
-    return this.#isRewrite;
   }
 }
 
@@ -142,9 +127,4 @@ class DeleteEvent {
   get previous(): KeyValue | null {
     return this.#previous === null ? null : this.#keys.entry(this.#previous);
   }
-}
-
-function hasSameValue({ entry, previous }: KeyEvent & { readonly type: 'put' }): boolean {
-  const [before, after] = [previous?.value ?? null, entry.value];
-  return before !== null && after !== null && compareBytes(before, after) === 0;
 }

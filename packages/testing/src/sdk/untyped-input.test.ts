@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import type { Client } from '@conclave/client';
-import { listKeyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/admin';
 import { once } from '@conclave/client/jobs';
 import { createTestCluster, type TestCluster } from '../index.ts';
 

@@ -6,9 +6,8 @@ import { type Declaration, declarationFile, exportsOf, reachedFrom, textOf, with
 export const entries: Readonly<Record<string, string>> = {
   client: 'The main entry point of the SDK. Read its [conventions and limits](../sdk.md) first.',
   'client/jobs': 'One-time and scheduled [jobs](../../guides/jobs.md).',
-  'client/history': 'The [history](../../guides/watches.md#history-retention) of a key.',
   'client/file-cache': 'A file cache for [configuration documents](../../guides/configuration.md). Node.js only.',
-  'client/admin': 'Cluster administration.',
+  'client/admin': 'Cluster administration, and the [history](../../guides/watches.md#history-retention) of a key.',
   config: '[Schemas, approval and rollouts](../../guides/releases.md) for configuration documents.',
   'config/secrets': 'Decrypts the [secret fields](../../guides/secrets.md) of configuration documents.',
   'openfeature/server': 'A provider of [feature flags](../../guides/flags.md) for servers.',
@@ -16,6 +15,14 @@ export const entries: Readonly<Record<string, string>> = {
   react: 'Hooks for [React](../../guides/react.md) and [Next.js](../../guides/nextjs.md).',
   testing: 'An in-memory cluster for [testing your code](../../guides/testing-your-code.md).',
 };
+
+/** The entry points that a minor version may change. `npm run freeze` leaves out what the report marks like this. */
+const experimentalEntries: ReadonlySet<string> = new Set(['client/admin']);
+
+function stabilityNote(entry: string, stabilityPage: string): string[] {
+  if (!experimentalEntries.has(entry)) return [];
+  return [`**Experimental**: a minor version [can change these calls](${stabilityPage}#experimental-parts).`];
+}
 
 export const folder: string = join(root, 'docs/reference/sdk');
 
@@ -47,7 +54,11 @@ export function sdkFiles(): ReadonlyMap<string, string> {
     const page = `${entry.replace('client/', '').replace('/', '-')}.md`;
     files.set(join(folder, page), pageOf(entry, introduction, api));
     const code = [...api.exported.map(textOf), ...api.reached.map(unexportedText)].map(withoutComments);
-    report.push(`## @conclave/${entry}`, codeBlock(code.join('\n\n')));
+    report.push(
+      `## @conclave/${entry}`,
+      ...stabilityNote(entry, '../../docs/reference/stability.md'),
+      codeBlock(code.join('\n\n')),
+    );
   }
   return files.set(join(root, 'packages/tooling/api-report.md'), `${report.join('\n\n')}\n`);
 }
@@ -56,7 +67,7 @@ function pageOf(entry: string, introduction: string, { exported, reached }: Api)
   const note = 'Generated from the type declarations by `npm run reference`.';
   // Functions and classes come first, then `Client`, then the other types.
   const rank = (declaration: Declaration): number => (declaration.isValue ? 0 : declaration.name === 'Client' ? 1 : 2);
-  const parts = [`# @conclave/${entry}`, introduction, note];
+  const parts = [`# @conclave/${entry}`, introduction, ...stabilityNote(entry, '../stability.md'), note];
   for (const one of exported.toSorted((a, b) => rank(a) - rank(b)))
     parts.push(`## ${one.name}`, one.comment, codeBlock(textOf(one)));
   if (reached.length > 0) parts.push('## Other types', 'These appear in the signatures above, but cannot be imported.');

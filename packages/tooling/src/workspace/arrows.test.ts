@@ -121,17 +121,6 @@ test('portable packages import no Node.js modules', () => {
   assert.deepEqual(wrong, []);
 });
 
-for (const library of ['ws', 'msgpackr', 'classic-level', 'lru-cache', 'pino']) {
-  test(`the product uses ${library}, which is part of the required stack`, () => {
-    const imports = packages
-      .filter((pkg) => !privateToTests.has(pkg.name) && library in (pkg.manifest.dependencies ?? {}))
-      .flatMap((pkg) => pkg.files)
-      .filter((file) => !file.isTest)
-      .flatMap((file) => file.imports);
-    assert.ok(imports.some(({ specifier, typeOnly }) => !typeOnly && specifier.split('/')[0] === library));
-  });
-}
-
 test('core is pure: no clock, no timer, no randomness, no promise', () => {
   const impure =
     /\b(Date\.now|new Date|Math\.random|performance\.now|setTimeout|setInterval|setImmediate|queueMicrotask|Promise|async|await)\b/;

@@ -1,13 +1,13 @@
 // A change to the access rules releases no lock. This module lists the holds and waits that it leaves behind, and ends
 // them under `--now`.
 
+import { revokeLease } from '@conclave/client';
 import {
   type AccessInfo,
   inspectLock,
   type LockListing,
   listLeases,
   listLocks,
-  revokeLease,
   revokeLock,
   whoami,
 } from '@conclave/client/admin';

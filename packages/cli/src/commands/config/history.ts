@@ -1,4 +1,4 @@
-import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
 import { unwrap } from '@conclave/client/internal';
 import {
   abbreviateSecrets,

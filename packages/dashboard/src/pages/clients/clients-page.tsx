@@ -1,7 +1,6 @@
 import { type ClientDetails, inspectMember, type MemberDetails } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { formatLabels, sessionText } from '../../cluster/sessions.tsx';
@@ -57,9 +56,7 @@ export function ClientsPage(): JSX.Element {
         <header>
           <SearchBox label="Search clients" placeholder="Search by name, process or address" onSearch={setSearchText} />
         </header>
-        {!may.value.readSessions ? (
-          <Empty title="You don’t have access to the clients">Listing them needs the permission sessions read.</Empty>
-        ) : details === undefined || details.length === 0 ? (
+        {details === undefined || details.length === 0 ? (
           <Loading />
         ) : shown.length === 0 ? (
           <Empty title={mode === 'behind' ? 'No slow clients' : 'No matching clients'} />

@@ -1,5 +1,5 @@
 import type { KeyEntry } from '@conclave/client';
-import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
 import type { Release } from '@conclave/config';
 import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';

@@ -1,6 +1,5 @@
 import type { KeyEntry } from '@conclave/client';
-import type { AccessInfo } from '@conclave/client/admin';
-import { listKeyHistory } from '@conclave/client/history';
+import { type AccessInfo, listKeyHistory } from '@conclave/client/admin';
 import type { Policy, Release } from '@conclave/config';
 import { configKeys, endingOf, isOpen, type ReleaseRecord, whyNotApprover } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';

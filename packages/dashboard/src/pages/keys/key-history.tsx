@@ -1,5 +1,5 @@
 import type { Entry } from '@conclave/client';
-import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
 import {
   type DocumentHistory,
   type DocumentRevision,

@@ -1,5 +1,5 @@
 import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
-import { listKeyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/admin';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';

@@ -1,5 +1,5 @@
-import type { WriteOptions } from '@conclave/client';
-import { type LeaseInfo, listLeaseKeys, revokeLease } from '@conclave/client/admin';
+import { revokeLease, type WriteOptions } from '@conclave/client';
+import { type LeaseInfo, listLeaseKeys } from '@conclave/client/admin';
 import { describeLease, leaseTimesLeft } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';

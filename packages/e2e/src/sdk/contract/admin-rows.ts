@@ -1,9 +1,10 @@
+import { grantLease, renewLease, revokeLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { unwrap } from '@conclave/client/internal';
 import { given, paged, type Row, read, row, type Scene } from './row.ts';
 
 const ttlMs = 300_000;
-const withLease = given(({ other }) => admin.grantLease(other, { ttlMs }));
+const withLease = given(({ other }) => grantLease(other, { ttlMs }));
 const withSession = given(async ({ keep, other }) => (await keep(other.session())).id);
 const endsLease = { effect: async ({ other }: Scene, id: number) => (await admin.inspectLease(other, id))?.id };
 
@@ -38,9 +39,9 @@ const readRows = [
 ];
 
 const leaseRows = [
-  row('grantLease', ({ client }, options) => admin.grantLease(client, { ttlMs, ...options })),
-  withLease('renewLease', ({ client }, options, id) => admin.renewLease(client, id, options)),
-  withLease('revokeLease', ({ client }, options, id) => admin.revokeLease(client, id, options), endsLease),
+  row('grantLease', ({ client }, options) => grantLease(client, { ttlMs, ...options })),
+  withLease('renewLease', ({ client }, options, id) => renewLease(client, id, options)),
+  withLease('revokeLease', ({ client }, options, id) => revokeLease(client, id, options), endsLease),
   withSession('revokeSession', ({ client }, options, id) => admin.revokeSession(client, id, options), endsLease),
   given(({ keep, other }) => keep(other.lock('l')))(
     'revokeLock',

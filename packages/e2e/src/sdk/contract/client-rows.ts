@@ -1,5 +1,5 @@
 import { type CallOptions, ConclaveError } from '@conclave/client';
-import { listKeyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/admin';
 import * as jobs from '@conclave/client/jobs';
 import { closing, given, paged, type Row, read, row, type Scene } from './row.ts';
 

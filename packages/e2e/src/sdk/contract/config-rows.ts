@@ -1,5 +1,4 @@
-import type { Config } from '@conclave/client';
-import { grantLease } from '@conclave/client/admin';
+import { type Config, grantLease } from '@conclave/client';
 import * as config from '@conclave/config';
 import { secretConfig } from '@conclave/config/secrets';
 import { anything } from '@conclave/config-server/testing/cluster.ts';

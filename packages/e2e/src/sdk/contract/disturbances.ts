@@ -1,5 +1,4 @@
-import type { ConclaveErrorCode } from '@conclave/client';
-import { revokeLease } from '@conclave/client/admin';
+import { type ConclaveErrorCode, revokeLease } from '@conclave/client';
 import type { Cell } from './cell.ts';
 import { findSessions, type Stage } from './stage.ts';
 

@@ -1,8 +1,7 @@
 // One valid list of arguments for each public call. The tests add an argument to it, or replace a part of it.
-import { connect } from '@conclave/client';
+import { connect, grantLease, renewLease, revokeLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { fileCache } from '@conclave/client/file-cache';
-import { listKeyHistory } from '@conclave/client/history';
 import * as jobs from '@conclave/client/jobs';
 import * as config from '@conclave/config';
 import { secretConfig } from '@conclave/config/secrets';
@@ -182,13 +181,15 @@ const rules = [{ claims: { sub: 'a' }, roles: ['app'] }];
 const urls = { clientUrl: 'wss://m9:1', peerUrl: 'wss://m9:2' };
 
 const adminInvocations = [
+  ...functions(
+    { grantLease, renewLease, revokeLease },
+    { grantLease: [{ ttlMs: 1_000 }], renewLease: [99, {}], revokeLease: [99, {}] },
+  ),
   ...functions(admin, {
     inspectLock: [NAME, {}],
     listLocks: [{ prefix: NAME, after: NAME }],
     revokeLock: [NAME, { fence: 1, holder }],
-    grantLease: [{ ttlMs: 1_000 }],
-    renewLease: [99, {}],
-    revokeLease: [99, {}],
+    listKeyHistory: [NAME, {}],
     inspectLease: [99, {}],
     listLeaseKeys: [99, {}],
     listLeases: [{}],
@@ -245,9 +246,8 @@ const adminInvocations = [
 
 const configInvocations = [
   ...functions(
-    { ...config, listKeyHistory, secretConfig },
+    { ...config, secretConfig },
     {
-      listKeyHistory: [NAME, {}],
       secretConfig: [NAME, anything, { identity: await generateIdentity(), default: {} }],
       setConfigs: [[{ name: NAME, text: '{}', ifRevision: 0 }], {}],
       updateConfig: [NAME, work, { default: {} }],
