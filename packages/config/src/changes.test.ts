@@ -58,9 +58,9 @@ test('a shown value is printable ASCII that parses as the value', () => {
   );
 });
 
-test('a reading restores only visible letters', () => {
+test('a reading restores only visible letters, and no word that mixes alphabets', () => {
   assert.equal(readingOf('"Gr\\u00f6\\u00dfe\\u202e\\u3164"'), 'reads as "Größe\\u202e\\u3164"');
-  for (const line of ['"size"', '"\\u200b"', '"\\\\u00f6"']) assert.equal(readingOf(line), null);
+  for (const line of ['"size"', '"\\u0430nd"', '"\\u200b"', '"\\\\u00f6"']) assert.equal(readingOf(line), null);
 });
 
 test('a list does not change in every item that has moved', () => {

@@ -35,17 +35,21 @@ export function reveal(text: string): string {
 }
 
 const visibleLetter = /(?!\p{Default_Ignorable_Code_Point})[\p{L}\p{M}]/u;
+/** A reading of such a word would only repeat its disguise. */
+const mixedAlphabets = /[a-z][\p{sc=Cyrillic}\p{sc=Greek}]|[\p{sc=Cyrillic}\p{sc=Greek}][a-z]/iu;
 
 /**
  * Returns a revealed line with its letters restored, so that people can read a text in any language. Returns `null` if
- * the line has no escaped letters. Show the result below that line, and never instead of it.
+ * the line has no escaped letters, or a word that mixes alphabets. Show the result below the line, never instead of it.
  */
 export function readingOf(line: string): string | null {
   const reading = line.replace(/\\\\|\\u([\da-f]{4})/gi, (sequence, code?: string) => {
     const character = code === undefined ? '' : String.fromCharCode(Number.parseInt(code, 16));
     return visibleLetter.test(character) ? character : sequence;
   });
-  return reading === line ? null : `reads as ${reading.trimStart()}`;
+  return reading === line || mixedAlphabets.test(reading.replaceAll(/\\(u.{4}|.)/g, ' '))
+    ? null
+    : `reads as ${reading.trimStart()}`;
 }
 
 const maxSummarized = 5;

@@ -78,16 +78,6 @@ export function childrenOf(node: JsonArray | JsonObject): ReadonlyMap<number | s
   return new Map(node.members.map(({ name, value }) => [name, value]));
 }
 
-/** Returns the members of an object by name. Any other value has none. */
-export function fieldsOf(node: JsonNode | undefined): ReadonlyMap<string, JsonNode> {
-  return node?.kind === 'object' ? (childrenOf(node) as ReadonlyMap<string, JsonNode>) : new Map();
-}
-
-/** Returns `null` unless the value is a string. */
-export function stringOf(node: JsonNode | undefined): string | null {
-  return node?.source[node.start] === '"' ? (JSON.parse(textOf(node)) as string) : null;
-}
-
 export function textOf({ end, source, start }: Located): string {
   return source.slice(start, end);
 }

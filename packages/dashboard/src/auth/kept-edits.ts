@@ -53,8 +53,7 @@ export function useEdit<T>(id: string, initial: T): [T, (value: T) => void] {
     [id],
   );
   const set = (next: T): void => {
-    if (next === null) edits.delete(id);
-    else edits.set(id, next);
+    edits.set(id, next);
     setValue(next);
   };
   return [value, set];

@@ -18,10 +18,11 @@ test('a change in a text of one line takes one line', () => {
   assert.deepEqual(format('a\n', 'b\n'), ['~ (all)  "a\\n" → "b\\n"']);
 });
 
-test('a look-alike letter is escaped, and its reading follows', () => {
-  assert.deepEqual(formatChanges('{"a":"and"}', '{"a":"\u0430nd"}'), [
+test('a look-alike letter is escaped, and a word of another language is followed by its reading', () => {
+  assert.deepEqual(formatChanges('{"a":"and","b":1}', '{"a":"\u0430nd","b":"süß"}'), [
     '~ /a  "and" → "\\u0430nd"',
-    '    reads as ~ /a  "and" → "\u0430nd"',
+    '~ /b  1 → "s\\u00fc\\u00df"',
+    '    reads as ~ /b  1 → "süß"',
   ]);
 });
 

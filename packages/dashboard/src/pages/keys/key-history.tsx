@@ -18,7 +18,7 @@ import { StateBadge } from '../config/state-badge.tsx';
 import { summarize } from './changed-fields.ts';
 import { Diff } from './diff.tsx';
 import { parseKey } from './key-name.ts';
-import { SaveDialog } from './saving.tsx';
+import { RestoreDialog } from './saving.tsx';
 
 const pageSize = 20;
 const emergencies = { rollback: 'Rollback', forced: 'Forced' } as const;
@@ -93,7 +93,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
         <p class="muted">History before revision {formatCount(loaded.compacted)} has been compacted.</p>
       )}
       {restoring === null ? null : (
-        <SaveDialog
+        <RestoreDialog
           title={`Restore this value of ${name}?`}
           action="Restore"
           name={name}
@@ -103,7 +103,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
           onClose={() => setRestoring(null)}
         >
           <p>This writes a new revision. The current value stays in the history.</p>
-        </SaveDialog>
+        </RestoreDialog>
       )}
     </div>
   );

@@ -96,33 +96,26 @@ async function write(
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
 }
 
-export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change' | 'target'> {
+export interface RestoreDialogProps extends Omit<ChangeDialogProps, 'change' | 'disabled' | 'target'> {
   readonly name: string;
   readonly entry: Entry | null;
   readonly value: Uint8Array;
-  /** The revision that `value` comes from, if the change is a rollback. */
-  readonly restores?: number;
+  /** The revision that `value` comes from. */
+  readonly restores: number;
 }
 
-/** Shows how `value` differs from the entry, and saves it once the user confirms. */
-export function SaveDialog(props: SaveDialogProps): JSX.Element {
+/** Shows how `value` differs from the entry, and restores it once the user confirms. */
+export function RestoreDialog(props: RestoreDialogProps): JSX.Element {
   const { children, entry, name, restores, value, ...dialog } = props;
   const { action, isBlocked, notice, save, warning } = useSaving(name, dialog.action);
   const change: ChangeDialogProps['change'] = async (options) => {
-    if (restores === undefined) return save(entry, value, options);
     return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
   };
   return (
-    <ChangeDialog
-      target={name}
-      {...dialog}
-      action={action}
-      disabled={isBlocked || dialog.disabled === true}
-      change={change}
-    >
+    <ChangeDialog target={name} {...dialog} action={action} disabled={isBlocked} change={change}>
       {warning}
       {children}
-      {dialog.disabled === true ? null : <Diff before={entry?.value ?? null} after={value} />}
+      <Diff before={entry?.value ?? null} after={value} />
       {notice}
     </ChangeDialog>
   );
