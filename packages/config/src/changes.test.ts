@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { describeChanges, readingOf, summarizeChanges } from './changes.ts';
+import { describeChanges, summarizeChanges } from './changes.ts';
 
 const summarize = (before: string | null, after: string | null): string | null =>
   summarizeChanges(describeChanges(before, after));
@@ -58,9 +58,9 @@ test('a shown value is printable ASCII that parses as the value', () => {
   );
 });
 
-test('a reading restores only visible letters, and no word that mixes alphabets', () => {
-  assert.equal(readingOf('"Gr\\u00f6\\u00dfe\\u202e\\u3164"'), 'reads as "Größe\\u202e\\u3164"');
-  for (const line of ['"size"', '"\\u0430nd"', '"\\u200b"', '"\\\\u00f6"']) assert.equal(readingOf(line), null);
+test('needless escapes cannot hide a look-alike letter', () => {
+  const [change] = describeChanges('{}', String.raw`{"a":"\u0069\u0073\u0415\u0078\u0022\\u0041"}`);
+  assert.equal(change?.op === 'add' && change.valueText, String.raw`"is\u0415x\"\\u0041"`);
 });
 
 test('a list does not change in every item that has moved', () => {

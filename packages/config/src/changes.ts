@@ -22,8 +22,11 @@ export function revealDifference(difference: Difference): Difference {
 }
 
 function revealValue(value: unknown, text: string): string {
-  const isJson = value !== text;
-  return reveal(isJson ? text : `(not JSON) ${JSON.stringify(text)}`);
+  if (value === text) return reveal(`(not JSON) ${JSON.stringify(text)}`);
+  // An author who escapes ordinary letters too could hide a look-alike among them.
+  return reveal(
+    text.replace(/\\\\|\\u00[2-7][\da-f]/gi, (sequence) => JSON.stringify(JSON.parse(`"${sequence}"`)).slice(1, -1)),
+  );
 }
 
 /**
@@ -32,24 +35,6 @@ function revealValue(value: unknown, text: string): string {
  */
 export function reveal(text: string): string {
   return text.replace(/[^ -~]|(?<= ) /g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
-const visibleLetter = /(?!\p{Default_Ignorable_Code_Point})[\p{L}\p{M}]/u;
-/** A reading of such a word would only repeat its disguise. */
-const mixedAlphabets = /[a-z][\p{sc=Cyrillic}\p{sc=Greek}]|[\p{sc=Cyrillic}\p{sc=Greek}][a-z]/iu;
-
-/**
- * Returns a revealed line with its letters restored, so that people can read a text in any language. Returns `null` if
- * the line has no escaped letters, or a word that mixes alphabets. Show the result below the line, never instead of it.
- */
-export function readingOf(line: string): string | null {
-  const reading = line.replace(/\\\\|\\u([\da-f]{4})/gi, (sequence, code?: string) => {
-    const character = code === undefined ? '' : String.fromCharCode(Number.parseInt(code, 16));
-    return visibleLetter.test(character) ? character : sequence;
-  });
-  return reading === line || mixedAlphabets.test(reading.replaceAll(/\\(u.{4}|.)/g, ' '))
-    ? null
-    : `reads as ${reading.trimStart()}`;
 }
 
 const maxSummarized = 5;

@@ -14,7 +14,7 @@ const clientOnlyCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, tr
 };
 
 test('docs/reference/errors.md describes every client-only error code', () => {
-  const text = readFileSync(join(import.meta.dirname, '../../../docs/reference/errors.md'), 'utf8');
+  const text = readFileSync(join(import.meta.dirname, '../../../../docs/reference/errors.md'), 'utf8');
   const section = text.split(/^#+ /m).find((part) => part.includes('- `CANCELLED`:')) ?? '';
   const described = [...section.matchAll(/^- `(?<code>[A-Z_]+)`:/gm)].map(({ groups }) => groups?.['code']);
   assert.deepEqual(described, Object.keys(clientOnlyCodes));

@@ -1,12 +1,5 @@
 import type { Difference } from '@conclave/config';
-import {
-  abbreviateSecrets,
-  describeChanges,
-  isEncrypted,
-  readingOf,
-  reveal,
-  revealDifference,
-} from '@conclave/config/internal';
+import { abbreviateSecrets, describeChanges, isEncrypted, reveal, revealDifference } from '@conclave/config/internal';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -20,7 +13,7 @@ export function jsonDifference(difference: Difference): object {
 }
 
 export function printDifferences(differences: readonly Difference[], indent: string): void {
-  printLines(differences.map(revealDifference).flatMap(formatDifference).flatMap(withReading), indent);
+  printLines(differences.map(revealDifference).flatMap(formatDifference), indent);
 }
 
 export function printChanges(before: string | null, after: string | null, indent = ''): void {
@@ -33,12 +26,7 @@ function printLines(lines: readonly string[], indent: string): void {
 
 /** Returns the lines that describe every change by its path. */
 export function formatChanges(before: string | null, after: string | null): string[] {
-  return describeChanges(before, after).flatMap(formatDifference).flatMap(withReading);
-}
-
-function withReading(line: string): string[] {
-  const reading = readingOf(line);
-  return reading === null ? [line] : [line, `    ${reading}`];
+  return describeChanges(before, after).flatMap(formatDifference);
 }
 
 /** Returns the lines that describe one result of `describeChanges`. */
@@ -66,8 +54,11 @@ function formatTextChange(path: string, previous: string, value: string): string
   while (head < shorter && before[head] === after[head]) head++;
   let tail = 0;
   while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
-  // A terminal shows indentation as it is.
-  const quote = (line: string): string => JSON.stringify(line).replace(/[^ ]+/g, reveal);
+  const quote = (line: string): string => {
+    // Indentation stays readable. More spaces could wrap the line, and so forge another.
+    const [indent = ''] = /^ {0,16}/.exec(line) ?? [];
+    return `"${indent}${reveal(JSON.stringify(line.slice(indent.length))).slice(1)}`;
+  };
   const changed = (sign: string, lines: readonly string[]): string[] =>
     lines.slice(head, lines.length - tail).map((line) => `  ${sign} ${quote(line)}`);
   return [`~ ${path}  at line ${head + 1}`, ...changed('-', before), ...changed('+', after)];

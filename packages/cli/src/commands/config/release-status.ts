@@ -8,6 +8,7 @@ import {
   keyOf,
   readChanges,
   releaseKey,
+  reveal,
   supersededBy,
 } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
@@ -85,7 +86,7 @@ export function printRelease(status: ReleaseStatus): void {
   printTable(rows.flatMap(([label, value]) => (value === undefined || value === null ? [] : [[label, value]])));
   for (const { base, candidate, key, progress } of status.documents) {
     printLine('');
-    printLine(key);
+    printLine(reveal(key));
     printChanges(base, candidate, '  ');
     if (progress === null) continue;
     const { departures, failed, live, maxDepartures, passed, pending, selected } = progress;

@@ -1,6 +1,6 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import { approveRelease, inspectRelease, type Release, type ReleaseStatus, rollbackConfig } from '@conclave/config';
-import { isOpen, type ReleasedDocument, whyNotApprover } from '@conclave/config/internal';
+import { isOpen, type ReleasedDocument, reveal, whyNotApprover } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { may, user } from '../../auth/user.ts';
@@ -121,7 +121,7 @@ function Change({ isUndo = false, item }: { readonly item: ReleasedDocument; rea
   const diff = useMemo(() => <Diff before={encoder.encode(before)} after={encoder.encode(after)} />, [before, after]);
   return (
     <>
-      <h3 class="mono">{item.key}</h3>
+      <h3 class="mono">{reveal(item.key)}</h3>
       {diff}
     </>
   );

@@ -1,4 +1,4 @@
-import { abbreviateSecrets, readingOf, reveal } from '@conclave/config/internal';
+import { abbreviateSecrets, reveal } from '@conclave/config/internal';
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
@@ -50,13 +50,11 @@ function Rows({ rows }: { readonly rows: readonly Row[] }): JSX.Element {
     <pre class="difference">
       {rows.map(({ kind, line }, index) => {
         const shown = abbreviateSecrets(line, (secret) => kind === 'added' && !removed.includes(secret));
-        const reading = readingOf(shown);
         return (
           <span key={`${index} ${line}`} class={kind}>
             <i>{marks[kind] ?? ' '}</i>
             {shown}
             {'\n'}
-            {reading === null ? null : <em>{`${reading}\n`}</em>}
           </span>
         );
       })}
