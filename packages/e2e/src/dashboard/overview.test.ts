@@ -137,7 +137,7 @@ test('the inbox names the changes of a small proposal, and does not read those o
   }
   await goTo('Overview');
   const row = (name: string): Locator => section('Waiting for your approval').getByRole('link', { name });
-  await expectText(row('small'), 'wallet set to 2 rules');
+  await expectText(row('small'), '/flags/wallet/targeting/if/2 added');
   assert.doesNotMatch(await row('huge').innerText(), /wallet/);
   assert.deepEqual(team.problems.flat(), []);
 });
