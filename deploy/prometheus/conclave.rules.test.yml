@@ -461,7 +461,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: shop/ }
             exp_annotations:
-              summary: A job in shop/ is late, hangs or has no instance
+              summary: A job in shop/ is late or hangs
               runbook: docs/operations/runbooks/jobs.md
       - { eval_time: 10m, alertname: ConclaveJobsUnchecked, exp_alerts: [] }
       - eval_time: 30m

@@ -37,7 +37,7 @@ const stopping = once(shutdown.signal, 'abort');
 const leading = runAsLeader(client, 'shipping', ship, { value: INSTANCE, ttlMs, signal: shutdown.signal });
 const jobs = [
   cron(client, 'settle', '*/5 * * * * *', settle, { maxHoldMs: 4_000 }),
-  cron(client, 'sales-report', '* * * * *', () => ({ cents: ledger.totalCents() })),
+  cron(client, 'sales-report', '* * * * *', () => client.put('reports/sales-cents', `${ledger.totalCents()}`)),
 ];
 
 const server = createServer((request, response) => {

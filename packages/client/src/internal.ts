@@ -83,19 +83,11 @@ export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
-export { describeSkipped } from './jobs/cron-state.ts';
-export {
-  type JobName,
-  type JobRecord,
-  jobKey,
-  parseJobRecord,
-  readJobInstances,
-  readJobRecord,
-} from './jobs/job-record.ts';
-export { assessJob, type Job, type JobStatus } from './jobs/job-status.ts';
-export { describeRerun, rerunJob } from './jobs/rerun.ts';
-export { rerunsPrefix } from './jobs/rerun-requests.ts';
-export { parseOutcome } from './jobs/run.ts';
+export { describeSkipped, parseRun, skipCauses } from './jobs/cron-history.ts';
+export { type CronAction, controlCron, findHeldUp } from './jobs/cron-state.ts';
+export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-reader.ts';
+export { assessJob, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
+export { type JobName, jobFolders, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
 export { rangeOperation } from './keys/read.ts';
 export { isConfidential } from './link/credentials.ts';

@@ -1,6 +1,7 @@
 // `@conclave/client/jobs`: work that runs on one of many instances: continuously, once, or on a schedule.
 export { type CronContext, type CronHandle, type CronOptions, cron } from './jobs/cron.ts';
-export { type CronInfo, type CronRun, inspectCron, listCronRuns, repairCron } from './jobs/cron-state.ts';
+export { type CronRun, listCronRuns } from './jobs/cron-history.ts';
+export { type CronInfo, deleteCron, inspectCron } from './jobs/cron-state.ts';
 export { type LeaderContext, type LeaderOptions, runAsLeader } from './jobs/leader.ts';
-export { deleteOnce, inspectOnce, type OnceInfo, type OnceOptions, type OnceOutcome, once } from './jobs/once.ts';
-export { type JobContext, JobNotStartedError, type JobOutcome } from './jobs/run.ts';
+export { deleteOnce, inspectOnce, type OnceInfo, type OnceOptions, once } from './jobs/once.ts';
+export type { JobContext } from './jobs/turn.ts';

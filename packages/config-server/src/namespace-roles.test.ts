@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, ConclaveError } from '@conclave/client';
 import { createToken, inspectLock, listMembers, listRoles, revokeLock, setRole } from '@conclave/client/admin';
-import { listNamespaces, rerunJob, setNamespace } from '@conclave/client/internal';
-import { inspectOnce, once } from '@conclave/client/jobs';
+import { controlCron, listNamespaces, setNamespace } from '@conclave/client/internal';
+import { deleteCron, inspectOnce, once } from '@conclave/client/jobs';
 import {
   approveRelease,
   deleteConfig,
@@ -45,6 +45,10 @@ async function readHolder({ admin, name, user }: Scene) {
   return (await inspectLock(user, name)).holders[0] ?? null;
 }
 
+async function register({ admin, name }: Scene): Promise<unknown> {
+  return admin.put(`jobs/cron/${name}`, JSON.stringify({ schedule: '@daily', timezone: 'UTC', last: new Date(0) }));
+}
+
 const rows: readonly Row[] = [
   [
     'list the namespace',
@@ -59,15 +63,9 @@ const rows: readonly Row[] = [
   ['write a key', ['app'], async (s) => s.user.put(s.name, '1')],
   ['hold a lock', ['app'], async (s) => s.user.lock(s.name)],
   ['run a job', ['app'], async (s) => once(s.user, s.name, () => {})],
-  [
-    'run a failed job again',
-    ['app', 'oncall'],
-    async (s) =>
-      once(s.admin, s.name, () => assert.fail('down')).then(async () =>
-        rerunJob(s.user, { kind: 'once', name: s.name }),
-      ),
-  ],
-  ["change a job's record", ['app'], async (s) => s.user.put(`jobs/once/${s.name}`, '')],
+  ['pause a job', ['app', 'oncall'], async (s) => register(s).then(async () => controlCron(s.user, s.name, 'pause'))],
+  ['delete a job', ['app', 'oncall'], async (s) => register(s).then(async () => deleteCron(s.user, s.name))],
+  ["change a one-time job's record", ['app'], async (s) => s.user.put(`jobs/once/${s.name}`, '')],
   ['create a document', people, async (s) => propose(s.user, `${s.name}-new`)],
   ['propose', people, async (s) => propose(s.user, s.name)],
   ['roll back', people, async (s) => propose(s.admin, s.name).then(async () => rollbackConfig(s.user, s.name))],

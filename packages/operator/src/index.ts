@@ -1,3 +1,4 @@
+export { formatAge, formatDuration } from './durations.ts';
 export { createNamespace, namespaceRoles } from './namespaces.ts';
 export { type Attempt, beginSignIn, finishSignIn, type Login, type Provider, refreshLogin } from './sign-in.ts';
 export type { TimelineEntry } from './timeline/entry.ts';

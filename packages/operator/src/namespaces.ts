@@ -1,7 +1,7 @@
 // Creates namespaces with a role for each job. docs/guides/environments.md lists what each role may do.
 import { type Client, ConclaveError, type WriteOptions } from '@conclave/client';
 import { listRoles, setRole } from '@conclave/client/admin';
-import { listNamespaces, pickCallOptions, rerunsPrefix, setNamespace } from '@conclave/client/internal';
+import { jobFolders, listNamespaces, pickCallOptions, setNamespace } from '@conclave/client/internal';
 import { configKeys, findNamespaceProblem, limits } from '@conclave/protocol';
 
 type Job = 'app' | 'editor' | 'reviewer' | 'owner' | 'oncall';
@@ -98,5 +98,6 @@ function ownerGrants(namespace: string): string[] {
 
 /** A rollback writes the same keys as a proposal, so on call includes the grants of an editor. */
 function onCallGrants(namespace: string): string[] {
-  return [...editorGrants(namespace, 'read,revoke'), `keys write ${namespace}${rerunsPrefix}`, 'cluster read'];
+  const scheduledJobs = [jobFolders.cron, jobFolders.runs].map((folder) => `keys write ${namespace}${folder}`);
+  return [...editorGrants(namespace, 'read,revoke'), ...scheduledJobs, 'cluster read'];
 }

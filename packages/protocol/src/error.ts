@@ -67,7 +67,7 @@ brandClass(ProtocolError, 'protocol-error');
 export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: 'The request is malformed or a value is out of range. The message names the field.',
   TOO_LARGE: 'The request or its effect exceeds a size limit.',
-  NOT_FOUND: 'The lease, session, member, candidate or document does not exist.',
+  NOT_FOUND: 'The lease, session, member, candidate, job or document does not exist.',
   COMPACTED: 'The requested revision has been compacted.',
   FUTURE_REVISION: 'The requested revision has not been written yet.',
   SESSION_EXPIRED: 'The session has ended, so this attempt was not applied. An earlier one may have been.',

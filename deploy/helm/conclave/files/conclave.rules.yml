@@ -276,7 +276,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'A job in {{ or $labels.namespace "the root" }} is late, hangs or has no instance'
+          summary: 'A job in {{ or $labels.namespace "the root" }} is late or hangs'
           runbook: docs/operations/runbooks/jobs.md
 
       - alert: ConclaveJobsUnchecked

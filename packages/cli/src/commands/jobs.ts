@@ -1,22 +1,25 @@
-import { unescape as unescapeName } from 'node:querystring';
-import { setTimeout as delay } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
   assessJob,
-  describeRerun,
+  type CronAction,
+  controlCron,
   describeSkipped,
   type Job,
   type JobName,
   type JobStatus,
+  jobFolders,
   jobKey,
-  readJobInstances,
-  readJobRecord,
-  rerunJob,
+  lastOutcome,
+  parseJobName,
+  readJob,
+  runsForStatus,
   suggestName,
   unwrap,
 } from '@conclave/client/internal';
-import { type Connection, clientFlags, reason, withClient } from '../client.ts';
+import { deleteCron } from '@conclave/client/jobs';
+import { formatDuration } from '@conclave/operator';
+import { type Connection, clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
 import { type NamespaceFlags, namespace } from '../namespace.ts';
@@ -24,10 +27,9 @@ import { type Cell, formatCount, type OutputFlags, report } from '../output.ts';
 import { listScopes, type Scope, tabulate } from '../scopes.ts';
 
 const kinds = ['cron', 'once'] as const;
-const maxRuns = 20;
-/** A sole instance releases the job's lock for a moment after each run. */
-const recheckMs = 1_000;
-const noRecord = { cron: null, running: null, runs: [] } as const;
+const maxInspectedRuns = 20;
+const maxConcurrentReads = 32;
+const noRecord: Job = { cron: null, running: null, isInterrupted: false, runs: [] };
 
 interface ScopedJob extends JobName, Scope {}
 
@@ -36,14 +38,14 @@ interface Inspection extends ScopedJob, Job {
 }
 
 const jobFlags = { namespace, ...clientFlags };
-const jobsJson = '{jobs:[{namespace,kind,name,status,problem,schedule,timezone,next,instances,running,runs}]}';
+const jobsJson = '{jobs:[{namespace,kind,name,status,problem,schedule,timezone,next,running,runs}]}';
 
 const list = command({
   summary: 'List the scheduled and one-time jobs.',
   json: jobsJson,
   flags: jobFlags,
   async run(flags) {
-    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, [], 1));
+    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, []));
     reportJobs(
       flags,
       jobs,
@@ -58,19 +60,21 @@ const inspect = command({
   arguments: ['NAME'],
   flags: jobFlags,
   async run(flags, name) {
-    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, [name], maxRuns));
+    const jobs = await withClient(flags, async (connection) =>
+      inspectJobs(flags, connection, [name], maxInspectedRuns),
+    );
     reportJobs(flags, jobs, jobs.flatMap(detailRows));
   },
 });
 
 const check = command({
-  summary: 'Exit with 1 if a job has failed, is overdue or has no instance.',
+  summary: 'Exit with 1 if a job has failed, hangs or is overdue.',
   details: ['Checks the named jobs, or all jobs. A name that matches no job is a failure too.'],
   json: jobsJson,
   arguments: ['[NAME…]'],
   flags: jobFlags,
   async run(flags, names) {
-    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, names, 1));
+    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, names));
     const troubled = jobs.filter((job) => problemOf(job) !== null);
     const rows = tabulate(flags, troubled, (job) => [job.name, job.status.text, problemOf(job)]);
     reportJobs(flags, jobs, rows.length > 0 ? rows : `No problems found in ${formatCount(jobs.length, 'job')}.`);
@@ -78,49 +82,95 @@ const check = command({
   },
 });
 
-const rerun = command({
-  summary: 'Ask the application to run a failed job again.',
-  details: [
-    'One instance repeats the failed firing. If none is running, the request waits for one. A one-time job runs when a',
-    'process next calls `once()`. The command does not wait for the run. Exits with 1 unless the last run has failed.',
-  ],
-  json: '{namespace,kind,name,instances}',
-  arguments: ['NAME'],
-  flags: { reason, ...jobFlags },
-  async run(flags, name) {
-    await withClient(flags, async (connection) => {
-      const found = await inspectJobs(flags, connection, [name], 1);
-      const namespaces = new Set(found.map((each) => each.namespace || "''"));
-      if (namespaces.size > 1)
-        throw new UsageError(`there is a job ${name} in ${[...namespaces].join(' and ')}: choose with --namespace`);
-      // A scheduled and a one-time job can share a name.
-      const job = found.find(({ runs }) => runs[0]?.state === 'failed') ?? found[0]!;
-      await rerunJob(job.client, job, connection.write).catch((error: unknown) => {
-        throw ConclaveError.is(error, 'INVALID_ARGUMENT') ? new NegativeResult(error.message) : error;
+interface Change extends Pick<Command, 'summary' | 'details'> {
+  /** Returns false if there was nothing to change. */
+  apply(job: ScopedJob, write: WriteConnection['write']): Promise<boolean>;
+  /** Each follows the job's name. */
+  readonly messages: { readonly changed: string; readonly unchanged: string };
+}
+
+function changeCommand({ apply, messages, ...help }: Change): Command {
+  return command({
+    ...help,
+    json: '{namespace,name,changed}',
+    arguments: ['NAME'],
+    flags: { reason, ...jobFlags },
+    async run(flags, name) {
+      await withClient(flags, async (connection) => {
+        const job = await findScheduledJob(flags, connection, name);
+        const changed = await apply(job, connection.write);
+        const message = `${job.namespace}${name} ${changed ? messages.changed : messages.unchanged}`;
+        report(flags, { namespace: job.namespace, name, changed }, message);
       });
-      const result = { namespace: job.namespace, kind: job.kind, name, instances: job.instances?.count ?? null };
-      report(flags, result, `Requested another run of ${job.namespace}${name}. ${describeRerun(job)}`);
-    });
-  },
+    },
+  });
+}
+
+function control(action: CronAction): Change['apply'] {
+  return async ({ client, name }, write) => controlCron(client, name, action, write);
+}
+
+const run = changeCommand({
+  summary: 'Ask the application to run a scheduled job now.',
+  details: [
+    'One instance runs the job as soon as no other run is in progress or due, even if the job is paused.',
+    'The command does not wait for the run. Repeating it before the run starts changes nothing.',
+  ],
+  apply: control('run'),
+  messages: { changed: 'will run as soon as an instance is free.', unchanged: 'is already waiting to run.' },
+});
+
+const pause = changeCommand({
+  summary: 'Stop a scheduled job from firing.',
+  details: ['A run in progress continues. A paused job does not fail `conclave jobs check`.'],
+  apply: control('pause'),
+  messages: { changed: 'is paused.', unchanged: 'is already paused.' },
+});
+
+const resume = changeCommand({
+  summary: 'Let a paused job fire again.',
+  details: ['The firings that it missed while it was paused do not run.'],
+  apply: control('resume'),
+  messages: { changed: 'continues with its next firing.', unchanged: 'is not paused.' },
+});
+
+const remove = changeCommand({
+  summary: 'Delete a scheduled job and its history.',
+  details: ['An instance that still has the job registers it again, starting from now. To stop it instead, pause it.'],
+  apply: async ({ client, name }, write) => deleteCron(client, name, write),
+  messages: { changed: 'is deleted.', unchanged: 'was already deleted.' },
 });
 
 export const jobs: Command = {
-  summary: 'List, inspect, check or rerun the jobs of `cron()` and `once()`.',
+  summary: 'Inspect the jobs of `cron()` and `once()`, and control the scheduled ones.',
   details: [
     'Without --namespace, these commands cover the root and every namespace that you may see.',
     'Exits with 1 if there is no such job. See docs/guides/jobs.md.',
   ],
-  subcommands: { list, inspect, check, run: rerun },
+  subcommands: { list, inspect, check, run, pause, resume, delete: remove },
 };
 
-/** Inspects the jobs with these names, or all jobs if there are no names. */
-async function inspectJobs(
-  flags: NamespaceFlags,
-  connection: Connection,
-  names: readonly string[],
-  limit: number,
-): Promise<Inspection[]> {
-  const all = await listJobs(flags, connection);
+async function findScheduledJob(flags: NamespaceFlags, connection: Connection, name: string): Promise<ScopedJob> {
+  const found = await findJobs(flags, connection, [name]);
+  const [job, ...others] = found.filter(({ kind }) => kind === 'cron');
+  if (job === undefined)
+    throw new NegativeResult(`${name} is a one-time job: unless it has succeeded, it runs when once() is next called`);
+  if (others.length === 0) return job;
+  const namespaces = [job, ...others].map((each) => each.namespace || "''");
+  throw new UsageError(`there is a job ${name} in ${namespaces.join(' and ')}: choose with --namespace`);
+}
+
+/** Returns the jobs with these names, or all jobs if there are no names. */
+async function findJobs(flags: NamespaceFlags, connection: Connection, names: readonly string[]): Promise<ScopedJob[]> {
+  const all: ScopedJob[] = [];
+  for (const scope of await listScopes(flags, connection, 'keys read', [jobFolders.cron, jobFolders.once])) {
+    for (const kind of kinds) {
+      for await (const { key } of scope.client.list(jobFolders[kind], { ...scope.call, keysOnly: true })) {
+        const name = parseJobName(key.slice(jobFolders[kind].length));
+        if (name !== null) all.push({ ...scope, kind, name });
+      }
+    }
+  }
   const known = all.map(({ name }) => name);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
@@ -128,80 +178,84 @@ async function inspectJobs(
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
+  return all.filter(({ name }) => names.length === 0 || names.includes(name));
+}
+
+async function inspectJobs(
+  flags: NamespaceFlags,
+  connection: Connection,
+  names: readonly string[],
+  maxRuns = runsForStatus,
+): Promise<Inspection[]> {
+  const ids = await findJobs(flags, connection, names);
   const { allows } = await whoami(unwrap(connection.client).root, connection.call);
   const inspectJob = async (id: ScopedJob): Promise<Inspection> => {
-    const { call, client } = id;
+    const mayReadLock = allows('locks read', id.namespace + jobKey(id));
     try {
-      const record = (await readJobRecord(client, id, limit, call)) ?? noRecord;
-      const needsInstance = record.cron !== null || record.running !== null;
-      const isCounted = needsInstance && allows('locks read', id.namespace + jobKey(id));
-      const job = { ...record, instances: isCounted ? await readJobInstances(client, id, call) : null };
+      const job = (await readJob(id.client, id, { ...id.call, maxRuns, mayReadLock })) ?? noRecord;
       return { ...id, ...job, status: assessJob(job, Date.now()) };
     } catch (error) {
       if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
-      const status = { tone: 'bad', text: 'Unreadable', advice: error.message } as const;
-      return { ...id, ...noRecord, instances: null, status };
+      return { ...id, ...noRecord, status: { tone: 'bad', text: 'Unreadable', advice: error.message } };
     }
   };
   const found: Inspection[] = [];
-  for (const id of all) if (names.length === 0 || names.includes(id.name)) found.push(await inspectJob(id));
-  if (found.some(({ instances }) => instances?.count === 0)) await delay(recheckMs);
-  for (const [i, job] of found.entries()) if (job.instances?.count === 0) found[i] = await inspectJob(job);
+  for (let i = 0; i < ids.length; i += maxConcurrentReads)
+    found.push(...(await Promise.all(ids.slice(i, i + maxConcurrentReads).map(inspectJob))));
   return found;
 }
 
-async function listJobs(flags: NamespaceFlags, connection: Connection): Promise<ScopedJob[]> {
-  const folderOf = (kind: string): string => `jobs/${kind}/`;
-  const ids: ScopedJob[] = [];
-  for (const scope of await listScopes(flags, connection, 'keys read', kinds.map(folderOf))) {
-    for (const kind of kinds) {
-      for await (const { key } of scope.client.list(folderOf(kind), { ...scope.call, keysOnly: true }))
-        ids.push({ ...scope, kind, name: unescapeName(key.slice(folderOf(kind).length)) });
-    }
-  }
-  return ids;
-}
-
 /** Says why the job needs attention. A failure counts until a later run has succeeded. */
-function problemOf({ runs: [last], status }: Inspection): string | null {
+function problemOf({ runs, status }: Inspection): string | null {
+  const last = lastOutcome({ runs });
   return status.advice ?? (last?.state === 'failed' ? `The last run failed: ${last.error}` : null);
 }
 
 function reportJobs(flags: OutputFlags, found: readonly Inspection[], text: string | readonly Cell[][]): void {
   const items = found.map((job) => {
-    const { cron, instances, kind, name, running, runs, status } = job;
+    const { cron, kind, name, running, runs, status } = job;
     const { next = null, schedule = null, timezone = null } = cron ?? {};
     const state = { status: status.text.toLowerCase(), problem: problemOf(job) };
     const id = { namespace: job.namespace, kind, name };
-    return { ...id, ...state, schedule, timezone, next, instances: instances?.count ?? null, running, runs };
+    return { ...id, ...state, schedule, timezone, next, running, runs };
   });
   report(flags, { jobs: items }, text);
 }
 
 function summaryRow(job: Inspection): Cell[] {
-  const { cron, kind, name, running, runs, status } = job;
-  const times = [(running ?? runs.find(({ state }) => state !== 'skipped'))?.startedAt, cron?.next].map(
-    (time) => time?.toISOString() ?? null,
-  );
+  const { cron, kind, name, running, status } = job;
+  const times = [(running ?? lastOutcome(job))?.startedAt, nextRun(job)].map((time) => time?.toISOString() ?? null);
   return [name, cron?.schedule ?? kind, status.text, ...times, problemOf(job) ?? ''];
 }
 
+function nextRun({ cron }: Job): Date | null {
+  return cron === null || cron.isPaused ? null : cron.next;
+}
+
 function detailRows(job: Inspection): Cell[][] {
-  const { cron, instances, kind, name, running, runs, status } = job;
-  const start = ({ attempt, by, startedAt }: NonNullable<Job['running']>): string =>
-    `${startedAt.toISOString()} on ${by}${attempt === 1 ? '' : `, attempt ${attempt}`}`;
-  const describe = (run: Job['runs'][number]): string => {
-    if (run.state === 'skipped') return describeSkipped(run);
-    return run.state === 'failed' ? `${start(run)}: ${run.error}` : start(run);
-  };
+  const { cron, kind, name, running, runs, status } = job;
   return [
     ['job', name],
     ...(job.namespace === '' ? [] : [['namespace', job.namespace]]),
-    ['schedule', cron === null ? kind : `${cron.schedule} (${cron.timezone})`],
+    ['schedule', cron === null ? kind : `${cron.schedule} (${cron.timezone})${cron.isPaused ? ', paused' : ''}`],
     ['status', [status.text, ...(status.advice === undefined ? [] : [status.advice])].join('. ')],
-    ['next run', cron?.next?.toISOString() ?? null],
-    ['instances', instances?.count ?? null],
-    ...(running === null ? [] : [['running', start(running)]]),
-    ...runs.map((run) => [run.state, describe(run)]),
+    ['next run', nextRun(job)?.toISOString() ?? null],
+    ...(cron?.requestedAt ? [['requested', cron.requestedAt.toISOString()]] : []),
+    ...(running === null ? [] : [['running', describeRun(running, new Date())]]),
+    ...runs.map((run) => {
+      if (run.state === 'skipped') return [run.state, describeSkipped(run)];
+      return [run.state, describeRun(run, run.endedAt) + (run.state === 'failed' ? `: ${run.error}` : '')];
+    }),
   ];
+}
+
+/** Returns a text such as "2027-01-03T03:00:00.212Z for 12 s on web-1, attempt 2". */
+function describeRun(run: NonNullable<Job['running']>, until: Date): string {
+  const { attempt, by, startedAt } = run;
+  const duration = formatDuration(until.getTime() - startedAt.getTime());
+  const notes = [
+    ...('isManual' in run && run.isManual ? ['manual'] : []),
+    ...(attempt > 1 ? [`attempt ${attempt}`] : []),
+  ];
+  return [`${startedAt.toISOString()} for ${duration} on ${by}`, ...notes].join(', ');
 }

@@ -1,13 +1,14 @@
 import { ConclaveError } from '@conclave/client';
-import { type JobContext, JobNotStartedError, type OnceOutcome, once as runOnce } from '@conclave/client/jobs';
+import { jobFolders } from '@conclave/client/internal';
+import { inspectOnce, type JobContext, once as runOnce } from '@conclave/client/jobs';
 import { type Connection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given } from '../command-line/flag.ts';
 import { missingCommand } from '../command-line/missing-command.ts';
-import { CommandFailed, CommandNotStarted, exitCode } from '../exit.ts';
+import { CommandFailed, exitCode } from '../exit.ts';
 import { resolveKillAfter, type SessionFlags, sessionFlags } from '../hold.ts';
 import { namespaceEnvironment } from '../namespace.ts';
-import { type OutputFlags, printError } from '../output.ts';
+import { printError } from '../output.ts';
 import { commandMetadata } from '../session-metadata.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { checkStoredName } from '../stored-name.ts';
@@ -16,17 +17,16 @@ import { supervise } from '../supervisor.ts';
 export const once: Command = command({
   summary: 'Run a command once across all machines.',
   details: [
-    'The first caller runs COMMAND, records the outcome under NAME and exits with its exit code. Other callers wait',
-    'for the outcome, then exit with 0 if COMMAND succeeded and 1 if it failed.',
+    'One caller runs COMMAND and exits with its exit code, while the others wait. Once COMMAND has succeeded, every',
+    'caller with the same NAME exits with 0 without running it. If it fails, the next caller runs it again.',
     '',
     'Execution is at least once: if this process dies or loses its session, COMMAND is killed and another caller',
-    'starts over. Nothing is recorded if COMMAND cannot be started, or if this process is interrupted by a signal',
-    'while COMMAND runs, even if COMMAND then exits with 0.',
+    'starts over. The same holds if a signal interrupts this process, even if COMMAND then exits with 0.',
     '',
-    'To let COMMAND run again, delete the key jobs/once/NAME, with NAME URL-encoded.',
+    'To run it again after a success, delete the key jobs/once/NAME, with NAME URL-encoded.',
     'Environment of COMMAND: CONCLAVE_ONCE, CONCLAVE_FENCE, CONCLAVE_ATTEMPT, CONCLAVE_NAMESPACE',
   ],
-  json: '{name,ran,state:"done"|"failed",by,fence,attempt,startedAt,endedAt,error?} on stderr',
+  json: '{name,ran,state:"done"|"failed"} on stderr',
   arguments: ['NAME', '[-- COMMAND…]'],
   usage: 'NAME -- COMMAND…',
   flags: sessionFlags,
@@ -36,8 +36,8 @@ export const once: Command = command({
   },
 });
 
-function outcomeKey(name: string): string {
-  return `jobs/once/${encodeURIComponent(name)}`;
+function recordKey(name: string): string {
+  return jobFolders.once + encodeURIComponent(name);
 }
 
 async function runJob(
@@ -53,9 +53,10 @@ async function runJob(
     foreground,
     killAfterMs: resolveKillAfter(flags),
   };
-  await checkStoredName(flags, { call, client }, name, outcomeKey, flags.json);
+  await checkStoredName(flags, { call, client }, name, recordKey, flags.json);
   const session = await client.session({ ...given({ ttlMs }), metadata: commandMetadata('once', child), ...call });
   const interrupted = new AbortController();
+  let ran = false;
   let running = false;
   let wasSignaled = false;
   const interrupt = (): void => {
@@ -65,7 +66,8 @@ async function runJob(
   };
   onTerminationSignal(interrupt);
   let code: number = exitCode.ok;
-  const run = async ({ attempt, fence, remainingMs, signal }: JobContext): Promise<{ exitCode: number }> => {
+  const run = async ({ attempt, fence, remainingMs, signal }: JobContext): Promise<void> => {
+    ran = true;
     running = true;
     const environment = {
       ...namespaceEnvironment(flags),
@@ -73,45 +75,35 @@ async function runJob(
       CONCLAVE_FENCE: `${fence}`,
       CONCLAVE_ATTEMPT: `${attempt}`,
     };
-    const result = await supervise({ ...settings, environment, signal, remainingMs }).catch((error: unknown) => {
-      throw error instanceof CommandNotStarted ? new JobNotStartedError(error.message, { cause: error }) : error;
-    });
+    const result = await supervise({ ...settings, environment, signal, remainingMs });
     running = false;
     code = result.code;
     // An interrupted run must not be recorded as an outcome.
     if (wasSignaled || result.wasTerminated) interrupted.abort();
     interrupted.signal.throwIfAborted();
     if (code !== exitCode.ok) throw new CommandFailed(`command exited with code ${code}`);
-    return { exitCode: code };
+  };
+  const printOutcome = (state: 'done' | 'failed'): void => {
+    // Standard output belongs to the child.
+    if (flags.json) printError(JSON.stringify({ name, ran, state }));
   };
   try {
-    const outcome = await runOnce(client, name, run, {
-      session,
-      signal: interrupted.signal,
-      ...given({ timeoutMs: maxWaitMs }),
-    });
-    printOutcome(flags, name, outcome);
-    if (outcome.ran) return code;
-    return outcome.state === 'done' ? exitCode.ok : exitCode.negative;
+    await runOnce(client, name, run, { session, signal: interrupted.signal, ...given({ timeoutMs: maxWaitMs }) });
+    printOutcome('done');
+    const earlier = ran || flags.json ? null : await inspectOnce(client, name, call).catch(() => null);
+    if (earlier?.state === 'done')
+      printError(`${name} already succeeded (${earlier.by}, ${earlier.endedAt.toISOString()})`);
+    return exitCode.ok;
   } catch (error) {
-    if (error instanceof JobNotStartedError) throw error.cause;
+    if (error instanceof CommandFailed) {
+      printOutcome('failed');
+      return code;
+    }
     if (!ConclaveError.is(error)) throw error;
     const gaveUp = interrupted.signal.aborted || error.code === 'LOCK_BUSY';
     if (!gaveUp) throw error;
     const cause = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';
     printError(`conclave once: ${name}: ${cause}, no outcome recorded`);
     return code === exitCode.ok ? exitCode.negative : code;
-  }
-}
-
-/** Prints to stderr, because stdout belongs to the child. */
-function printOutcome(flags: OutputFlags, name: string, outcome: OnceOutcome): void {
-  const { attempt, by, endedAt, fence, ran, startedAt, state } = outcome;
-  if (flags.json) {
-    const error = state === 'failed' ? { error: outcome.error } : {};
-    printError(JSON.stringify({ name, ran, state, by, fence, attempt, startedAt, endedAt, ...error }));
-  } else if (!ran) {
-    const result = state === 'done' ? 'succeeded' : `failed: ${outcome.error}`;
-    printError(`${name} already ran (${by}, ${endedAt.toISOString()}) and ${result}`);
   }
 }

@@ -94,8 +94,7 @@ for (const [how, fail] of Object.entries(failures)) {
   test(`if onError ${how}, both errors go to the console and the client carries on`, async (context) => {
     const { client, reported } = await start(context, { onError: fail });
     const failure = new Error('no database');
-    const outcome = await once(client, 'migrate', async () => Promise.reject(failure));
-    assert.equal(outcome.state, 'failed');
+    await using _job = cron(client, 'report', '* * * * * *', async () => Promise.reject(failure));
     await reported();
     await reported((error) => error === failure);
   });

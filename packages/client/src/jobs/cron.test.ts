@@ -8,15 +8,14 @@ import {
   type CronOptions,
   type CronRun,
   cron,
+  deleteCron,
   inspectCron,
-  JobNotStartedError,
   listCronRuns,
-  repairCron,
 } from '../jobs.ts';
-import { readJobRecord } from './job-record.ts';
+import { readJob } from './job-reader.ts';
 import { assessJob } from './job-status.ts';
-import { now } from './run.ts';
 import { parseSchedule } from './schedule.ts';
+import { now } from './turn.ts';
 
 const everySecond = '* * * * * *';
 const ttlMs = 1_000;
@@ -49,7 +48,7 @@ async function recordMissed(
   await client.put(`jobs/cron/${name}`, JSON.stringify(state));
 }
 
-test('instances whose clocks differ run each firing once, in turn', async (context) => {
+test('instances whose clocks differ run each firing once', async (context) => {
   const harness = await Harness.start(context);
   const ran: { readonly by: string; readonly firing: number; readonly fence: number }[] = [];
   const handles = await Promise.all(
@@ -73,7 +72,6 @@ test('instances whose clocks differ run each firing once, in turn', async (conte
     ran.map(({ fence }) => fence),
     ran.map(({ fence }) => fence).toSorted((a, b) => a - b),
   );
-  assert.equal(new Set(ran.map(({ by }) => by)).size, 3, 'every instance ran the job');
   const runs = await listCronRuns((await harness.client()).client, 'tick');
   assert.deepEqual(
     runs.map(({ by, firing, state }) => [state, by, firing.getTime()]),
@@ -279,34 +277,24 @@ test('an exception in a listener fails neither the job nor close', async (contex
   await damaged.close();
 });
 
-test('a firing recorded far in the future is reported, and repairCron repairs it', async (context) => {
+test('a firing recorded far in the future is reported, and deleteCron starts over', async (context) => {
   const harness = await Harness.start(context, 1);
-  const { client, network } = await harness.client();
+  const { client } = await harness.client();
   const ahead = new Date(startWallMs + 365 * 24 * hourMs);
   const started = { by: 'one ahead', fence: 1, attempt: 1, startedAt: ahead, firing: ahead };
   await client.put(
     'jobs/cron/job',
     JSON.stringify({ schedule: everySecond, timezone: 'UTC', last: ahead, running: started }),
   );
-  let polls = 0;
-  network.filters.reject = ({ type }) => {
-    if (type === 'query') polls += 1;
-    return null;
-  };
   const errors: string[] = [];
   const firings: Date[] = [];
   const handle = cron(client, 'job', everySecond, ({ firing }) => void firings.push(firing), {
     catchUp: 'latest',
     onError: (error) => errors.push(String(error)),
   });
-  // The instance polls the state repeatedly but reports the problem once.
-  await until(() => errors.length > 0 && polls > 3);
-  assert.match(errors.join(), new RegExp(`paused until ${ahead.toISOString()}.*repairCron`));
-  assert.equal(await repairCron(client, 'job'), true);
-  const reset = (await client.get('jobs/cron/job'))?.json() as { running: unknown } | undefined;
-  assert.equal(reset?.running, null);
-  assert.equal(await repairCron(client, 'job'), false);
-  assert.equal(await repairCron(client, 'unknown'), false);
+  await harness.sleep(10_000);
+  assert.match(errors.join(), new RegExp(`waiting until ${ahead.toISOString()}.*conclave jobs delete`));
+  assert.deepEqual([await deleteCron(client, 'job'), await deleteCron(client, 'unknown')], [true, false]);
   await until(() => firings.length > 0);
   await handle.close();
   assert.equal(errors.length, 1);
@@ -320,16 +308,17 @@ test('inspectCron and listCronRuns show a job without registering it, and follow
   const { last, schedule } = hourly();
   const next = new Date(last.getTime() + hourMs);
   await recordMissed(client, 'job', schedule, last, 1);
-  const inspectSelf = async (): Promise<unknown> => {
+  const seen: unknown[] = [];
+  const inspectSelf = async (): Promise<void> => {
     const job = await inspectCron(client, 'job');
-    return [job?.running?.by, job?.next];
+    seen.push(job?.running?.by, job?.next);
   };
   const handle = cron(client, 'job', schedule, inspectSelf, { by: 'web-1', catchUp: 'all' });
   await until(async () => (await listCronRuns(client, 'job')).length > 0);
   await handle.close();
-  const [run] = await listCronRuns(client, 'job');
-  assert.deepEqual(run?.state === 'done' && run.result, ['web-1', next.toISOString()]);
-  assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, running: null, next });
+  assert.deepEqual(seen, ['web-1', next]);
+  const idle = { running: null, isPaused: false, resumedAt: null, requestedAt: null };
+  assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, next, ...idle });
 
   const moved = cron(client, 'job', schedule, () => {}, { timezone: 'Asia/Tokyo' });
   await until(async () => (await inspectCron(client, 'job'))?.timezone === 'Asia/Tokyo');
@@ -454,28 +443,41 @@ test('graceMs 0 does not skip a firing because its timer was a moment late', asy
   assert.equal((await listCronRuns(client, 'job')).length, 1);
 });
 
-test('JobNotStartedError uses up no attempt of a firing', async (context) => {
-  const harness = await Harness.start(context, 1);
-  const { client } = await harness.client();
-  const { last, schedule } = hourly();
-  await recordMissed(client, 'job', schedule, last, 1);
-  let calls = 0;
-  const declineTwice = (): void => {
-    if (++calls <= 2) throw new JobNotStartedError('not ready');
-  };
-  await using _handle = cron(client, 'job', schedule, declineTwice, {
-    catchUp: 'all',
-    maxAttempts: 1,
-    onError: () => {},
-  });
-  await until(async () => (await listCronRuns(client, 'job')).length > 0);
-  assert.deepEqual(
-    (await listCronRuns(client, 'job')).map(({ attempt, state }) => [state, attempt]),
-    [['done', 1]],
-  );
+test('the return value neither fails a run nor is stored', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  const response: Record<string, unknown> = { token: 'secret', id: 7n };
+  response['request'] = { response };
+  await using _circular = cron(client, 'circular', everySecond, () => response);
+  await using _token = cron(client, 'token', everySecond, () => ({ token: 'secret' }));
+  for (const name of ['circular', 'token'])
+    await until(async () => (await listCronRuns(client, name))[0]?.state === 'done');
+  assert.doesNotMatch((await client.list('jobs/')).entries.map((entry) => entry.text()).join(), /secret/);
+  assert.deepEqual(network.errors, []);
 });
 
-test('whatever is stored in its keys, a job runs again after repairCron', async (context) => {
+test('a run that hangs makes the job overdue, and is the cause of the firings that it skips', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const status = async (): Promise<string> => {
+    const job = await readJob(client, { kind: 'cron', name: 'job' }, { maxRuns: 3, mayReadLock: true });
+    return assessJob(job ?? assert.fail('no record'), now(client).getTime()).text;
+  };
+  let runs = 0;
+  await using _job = cron(client, 'job', '* * * * *', async () => harness.sleep(++runs === 1 ? 200_000 : 0));
+  await until(() => runs === 1);
+  await harness.sleep(55_000);
+  assert.equal(await status(), 'Running');
+  await harness.sleep(10_000);
+  assert.equal(await status(), 'Overdue');
+  await until(async () => (await listCronRuns(client, 'job')).length === 3);
+  const [, skipped, hung] = await listCronRuns(client, 'job');
+  assert.ok(skipped?.state === 'skipped' && hung?.state === 'done');
+  assert.deepEqual([skipped.cause, hung.heldUp], ['previous-run', skipped.firstFiring]);
+  assert.match(network.warnings.join(), /because the previous run was still in progress$/);
+  assert.equal(await status(), 'Succeeded');
+});
+
+test('whatever is stored in its keys, a job runs again after deleteCron', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await clientAt(harness, '2027-01-04T12:00:00Z');
   const running = { by: 'a', fence: 1, attempt: 1, startedAt: new Date(0), firing: '2027-01-04T11:00:00.000Z' };
@@ -495,15 +497,16 @@ test('whatever is stored in its keys, a job runs again after repairCron', async 
   for (const record of records) {
     const label = JSON.stringify(record).slice(0, 200);
     await client.put('jobs/cron/job', JSON.stringify(record));
-    await repairCron(client, 'job');
     const seen: unknown[] = [];
     const handle = cron(client, 'job', everySecond, () => {}, {
       onRun: ({ firing, state }) => seen.push(`${state} ${firing.toISOString().slice(0, 10)}`),
       onError: (error) => seen.push(error),
     });
-    await until(() => seen.length > 0);
+    await harness.sleep(3_000);
+    await deleteCron(client, 'job');
+    await harness.sleep(3_000);
     await handle.close();
-    assert.equal(seen[0], 'done 2027-01-04', label);
+    assert.equal(seen.at(-1), 'done 2027-01-04', label);
     assert.equal((await listCronRuns(client, 'job'))[0]?.state, 'done', label);
   }
 });
@@ -531,7 +534,10 @@ test('by default the latest missed firing runs, and the others are recorded and 
   const [ran, skipped] = await listCronRuns(client, 'job');
   assert.deepEqual([ran?.state, ran?.firing], ['done', last]);
   assert.deepEqual(skipped?.state === 'skipped' && [skipped.firstFiring, skipped.firing], [before(4), before(1)]);
-  assert.match(network.warnings.join(), /^cron job: skipped the firings from \S+ to \S+, [^,]+$/);
+  assert.match(
+    network.warnings.join(),
+    /^cron job: skipped the firings from \S+ to \S+, because no instance could start in time$/,
+  );
 });
 
 test('a missed firing that a new schedule does not name is recorded, and fails a check', async (context) => {
@@ -541,7 +547,7 @@ test('a missed firing that a new schedule does not name is recorded, and fails a
   await recordMissed(client, 'job', schedule, last, 1);
   await using _job = cron(client, 'job', '0 12 * * *', () => assert.fail('no firing is due'));
   await until(() => network.warnings.length > 0);
-  const job = (await readJobRecord(client, { kind: 'cron', name: 'job' }, 1, {})) ?? assert.fail('no record');
-  const { advice } = assessJob({ ...job, instances: null }, now(client).getTime());
-  assert.equal(advice, `No instance could start the firing of ${last.toISOString()} in time.`);
+  const job = await readJob(client, { kind: 'cron', name: 'job' }, { maxRuns: 1, mayReadLock: true });
+  const { advice } = assessJob(job ?? assert.fail('no record'), now(client).getTime());
+  assert.equal(advice, `The job skipped the firing of ${last.toISOString()}, because the schedule has changed.`);
 });

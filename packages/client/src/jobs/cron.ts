@@ -1,3 +1,4 @@
+import { limits } from '@conclave/protocol';
 import {
   callback,
   check,
@@ -9,47 +10,37 @@ import {
   type Rules,
   shortText,
 } from '../call/argument.ts';
-import { onAbort, sleep, waitBriefly } from '../call/call.ts';
+import { createDeferred, onAbort, sleep, waitBriefly } from '../call/call.ts';
 import { callSafely, reportTo } from '../call/callback.ts';
 import { ConclaveError, clientClosedError } from '../call/error.ts';
 import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore, getInternals } from '../client-handle.ts';
-import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { WorkOptions } from '../lock/work.ts';
+import type { Environment } from '../platform/environment.ts';
+import { defaultKeep, describeSkipped, type FinishedRun, type SkippedFirings } from './cron-history.ts';
+import { CronPlanner, type Step } from './cron-planner.ts';
+import { CronRecorder } from './cron-recorder.ts';
 import {
-  type CronRun,
-  type CronState,
-  defaultKeep,
-  describeSkipped,
+  type CronInfo,
+  type Firing,
   maxScheduleBytes,
-  readState,
-  runStep,
+  readCron,
+  type StoredCron,
+  serializeCron,
   startedUntil,
-  stateAfter,
-  stateStep,
-  storedSchedule,
-  trimRuns,
 } from './cron-state.ts';
 import { registerLoop } from './duplicate-loops.ts';
-import { cronRequest, findRequestedRun, RequestWatch } from './rerun-requests.ts';
-import {
-  describeStart,
-  escapeName,
-  executeRun,
-  type JobContext,
-  type JobOutcome,
-  now,
-  retryMs,
-  runRules,
-  writeGuarded,
-} from './run.ts';
-import { findFiring, parseSchedule, type Schedule } from './schedule.ts';
+import { type JobName, jobKey } from './names.ts';
+import type { JobOutcome } from './records.ts';
+import { parseSchedule, type Schedule } from './schedule.ts';
+import { type Registration, Scheduler } from './scheduler.ts';
+import { isStillHeld, type JobContext, now, retryMs, runRules, Turn } from './turn.ts';
 
 /** The argument of a scheduled job function. */
 export interface CronContext extends JobContext {
-  /** The scheduled time of this run. It is the same on every instance and attempt. */
+  /** The scheduled time of this run, or the start of a manual run. It is the same on every instance and attempt. */
   readonly firing: Date;
 }
 
@@ -62,10 +53,7 @@ export interface CronOptions extends WorkOptions {
   readonly catchUp?: 'none' | 'latest' | 'all';
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
-  /**
-   * How many milliseconds late a firing may still start, 0 to `Infinity`. Default with `catchUp: 'none'`: `ttlMs` plus
-   * 10,000, so that the takeover from a crashed instance skips no firing. Otherwise `Infinity`.
-   */
+  /** How many milliseconds late a firing may still start. Default: 25,000 with `catchUp: 'none'`, or else no limit. */
   readonly graceMs?: number;
   /**
    * Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000.
@@ -81,7 +69,7 @@ export interface CronOptions extends WorkOptions {
   /** Stops this instance and aborts its current run, which another instance retries. `close()` lets it finish. */
   readonly signal?: AbortSignal;
   /** Called when a run ends on this instance. `cause` is the job's exception, or `null`. Default: none. */
-  readonly onRun?: (run: CronRun & JobOutcome, cause: unknown) => void;
+  readonly onRun?: (run: FinishedRun, cause: unknown) => void;
   /** Gets the job's exceptions, and errors such as a lost lock. The instance continues. Default: the client's. */
   readonly onError?: (error: unknown) => void;
 }
@@ -95,20 +83,27 @@ export interface CronHandle extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-const lockPrefix = 'jobs/cron/';
 /** A recorded firing further in the future than this indicates a wrong clock. */
 const maxAheadMs = 60_000;
-/** The default `graceMs` exceeds the TTL by this much. */
-const graceMarginMs = 10_000;
+/** Outlasts an election, and the default TTL of an instance that crashed just after it took the lock. */
+const noCatchUpGraceMs = 25_000;
+const defaultMaxAttempts = 5;
 const maxKeep = 1_000;
-/** Timers fire late, so a run that starts within its second is on time whatever `graceMs` is. */
-const minGraceMs = 1_000;
-/** Long sleeps are split, so that a jump of the wall clock is noticed within the default grace period. */
-const maxSleepMs = 5_000;
+/** A timer cannot wait for more than 24 days. */
+const maxSleepMs = 86_400_000;
+/** Without a watch, an instance learns of an operator's request only by reading the record. */
+const maxUnwatchedSleepMs = 60_000;
+const maxBackoffMs = 30_000;
+const maxStaggerMs = 250;
+/** The stagger keeps up to about this many instances from trying for the lock together. */
+const staggeredInstances = 1_000;
+/** An instance that is busy with other jobs waits longer, so that idle instances get the job first. */
+const delayPerRunMs = 50;
+const maxBusyDelayMs = 500;
 
 /**
  * Runs a job on a cron schedule, on one of the instances that register the same name. `schedule` has five fields, or
- * six with leading seconds.
+ * six with leading seconds. The job fails by throwing, and its return value is ignored.
  *
  * The cluster records completed firings, so clock differences never repeat one. If an instance crashes during a run,
  * another one retries it with a larger fence, so the job should be idempotent.
@@ -135,20 +130,29 @@ const cronRules: Rules<CronOptions> = {
   catchUp: oneOf('none', 'latest', 'all'),
   timezone: shortText(maxScheduleBytes, 1),
   graceMs: milliseconds,
+  maxAttempts: integer(1),
   keep: integer(1, maxKeep),
   onRun: callback,
   onError: callback,
 };
 
+/**
+ * Sleeps until a job's record calls for a step, and only then tries for its lock. Every instance of the job does the
+ * same, and those that lose go back to sleep.
+ */
 class CronInstance implements CronHandle {
-  readonly #name: string;
   readonly #client: Client;
-  readonly #schedule: Schedule;
+  readonly #job: JobName;
   readonly #run: (context: CronContext) => unknown;
   readonly #options: CronOptions;
-  readonly #path: string;
+  readonly #environment: Environment;
+  readonly #planner: CronPlanner;
+  readonly #scheduler: Scheduler;
+  readonly #registration: Registration;
   readonly #stopping = new AbortController();
   readonly #stopped: Promise<void>;
+  /** Aborts if the record or the clock may have changed since this instance last looked. */
+  #outdated = new AbortController();
   /** Resolves when the latest call of the job has ended. */
   #jobEnded: Promise<unknown> = Promise.resolve();
   #hasReportedAhead = false;
@@ -160,220 +164,197 @@ class CronInstance implements CronHandle {
     run: (context: CronContext) => unknown,
     options: CronOptions,
   ) {
+    const { core, space } = getInternals(client);
     this.#client = client;
-    this.#name = name;
-    this.#schedule = schedule;
+    this.#job = { kind: 'cron', name };
     this.#run = run;
     this.#options = options;
-    this.#path = escapeName(name);
-    const { core, space } = getInternals(client);
-    const lock = `lock ${toText(space.lockName(lockPrefix))}${this.#path}`;
+    this.#environment = core.environment;
+    this.#planner = new CronPlanner(schedule, now(client));
+    this.#scheduler = Scheduler.of(core);
+    const key = jobKey(this.#job);
+    const lock = `lock ${toText(space.lockName(key))}`;
+    this.#registration = this.#scheduler.register(client, key, () => this.#outdated.abort(null));
     const stopListening = onAbort(options.signal, () => this.#stopping.abort(options.signal?.reason));
     if (options.signal?.aborted === true) this.#stopping.abort(options.signal.reason);
-    const unregister = registerLoop(core, lock, `cron ${name}`, this.#stopping.signal);
+    const unregister = registerLoop(core, lock, this.#label, this.#stopping.signal);
     this.#stopped = this.#runLoop().finally(() => {
       stopListening();
       unregister();
+      this.#registration.remove();
     });
   }
 
   async close(): Promise<void> {
     this.#stopping.abort();
     await this.#jobEnded;
-    await waitBriefly(getCore(this.#client).environment, this.#stopped);
+    await waitBriefly(this.#environment, this.#stopped);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 
+  get #label(): string {
+    return `cron ${this.#job.name}`;
+  }
+
   get #isStopping(): boolean {
-    return this.#stopping.signal.aborted;
+    return this.#stopping.signal.aborted || getCore(this.#client).isClosed;
+  }
+
+  /** The time between two checks of another instance's run. It adds to the time that a takeover needs. */
+  get #pollMs(): number {
+    return (this.#options.ttlMs ?? limits.defaultTtlMs) / 3;
   }
 
   async #runLoop(): Promise<void> {
+    let backoffMs = retryMs;
     while (!this.#isStopping) {
       try {
-        await this.#takeTurn();
+        const idleMs = await this.#scheduler.reads.run(async () => this.#look());
+        await (idleMs > 0 ? this.#sleep(idleMs) : this.#contend());
+        backoffMs = retryMs;
       } catch (error) {
-        if (this.#isStopping || getCore(this.#client).isClosed) return;
+        if (this.#isStopping) return;
         this.#handleError(error);
-        await this.#sleep(retryMs);
+        await sleep(this.#environment, retryMs, this.#stopping.signal);
+        await this.#sleep(backoffMs - retryMs);
+        backoffMs = Math.min(maxBackoffMs, 2 * backoffMs);
       }
     }
+  }
+
+  /** Returns early if the instance stops, or if what it has read is outdated. */
+  async #sleep(durationMs: number): Promise<void> {
+    await sleep(this.#environment, durationMs, this.#stopping.signal, this.#outdated.signal);
   }
 
   #handleError(error: unknown): void {
     const { onError } = this.#options;
-    const { report } = getCore(this.#client).environment;
-    reportTo(onError && (() => onError(error)), report)(error, `cron ${this.#name}`);
+    reportTo(onError && (() => onError(error)), this.#environment.report)(error, this.#label);
   }
 
-  /** Holds the job's lock for one run. Releasing it after each run rotates the work among the instances. */
-  async #takeTurn(): Promise<void> {
-    const { ttlMs } = this.#options;
-    const lock = await this.#client.lock(lockPrefix + this.#path, {
-      signal: this.#stopping.signal,
-      ...(ttlMs !== undefined && { ttlMs }),
-    });
-    const { expression: schedule, timezone } = this.#schedule;
-    const requests = new RequestWatch(this.#client, this.#name, lock);
-    try {
-      let state = await this.#loadState(lock);
-      while (!this.#isStopping && !lock.signal.aborted) {
-        const currentTime = now(this.#client);
-        if (this.#isAhead(state, currentTime)) {
-          await this.#sleep(retryMs, lock.signal);
-          // The wrong clock may be this instance's own, so the others get their turn.
-          if (lock.isContended) return;
-          state = await this.#loadState(lock);
-          continue;
-        }
-        const due = this.#findDue(state, currentTime);
-        state = await this.#skipUntil(lock, state, due === null ? currentTime : new Date(due.getTime() - 1));
-        if (due !== null) return await this.#execute(lock, state, due);
-        if (this.#follows(state)) {
-          if (requests.signal.aborted) return await this.#rerun(lock, state);
-          await this.#sleepUntil(this.#schedule.next(state.last), requests.signal);
-        } else {
-          // A changed schedule starts now. Its earlier times were never scheduled, so they were not missed.
-          const last = currentTime > state.last ? currentTime : state.last;
-          state = await this.#record(lock, { schedule, timezone, last, running: null });
-        }
-      }
-      lock.signal.throwIfAborted();
-    } finally {
-      requests.close();
-      await lock[Symbol.asyncDispose]();
+  /** Reads the record without the lock. Returns the time until there is something to do, which may be 0. */
+  async #look(): Promise<number> {
+    this.#outdated = new AbortController();
+    const call = { signal: this.#stopping.signal };
+    const stored = await readCron(this.#client, this.#job.name, call);
+    if (stored === null) {
+      const created = serializeCron(this.#planner.create(now(this.#client)));
+      await this.#client.put(jobKey(this.#job), created, { ...call, ifRevision: 0 });
+      return this.#look();
     }
+    const step = this.#plan(stored.info);
+    if (step.type === 'wait') {
+      const idleMs = (step.until?.getTime() ?? Number.POSITIVE_INFINITY) - now(this.#client).getTime();
+      return Math.min(Math.max(1, idleMs), this.#registration.isWatched() ? maxSleepMs : maxUnwatchedSleepMs);
+    }
+    const { running } = stored.info;
+    return running !== null && (await isStillHeld(this.#client, this.#job, running, call)) ? this.#pollMs : 0;
   }
 
-  /** A new job starts now, so earlier firings do not count as missed. */
-  async #loadState(lock: Lock): Promise<CronState> {
-    const state = await readState(this.#client, this.#path, { signal: this.#stopping.signal });
-    const { expression: schedule, timezone } = this.#schedule;
-    return state ?? this.#record(lock, { schedule, timezone, last: now(this.#client), running: null });
-  }
-
-  async #record(lock: Lock, state: CronState, more: readonly TxnStep[] = []): Promise<CronState> {
-    await writeGuarded(this.#client, lock, [stateStep(this.#path, state), ...more]);
-    return state;
-  }
-
-  /** Whether this instance has the schedule that the cluster has stored. */
-  #follows({ schedule, timezone }: CronState): boolean {
-    return schedule === this.#schedule.expression && timezone === this.#schedule.timezone;
+  #plan(info: CronInfo): Step {
+    const time = now(this.#client);
+    if (this.#isAhead(info, time)) return { type: 'wait', until: startedUntil(info) };
+    const { catchUp = 'latest' } = this.#options;
+    const { graceMs = catchUp === 'none' ? noCatchUpGraceMs : Number.POSITIVE_INFINITY } = this.#options;
+    return this.#planner.plan(info, time, { which: catchUp === 'all' ? 'first' : 'last', graceMs });
   }
 
   /** Whether the job has started firings that are in this instance's future. Reports the problem once. */
-  #isAhead(state: CronState, currentTime: Date): boolean {
-    const until = startedUntil(state);
-    const isAhead = until.getTime() - currentTime.getTime() > maxAheadMs;
+  #isAhead(info: CronInfo, time: Date): boolean {
+    const until = startedUntil(info);
+    const isAhead = until.getTime() - time.getTime() > maxAheadMs;
     if (isAhead && !this.#hasReportedAhead) {
       const message =
-        `cron ${this.#name}: paused until ${until.toISOString()}, because the job has already run up to that time. ` +
-        `This instance's clock says ${currentTime.toISOString()}. If that is right, another clock was ahead: ` +
-        'fix it, then call repairCron()';
+        `${this.#label}: waiting until ${until.toISOString()}, because the job has already run up to that time. ` +
+        `This instance's clock says ${time.toISOString()}. If that is right, another clock was ahead: ` +
+        'fix it, then start over with `conclave jobs delete`';
       this.#handleError(new ConclaveError('UNAVAILABLE', message));
     }
     this.#hasReportedAhead = isAhead;
     return isAhead;
   }
 
-  /** Returns the firing to run now, or `null` if there is none. */
-  #findDue(state: CronState, currentTime: Date): Date | null {
-    // The instance that started this run lost its lock before it recorded an outcome.
-    if (state.running !== null) return state.running.firing;
-    // This is the session that holds the job's lock.
-    const { ttlMs } = getCore(this.#client).sessions.getImplicit(this.#options.ttlMs);
-    const { catchUp = 'latest' } = this.#options;
-    const { graceMs = catchUp === 'none' ? ttlMs + graceMarginMs : Number.POSITIVE_INFINITY } = this.#options;
-    const schedules = [this.#schedule];
-    // Until a change of schedule is recorded, only the firings that both schedules name can have been missed.
-    if (!this.#follows(state)) {
-      const previous = storedSchedule(state);
-      if (previous === null) return null;
-      schedules.push(previous);
-    }
-    const cutoffMs = currentTime.getTime() - Math.max(minGraceMs, graceMs);
-    const wasHeldUp = state.rerunEndedAt !== undefined && state.rerunEndedAt.getTime() > cutoffMs;
-    const expiredUntil = wasHeldUp ? state.last : new Date(Math.max(state.last.getTime(), cutoffMs));
-    return findFiring(schedules, catchUp === 'all' ? 'first' : 'last', expiredUntil, currentTime);
-  }
-
-  /** Records and reports the firings of the stored schedule that have not run by `until`. Returns the new state. */
-  async #skipUntil(lock: Lock, state: CronState, until: Date): Promise<CronState> {
-    const schedule = this.#follows(state) ? this.#schedule : storedSchedule(state);
-    const firstFiring = schedule?.next(state.last) ?? null;
-    if (state.running !== null || firstFiring === null || firstFiring > until) return state;
-    const firing = schedule?.latest(until) ?? firstFiring;
-    const start = describeStart(this.#client, lock, this.#options, 1);
-    const skipped = { state: 'skipped', ...start, endedAt: start.startedAt, firstFiring, firing } as const;
-    await this.#finish(lock, state, skipped);
-    const message = `cron ${this.#name}: skipped ${describeSkipped(skipped)}, which no instance could start in time`;
-    getCore(this.#client).environment.warn?.(message);
-    await this.#trimHistory(lock);
-    return { ...state, last: firing };
-  }
-
-  async #trimHistory(lock: Lock): Promise<void> {
-    await trimRuns(this.#client, lock, this.#path, this.#options.keep ?? defaultKeep);
-  }
-
-  async #rerun(lock: Lock, state: CronState): Promise<void> {
-    const failed = await findRequestedRun(this.#client, this.#name, lock, { signal: this.#stopping.signal });
-    if (failed !== null) await this.#execute(lock, state, failed.firing, failed);
-  }
-
-  async #execute(lock: Lock, state: CronState, firing: Date, failed: CronRun | null = null): Promise<void> {
-    const requests = failed === null ? [] : [cronRequest(this.#name, failed)];
-    const deletions = requests.map(({ put }) => ({ delete: put }));
-    const { onRun } = this.#options;
-    const { cause, outcome } = await executeRun(this.#client, {
-      name: this.#name,
-      label: `cron ${this.#name}`,
-      lock,
-      options: this.#options,
-      stopping: this.#stopping.signal,
-      onStart: (ended) => void (this.#jobEnded = ended),
-      interrupted: state.running,
-      failed,
-      begin: (start) => this.#record(lock, { ...state, running: { ...start, firing } }, deletions),
-      undo: () => this.#record(lock, state, requests),
-      end: (result) => this.#finish(lock, state, { ...result, firing }),
-      run: (context) => this.#run({ ...context, firing }),
-      onError: (error) => this.#handleError(error),
+  /** Tries for the job's lock after a delay. Most instances learn before then that another one was quicker. */
+  async #contend(): Promise<void> {
+    const { runs } = this.#scheduler;
+    await this.#sleep(staggerMs(this.#environment.random.fraction()));
+    await this.#sleep(Math.min(maxBusyDelayMs, runs.used * delayPerRunMs));
+    const hadTurn = await runs.run(async () => {
+      if (this.#isStopping || this.#outdated.signal.aborted) return false;
+      const { ttlMs } = this.#options;
+      const options = { signal: this.#stopping.signal, ...(ttlMs !== undefined && { ttlMs }) };
+      const lock = await this.#client.tryLock(jobKey(this.#job), options);
+      if (lock !== null) await this.#takeTurn(lock).finally(async () => lock[Symbol.asyncDispose]());
+      return lock !== null;
     });
-    void callSafely(
-      () => onRun?.({ ...outcome, firing }, cause),
-      (error) => getCore(this.#client).environment.report(error, `cron ${this.#name}: onRun`),
-    );
-    await this.#trimHistory(lock);
+    if (!hadTurn) await this.#sleep(this.#pollMs);
   }
 
-  /** Marks the run's firing as handled, and adds the run to the history unless the cluster refuses that. */
-  async #finish<Run extends CronRun>(lock: Lock, state: CronState, run: Run): Promise<Run> {
-    const handled = stateAfter(state, run);
-    try {
-      await writeGuarded(this.#client, lock, [runStep(this.#path, run), stateStep(this.#path, handled)]);
-    } catch (error) {
-      if (!ConclaveError.is(error) || !['LIMIT_EXCEEDED', 'PERMISSION_DENIED'].includes(error.code)) throw error;
-      await this.#record(lock, handled);
-      const message = `cron ${this.#name}: the run of ${run.firing.toISOString()} is missing from the history`;
-      this.#handleError(
-        new ConclaveError(error.code, `${message}: ${error.message}`, { outcome: 'unknown', cause: error }),
-      );
+  /** Brings the record up to date, and makes at most one run. */
+  async #takeTurn(lock: Lock): Promise<void> {
+    const turn = new Turn(this.#client, this.#job, lock, this.#options, (error) => this.#handleError(error));
+    const recorder = new CronRecorder(this.#client, turn, this.#planner);
+    while (!this.#isStopping) {
+      const stored = await readCron(this.#client, this.#job.name, { signal: this.#stopping.signal });
+      if (stored === null) return;
+      const step = this.#plan(stored.info);
+      if (step.type === 'wait') return;
+      if (step.type === 'update') {
+        await recorder.update(stored, step.info);
+        continue;
+      }
+      if (step.type === 'run') await this.#execute(turn, recorder, stored, step);
+      else this.#warnOf(await recorder.skip(stored, step));
+      await recorder.trimHistory(this.#options.keep ?? defaultKeep);
+      if (step.type === 'run') return;
     }
-    return run;
   }
 
-  async #sleepUntil(next: Date | null, wake: AbortSignal): Promise<void> {
-    const remainingMs = next === null ? maxSleepMs : next.getTime() - now(this.#client).getTime();
-    await this.#sleep(Math.min(maxSleepMs, Math.max(1, remainingMs)), wake);
+  #warnOf(skipped: SkippedFirings | null): void {
+    if (skipped === null || skipped.cause === 'paused') return;
+    this.#environment.warn?.(`${this.#label}: skipped ${describeSkipped(skipped)}`);
   }
 
-  /** Returns early if the instance stops or `signal` aborts. */
-  async #sleep(durationMs: number, signal?: AbortSignal): Promise<void> {
-    await sleep(getCore(this.#client).environment, durationMs, this.#stopping.signal, signal);
+  async #execute(turn: Turn, recorder: CronRecorder, stored: StoredCron, { firing, isManual }: Firing): Promise<void> {
+    const { info } = stored;
+    const { running: interrupted } = info;
+    const attempts = interrupted?.attempt ?? 0;
+    if (interrupted !== null && attempts >= (this.#options.maxAttempts ?? defaultMaxAttempts)) {
+      const error = `the job was interrupted ${attempts} times`;
+      this.#handleError(new Error(`${this.#label}: ${error}`));
+      return this.#finish(recorder, { ...interrupted, state: 'failed', error, endedAt: now(this.#client) }, null);
+    }
+    const start = turn.describeStart(attempts + 1);
+    const requestedAt = isManual && interrupted === null ? null : info.requestedAt;
+    const started = await recorder.update(stored, { ...info, requestedAt, running: { ...start, firing, isManual } });
+    if (started === null) return;
+    // The instance may have been told to stop while it recorded the start. That uses up no attempt.
+    if (this.#isStopping) return void (await recorder.update(started, info));
+    const ended = createDeferred();
+    this.#jobEnded = ended.promise;
+    const called = turn.call(start, (context) => this.#run({ ...context, firing }));
+    const { outcome, value } = await called.finally(ended.resolve);
+    if (!isManual) this.#planner.ran();
+    if (outcome.state === 'failed') this.#handleError(value);
+    await this.#finish(recorder, { ...outcome, firing, isManual }, outcome.state === 'failed' ? value : null);
   }
+
+  async #finish(recorder: CronRecorder, ended: JobOutcome & Firing, cause: unknown): Promise<void> {
+    const run = await recorder.finish(ended);
+    void callSafely(
+      () => this.#options.onRun?.(run, cause),
+      (error) => this.#environment.report(error, `${this.#label}: onRun`),
+    );
+  }
+}
+
+/**
+ * Turns a random fraction into a delay of up to `maxStaggerMs`. Short delays are exponentially rare, so about one
+ * instance is early whatever their number (Nonnenmacher and Biersack, "Scalable feedback for large groups", 1999).
+ */
+function staggerMs(fraction: number): number {
+  return (maxStaggerMs * Math.log1p(fraction * (staggeredInstances - 1))) / Math.log(staggeredInstances);
 }

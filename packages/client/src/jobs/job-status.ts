@@ -1,19 +1,16 @@
 // Tells people whether a job needs attention, on the dashboard, on the command line and in the metrics.
-import type { LockHolderInfo } from '../admin/locks.ts';
-import { type CronInfo, type CronRun, describeSkipped } from './cron-state.ts';
-import type { JobOutcome } from './run.ts';
+import { type CronRun, describeSkipped } from './cron-history.ts';
+import { type CronInfo, findHeldUp } from './cron-state.ts';
+import type { JobOutcome, RunStart } from './records.ts';
 
 export interface Job {
   /** `null` for a one-time job. */
-  readonly cron: Omit<CronInfo, 'running'> | null;
-  readonly running: Pick<JobOutcome, 'by' | 'attempt' | 'startedAt'> | null;
+  readonly cron: CronInfo | null;
+  readonly running: RunStart | null;
+  /** Whether the instance of `running` has lost the job's lock. False if the user may not see the lock. */
+  readonly isInterrupted: boolean;
   /** Newest first. */
-  readonly runs: readonly (JobOutcome | CronRun)[];
-  /** The sessions that hold or wait for the job's lock, in turn order. `null` if the user may not see the lock. */
-  readonly instances: {
-    readonly count: number;
-    readonly sessions: readonly Pick<LockHolderInfo, 'session' | 'owner' | 'process'>[];
-  } | null;
+  readonly runs: readonly (CronRun | (JobOutcome & { readonly result?: unknown }))[];
 }
 
 export interface JobStatus {
@@ -25,39 +22,48 @@ export interface JobStatus {
 
 /** Allows for a takeover from a crashed instance, and for a difference between its clock and the reader's. */
 const toleranceMs = 60_000;
-/** A run may outlast its interval on purpose. After this long, it has probably hung. */
-const maxOverlapMs = 3_600_000;
+/** A one-time job holds up no firing. After this long, it has probably hung. */
+const maxOnceMs = 3_600_000;
 
 /** Returns the job's most urgent condition. */
-export function assessJob({ cron, instances, running, runs: [last] }: Job, nowMs: number): JobStatus {
-  const lateMs = nowMs - ((cron === null ? running?.startedAt : cron.next)?.getTime() ?? nowMs);
-  if (running !== null) {
-    if (instances?.count === 0) {
-      const advice = 'Its instance stopped during the run. The next instance that starts will retry it.';
-      return { tone: 'warn', text: 'Interrupted', advice };
-    }
-    if (lateMs <= maxOverlapMs) return { tone: 'accent', text: 'Running' };
-    const problem = cron === null ? 'began over an hour ago' : 'holds up the next one';
-    const advice = `The current run on ${running.by} ${problem}. If it hangs, restart that instance.`;
-    return { tone: 'warn', text: 'Overdue', advice };
+export function assessJob(job: Job, nowMs: number): JobStatus {
+  const { cron, running } = job;
+  if (running !== null) return assessRun(job, running, nowMs);
+  const problem = cron && assessSchedule(cron, nowMs);
+  if (problem !== null) return problem;
+  const [last] = job.runs;
+  if (last?.state === 'skipped' && last.cause !== 'paused')
+    return { tone: 'warn', text: 'Skipped', advice: `The job skipped ${describeSkipped(last)}.` };
+  const { state } = lastOutcome(job) ?? {};
+  if (state === undefined) return { tone: '', text: 'Not run yet' };
+  return state === 'failed' ? { tone: 'bad', text: 'Failed' } : { tone: 'good', text: 'Succeeded' };
+}
+
+/** Returns the last run that has ended. If it failed, the job counts as failing until another one succeeds. */
+export function lastOutcome({ runs }: Pick<Job, 'runs'>): JobOutcome | null {
+  return runs.find((run) => run.state !== 'skipped') ?? null;
+}
+
+function assessRun({ cron, isInterrupted }: Job, { by, startedAt }: RunStart, nowMs: number): JobStatus {
+  if (isInterrupted && cron?.isPaused === true) return { tone: '', text: 'Paused' };
+  if (isInterrupted) {
+    const next = cron === null ? 'The next call of once()' : 'The next available instance';
+    return { tone: 'warn', text: 'Interrupted', advice: `Its instance stopped during the run. ${next} runs it again.` };
   }
-  if (cron !== null && cron.next !== null) {
-    if (instances?.count === 0) {
-      return {
-        tone: 'warn',
-        text: 'No instances',
-        advice: 'The job will not run until a process calls cron() for it.',
-      };
-    }
-    if (cron.last.getTime() - nowMs > toleranceMs) {
-      const advice = 'An instance recorded a run in the future. Fix its clock, then call repairCron().';
-      return { tone: 'warn', text: 'Paused', advice };
-    }
-    if (lateMs > toleranceMs)
-      return { tone: 'warn', text: 'Overdue', advice: 'No instance has started the run that is due.' };
+  const isOverdue = cron === null ? nowMs - startedAt.getTime() > maxOnceMs : findHeldUp(cron, nowMs) !== null;
+  if (!isOverdue) return { tone: 'accent', text: 'Running' };
+  const problem = cron === null ? 'began over an hour ago' : 'holds up the next one';
+  const advice = `The current run on ${by} ${problem}. If it hangs, restart that instance.`;
+  return { tone: 'warn', text: 'Overdue', advice };
+}
+
+function assessSchedule({ isPaused, last, next, requestedAt, resumedAt }: CronInfo, nowMs: number): JobStatus | null {
+  if (last.getTime() - nowMs > toleranceMs) {
+    const advice = 'An instance recorded a run in the future. Fix its clock, then delete the job to start over.';
+    return { tone: 'warn', text: 'Wrong clock', advice };
   }
-  if (last === undefined) return { tone: '', text: 'Not run yet' };
-  if (last.state === 'skipped')
-    return { tone: 'warn', text: 'Skipped', advice: `No instance could start ${describeSkipped(last)} in time.` };
-  return last.state === 'failed' ? { tone: 'bad', text: 'Failed' } : { tone: 'good', text: 'Succeeded' };
+  const dueTimes = [requestedAt, isPaused ? null : (resumedAt ?? next)];
+  if (dueTimes.some((due) => due !== null && nowMs - due.getTime() > toleranceMs))
+    return { tone: 'warn', text: 'Overdue', advice: 'No instance has started the run that is due.' };
+  return isPaused ? { tone: '', text: 'Paused' } : null;
 }

@@ -316,3 +316,15 @@ test('invalid arguments reject the call instead of being retried', async (contex
     await assert.rejects(runAsLeader(client, name, run as Lead, options), { message });
   }
 });
+
+test('a function that returns at once gets one warning', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const hasty = new Candidate(await harness.client(), async () => {});
+  await until(() => hasty.terms.length === 3);
+  assert.equal(hasty.network.warnings.length, 1);
+  assert.match(hasty.network.warnings.join(), /^election e: the function returned at once.* until its signal aborts/);
+  hasty.shutdown.abort();
+  const steady = new Candidate(await harness.client(), async () => harness.sleep(1_500));
+  await until(() => steady.terms.length === 2);
+  assert.deepEqual(steady.network.warnings, []);
+});

@@ -13,7 +13,7 @@ import { isAbortError } from '../lock/work.ts';
 import type { Cancel } from '../platform/environment.ts';
 import { registerLoop } from './duplicate-loops.ts';
 import { type HoldContext, HoldScope } from './hold-context.ts';
-import { retryMs } from './run.ts';
+import { retryMs } from './turn.ts';
 
 /** The argument of the function that `runAsLeader` calls for each term. */
 export interface LeaderContext extends HoldContext {
@@ -54,6 +54,8 @@ type Lead = (context: LeaderContext) => Promise<unknown>;
 const maxBackoffMs = 30_000;
 /** A function that is still running this long after its signal aborted is reported. */
 const overdueMs = 10_000;
+/** A function that returns sooner has probably only started its work. */
+const minTermMs = 1_000;
 /** Campaigning again would fail in the same way until a person steps in. */
 const permanentCodes = new Set<ConclaveErrorCode>(['INVALID_ARGUMENT', 'TOO_LARGE', 'PERMISSION_DENIED']);
 
@@ -90,6 +92,7 @@ class LeaderLoop {
   /** Whether the current campaign or term has had an error. */
   #hasFailed = false;
   #hasLed = false;
+  #hasWarned = false;
 
   constructor(core: ClientCore, election: Election, lead: Lead, options: LeaderOptions) {
     this.#core = core;
@@ -155,17 +158,28 @@ class LeaderLoop {
         this.#report(new ConclaveError('DEADLINE_EXCEEDED', message, { outcome: 'unknown', cause: signal.reason }));
       });
     });
+    const startedMs = this.#core.environment.clock.nowMs();
     try {
       await this.#lead({
         ...context,
         proof: (...given) => leadership.proof(...given),
         proclaim: (...given) => leadership.proclaim(...given),
       });
+      if (!signal.aborted && this.#core.environment.clock.nowMs() - startedMs < minTermMs) this.#warnOfEarlyReturn();
     } catch (error) {
       if (!isAbortError(error, signal)) this.#report(error);
     }
     stopListening();
     cancelTimer?.();
+  }
+
+  #warnOfEarlyReturn(): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#core.environment.warn?.(
+      `election ${this.#election.name}: the function returned at once, which ends the leadership, so it will be ` +
+        'called again and again. Make it wait until its signal aborts, and then stop what it has started',
+    );
   }
 
   /** Sleeps for half of `backoffMs` or more, so that processes that failed together do not retry together. */

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { ConclaveError } from '../call/error.ts';
-import { deleteOnce, inspectOnce, type JobContext, JobNotStartedError, once } from '../jobs.ts';
+import { deleteOnce, inspectOnce, type JobContext, once } from '../jobs.ts';
 
 const ttlMs = 1_000;
 
-test('one of many concurrent callers runs the job, and all receive its outcome', async (context) => {
+test('one of many concurrent callers runs the job, and all receive its result', async (context) => {
   const harness = await Harness.start(context);
   const clients = await Promise.all([1, 2, 3].map(async () => (await harness.client()).client));
   let runs = 0;
@@ -25,45 +25,43 @@ test('one of many concurrent callers runs the job, and all receive its outcome',
     ),
   );
   assert.equal(runs, 1);
-  assert.equal(outcomes.filter(({ ran }) => ran).length, 1);
-  const [first] = outcomes;
-  for (const outcome of outcomes) assert.deepEqual({ ...outcome, ran: true }, { ...first, ran: true });
-  assert.ok(first?.state === 'done' && first.fence > 0 && first.endedAt >= first.startedAt);
-  assert.deepEqual(first.result, { attempt: 1, rows: 42 });
-  const winner = outcomes.findIndex(({ ran }) => ran);
-  assert.equal(first.by, `caller ${winner}`);
-  assert.equal((await clients[0]?.get('migrated'))?.text(), `${first.fence}`);
+  for (const result of outcomes) assert.deepEqual(result, { attempt: 1, rows: 42 });
+  const record = await inspectOnce(clients[0]!, 'migrate/17');
+  assert.ok(record?.state === 'done' && /^caller \d$/.test(record.by) && record.endedAt >= record.startedAt);
+  assert.equal((await clients[0]?.get('migrated'))?.text(), `${record.fence}`);
 });
 
-test('every caller sees a failure until deleteOnce is called', async (context) => {
+test('only success is final: a failure rejects, stays on record, and the next caller runs the job', async (context) => {
   const harness = await Harness.start(context);
-  const { client } = await harness.client();
+  const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   const error = new Error('no such table');
-  const failed = await once(client, 'job', () => {
-    throw error;
-  });
-  assert.deepEqual(
-    [failed.state, failed.state === 'failed' && failed.error, failed.ran, failed.cause],
-    ['failed', 'no such table', true, error],
-  );
-  const seen = await once(other, 'job', () => assert.fail('the job ran again'));
-  assert.deepEqual([seen.state, seen.state === 'failed' && seen.error, seen.ran], ['failed', 'no such table', false]);
-  assert.equal(await deleteOnce(other, 'job'), true);
-  assert.equal(await deleteOnce(other, 'job'), false);
-  const again = await once(other, 'job', () => undefined);
-  assert.deepEqual([again.state, again.state === 'done' && again.result, again.ran], ['done', null, true]);
+  const migrate = async ({ attempt }: JobContext): Promise<number> => (attempt < 3 ? Promise.reject(error) : attempt);
+  await assert.rejects(once(client, 'job', migrate), (thrown) => thrown === error);
+  assert.deepEqual([(await inspectOnce(other, 'job'))?.state, network.errors], ['failed', []]);
+
+  // The caller that waits does not inherit the failure.
+  const settled = await Promise.all([client, other].map(async (each) => once(each, 'job', migrate).catch(String)));
+  assert.deepEqual(new Set(settled), new Set(['Error: no such table', 3]));
+  assert.equal(await once(other, 'job', () => assert.fail('the job ran again')), 3);
+  const record = await inspectOnce(other, 'job');
+  assert.ok(record?.state === 'done');
+  assert.deepEqual([record.lastFailure?.attempt, record.lastFailure?.error], [2, 'no such table']);
+
+  assert.deepEqual([await deleteOnce(other, 'job'), await deleteOnce(other, 'job')], [true, false]);
+  assert.equal(await once(other, 'job', () => 'again'), 'again');
 });
 
-test('a result that cannot be recorded fails the job, and a corrupt record is rejected', async (context) => {
-  const harness = await Harness.start(context, 1);
-  const { client } = await harness.client();
-  const large = await once(client, 'large', () => 'x'.repeat(70_000));
-  assert.match(large.state === 'failed' ? large.error : '', /at most 65536 bytes, got 70002/);
-  const odd = await once(client, 'odd', () => () => 1);
-  assert.match(odd.state === 'failed' ? odd.error : '', /not JSON/);
-  const late = await once(client, 'late', () => 1n);
-  assert.match(late.state === 'failed' ? late.error : '', /succeeded, but its result cannot be recorded/);
+test('a job whose result cannot be stored is still done, and a corrupt record is rejected', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  const circular: Record<string, unknown> = {};
+  circular['self'] = circular;
+  const deep: unknown = JSON.parse('['.repeat(1_000) + ']'.repeat(1_000));
+  for (const [name, result] of Object.entries({ large: 'x'.repeat(70_000), bigint: 1n, circular, deep })) {
+    assert.equal(await once(client, name, () => result), result);
+    assert.equal(await once(client, name, () => assert.fail('the job ran again')), undefined);
+    assert.match(network.warnings.pop() ?? '', /later callers get undefined, because the result cannot be stored/);
+  }
   await client.put('jobs/once/damaged', '"running"');
   await assert.rejects(
     once(client, 'damaged', () => 1),
@@ -108,14 +106,11 @@ test('another instance retries an interrupted job with a larger fence, and the l
     assert.ok(first.context.signal.aborted, 'the first run must abort before the retry starts');
     return { attempt, isLarger: fence > first.context.fence };
   });
-  assert.deepEqual(
-    [outcome.state, outcome.state === 'done' && outcome.result],
-    ['done', { attempt: 2, isLarger: true }],
-  );
+  assert.deepEqual(outcome, { attempt: 2, isLarger: true });
   assert.throws(() => first.context.assertHeld(), { code: 'LOCK_LOST' });
   first.resume();
   await assert.rejects(first.outcome, { code: 'LOCK_LOST' });
-  assert.deepEqual({ ...(await inspectOnce(client, 'job')), ran: true, cause: null }, outcome);
+  assert.deepEqual(await once(client, 'job', () => 'again'), outcome);
 });
 
 test('another instance retries a canceled job', async (context) => {
@@ -133,8 +128,7 @@ test('another instance retries a canceled job', async (context) => {
     { signal: controller.signal },
   );
   await assert.rejects(canceled, (error) => ConclaveError.is(error, 'CANCELLED'));
-  const outcome = await once(other, 'job', ({ attempt }) => attempt);
-  assert.deepEqual([outcome.state === 'done' && outcome.result, outcome.ran], [2, true]);
+  assert.equal(await once(other, 'job', ({ attempt }) => attempt), 2);
 });
 
 test('a job that is canceled while its start is recorded does not run', async (context) => {
@@ -152,20 +146,6 @@ test('a job that is canceled while its start is recorded does not run', async (c
   assert.equal(await inspectOnce(client, 'job'), null);
 });
 
-test('JobNotStartedError leaves the record unchanged and does not count as an attempt', async (context) => {
-  const harness = await Harness.start(context, 1);
-  const { client } = await harness.client();
-  const decline = (): never => {
-    throw new JobNotStartedError('no such command');
-  };
-  await assert.rejects(once(client, 'job', decline), { name: 'JobNotStartedError' });
-  assert.equal(await client.get('jobs/once/job'), null);
-  const running = { state: 'running', by: 'crashed', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
-  await client.put('jobs/once/job', JSON.stringify(running));
-  await assert.rejects(once(client, 'job', decline), { name: 'JobNotStartedError' });
-  assert.deepEqual((await client.get('jobs/once/job'))?.json(), running);
-});
-
 test('a release that times out does not hide the result of once or withLock', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
@@ -175,8 +155,7 @@ test('a release that times out does not hide the result of once or withLock', as
     held.release = () => Promise.reject(new ConclaveError('DEADLINE_EXCEEDED', 'release', { outcome: 'unknown' }));
     return held;
   };
-  const outcome = await once(client, 'job', ({ name }) => `ran ${name}`);
-  assert.equal(outcome.state === 'done' && outcome.result, 'ran job');
+  assert.equal(await once(client, 'job', ({ name }) => `ran ${name}`), 'ran job');
   assert.equal(await client.withLock('l', async () => 7), 7);
   await assert.rejects(
     client.withLock('m', () => Promise.reject(new Error('work failed'))),
@@ -184,34 +163,11 @@ test('a release that times out does not hide the result of once or withLock', as
   );
 });
 
-test('maxAttempts must be positive, and a job may throw any value', async (context) => {
-  const harness = await Harness.start(context, 1);
-  const { client } = await harness.client();
-  await assert.rejects(
-    once(client, 'job', () => 1, { maxAttempts: 0 }),
-    { code: 'INVALID_ARGUMENT' },
-  );
-  const outcome = await once(client, 'job', () => {
-    throw Object.create(null);
-  });
-  assert.deepEqual(
-    [outcome.state, (await inspectOnce(client, 'job'))?.state],
-    ['failed', 'failed'],
-    'recorded for the others, too',
-  );
-});
-
-test('a job that was interrupted maxAttempts times is recorded as failed', async (context) => {
-  const harness = await Harness.start(context, 1);
-  const { client } = await harness.client();
-  const running = { state: 'running', by: 'crashed', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
-  await client.put('jobs/once/job', JSON.stringify(running));
-  const outcome = await once(client, 'job', () => assert.fail('the job ran again'), { maxAttempts: 3 });
-  assert.deepEqual(
-    [outcome.state === 'failed' && outcome.error, outcome.by, outcome.ran],
-    ['the job was interrupted 3 times', 'crashed', false],
-  );
-  assert.deepEqual((await inspectOnce(client, 'job'))?.state, 'failed');
+test('a job may throw any value', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  const thrown: unknown = Object.create(null);
+  assert.equal(await once(client, 'job', async () => Promise.reject(thrown)).catch((error: unknown) => error), thrown);
+  assert.equal((await inspectOnce(client, 'job'))?.state, 'failed');
 });
 
 test('inspectOnce shows a job before, during and after its run', async (context) => {
@@ -225,8 +181,8 @@ test('inspectOnce shows a job before, during and after its run', async (context)
 
 test('the largest record that a job writes is valid, and a much larger one is not parsed', async (context) => {
   const { client } = await (await Harness.start(context, 1)).client();
-  await once(client, 'job', () => 'x'.repeat(65_534), { by: '"'.repeat(1_024) });
+  await once(client, 'job', () => 'x'.repeat(65_523), { by: '"'.repeat(1_024) });
   assert.equal((await inspectOnce(client, 'job'))?.state, 'done');
-  await client.put('jobs/once/job', '['.repeat(81_921));
-  await assert.rejects(inspectOnce(client, 'job'), /it has 81921 bytes, the limit is 81920/);
+  await client.put('jobs/once/job', '['.repeat(90_113));
+  await assert.rejects(inspectOnce(client, 'job'), /it has 90113 bytes, the limit is 90112/);
 });

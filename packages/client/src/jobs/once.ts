@@ -1,26 +1,19 @@
-import { callback, check, checkArgumentCount, checkOptions, type Rules } from '../call/argument.ts';
-import { type CallOptions, callRules, toCallOptions } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
+import { callback, check, checkArgumentCount, checkOptions, checkSize, type Rules } from '../call/argument.ts';
+import { type CallOptions, callRules, toCallOptions, waitBriefly } from '../call/call.ts';
+import { ConclaveError, canceledError, withUnknownOutcome } from '../call/error.ts';
+import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
+import { findShapeProblem } from '../config/document-shape.ts';
 import type { Entry } from '../keys/entry.ts';
-import type { Lock } from '../lock/handle.ts';
 import { planWait } from '../lock/wait.ts';
 import type { WorkOptions } from '../lock/work.ts';
+import type { Environment } from '../platform/environment.ts';
 import { type Session, sessionRule } from '../session/session.ts';
-import { hasOnceRequest } from './rerun-requests.ts';
-import {
-  escapeName,
-  executeRun,
-  type JobContext,
-  type JobOutcome,
-  parseFields,
-  parseOutcome,
-  parseRunStart,
-  type RunStart,
-  runRules,
-  writeGuarded,
-} from './run.ts';
+import { describeError } from './describe-error.ts';
+import { jobKey } from './names.ts';
+import { type FailedRun, maxResultBytes, RecordFields, type RunEnd, type RunStart } from './records.ts';
+import { type JobContext, runRules, Turn } from './turn.ts';
 
 /** A running job's record is padded by this much, so that a short outcome can replace it even at a full quota. */
 const reservedBytes = 256;
@@ -40,52 +33,45 @@ export interface OnceOptions extends CallOptions, WorkOptions {
   readonly session?: Session;
   /** A name to record with the outcome, up to 1,024 bytes. Default: `HOST PID PROGRAM`, or else `session ID`. */
   readonly by?: string;
-  /** The job is recorded as failed after this many interrupted attempts, at least 1. Default: 5. */
-  readonly maxAttempts?: number;
 }
 
 const onceRules: Rules<OnceOptions> = { ...callRules, ...runRules, session: sessionRule };
 
-/** The result of `once`. */
-export type OnceOutcome = JobOutcome & {
-  /** Whether this call ran the job. */
-  readonly ran: boolean;
-  /** The job's exception if this call ran it and it failed. Otherwise `null`. */
-  readonly cause: unknown;
-};
+/** The result of `inspectOnce`: a job's latest attempt. An interrupted one stays `running` until the next call. */
+export type OnceInfo =
+  | (RunStart & { readonly state: 'running'; readonly lastFailure: FailedRun | null })
+  | (RunEnd & { readonly state: 'done'; readonly result: unknown; readonly lastFailure: FailedRun | null })
+  | FailedRun;
 
 /**
- * Runs a job on one instance, unless it already has an outcome. Other callers wait and receive the same outcome, even a
- * failure. `deleteOnce` allows another run, and so does `conclave jobs run` after a failure.
+ * Runs a job on one instance, unless it has already succeeded, and resolves with its result. Concurrent callers wait.
+ * If the job throws, this call rejects with the exception, and the next caller runs the job again.
  *
- * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
- * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, and `maxHoldMs` the job.
- * A failure also reaches the client's `onError`. So does a refusal to record the outcome, and the call keeps trying.
+ * A crash during the run also leaves the job to the next caller, so it should be idempotent. All callers get the result
+ * as it was stored, which is JSON of at most 64 KiB. `timeoutMs` limits the wait for others, and `maxHoldMs` the job.
  * @throws `LOCK_BUSY` if another instance is still running the job after `timeoutMs`.
  * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
- * @throws `JobNotStartedError` if the job throws it.
  */
 export async function once<T>(
   client: Client,
   name: string,
   run: (context: JobContext) => T | Promise<T>,
   options: OnceOptions = {},
-): Promise<OnceOutcome> {
+): Promise<T> {
   checkArgumentCount('once', arguments, 4);
   checkClient(client);
   check('run', run, callback);
   checkOptions(options, onceRules);
   const { session, signal, ttlMs } = options;
-  const key = recordKey(name);
+  const job = { kind: 'once', name } as const;
+  const key = jobKey(job);
   const { environment } = getCore(client);
   const { waitUntilMs } = planWait(environment, true, options);
-  const call = (): CallOptions => toCallOptions(environment, planWait(environment, false, options).deadline);
-  const read = async (): Promise<Entry | null> => client.get(key, call());
-  const isFinal = async (outcome: JobOutcome): Promise<boolean> =>
-    outcome.state === 'done' || !(await hasOnceRequest(client, name, outcome, call()));
-  const stored = await read();
-  const recorded = stored && parseOutcome(stored);
-  if (recorded !== null && (await isFinal(recorded))) return { ...recorded, ran: false, cause: null };
+  const read = async (): Promise<OnceInfo | null> =>
+    inspectOnce(client, name, toCallOptions(environment, planWait(environment, false, options).deadline));
+  const recorded = await read();
+  if (recorded?.state === 'done') return recorded.result as T;
+
   const lock = await client.lock(key, {
     ...toCallOptions(environment, { atMs: waitUntilMs, signal }),
     ...(ttlMs !== undefined && { ttlMs }),
@@ -93,51 +79,104 @@ export async function once<T>(
   });
   try {
     // The previous lock holder may have finished the job.
-    const entry = await read();
-    const record = entry && parseOnceInfo(entry);
-    if (record !== null && record.state !== 'running' && (await isFinal(record)))
-      return { ...record, ran: false, cause: null };
-    const label = `once ${name}`;
-    const { cause, outcome, ran } = await executeRun(client, {
-      name,
-      label,
-      lock,
-      options,
-      stopping: signal,
-      interrupted: record?.state === 'running' ? record : null,
-      failed: record?.state === 'failed' ? record : null,
-      begin: (start) => {
-        const value = JSON.stringify({ state: 'running', ...start }) + ' '.repeat(reservedBytes);
-        return writeGuarded(client, lock, [{ put: key, value }]);
-      },
-      undo: () => writeGuarded(client, lock, [entry === null ? { delete: key } : { put: key, value: entry.value }]),
-      end: (result) => writeOutcome(client, lock, key, result),
-      run,
-      onError: (error) => environment.report(error, label),
-    });
-    return { ...outcome, ran, cause };
+    const previous = await read();
+    if (previous?.state === 'done') return previous.result as T;
+    const turn = new Turn(client, job, lock, options, (error) => environment.report(error, `once ${name}`));
+    return (await attempt(environment, turn, previous, run, signal)) as T;
   } finally {
     await lock[Symbol.asyncDispose]();
   }
 }
 
-/** The result of `inspectOnce`. An interrupted job stays `running` until another instance finishes it. */
-export type OnceInfo = JobOutcome | (RunStart & { readonly state: 'running' });
+/** Records the start, runs the job and records the outcome. Settles like the job. */
+async function attempt(
+  environment: Environment,
+  turn: Turn,
+  previous: OnceInfo | null,
+  run: (context: JobContext) => unknown,
+  signal: AbortSignal | undefined,
+): Promise<unknown> {
+  const label = `once ${turn.job.name}`;
+  const start = turn.describeStart((previous?.attempt ?? 0) + 1);
+  const lastFailure = previous?.state === 'failed' ? previous : (previous?.lastFailure ?? null);
+  await writeRecord(turn, { state: 'running', ...start, lastFailure });
+  // The caller may have canceled while the start was being recorded.
+  if (signal?.aborted === true) {
+    await waitBriefly(environment, writeRecord(turn, previous));
+    throw canceledError(signal, label);
+  }
+  try {
+    const { outcome, value } = await turn.call(start, run);
+    if (outcome.state === 'failed') {
+      // The caller needs the job's exception more than the reason why it is not on record.
+      await recordOutcome(turn, outcome, { ...outcome, error: 'a quota left no room for the error' }).catch(() => {});
+      throw value;
+    }
+    // The job has succeeded, and must not run again just because its result cannot be stored.
+    const { problem, result } = toStoredResult(value);
+    const done = { ...outcome, lastFailure, result };
+    const isWhole = await recordOutcome(turn, done, { ...done, result: undefined });
+    if (isWhole && problem === null) return result;
+    const reason = problem ?? 'a quota left no room for it';
+    environment.warn?.(`${label}: later callers get undefined, because the result cannot be stored: ${reason}`);
+    return value;
+  } catch (error) {
+    throw withUnknownOutcome(error);
+  }
+}
+
+/** Returns false if a quota had room only for the short record. */
+async function recordOutcome(turn: Turn, whole: OnceInfo, short: OnceInfo): Promise<boolean> {
+  return turn.keepRecording(async () => {
+    try {
+      await writeRecord(turn, whole);
+      return true;
+    } catch (error) {
+      if (!ConclaveError.is(error, 'LIMIT_EXCEEDED')) throw error;
+      await writeRecord(turn, short);
+      return false;
+    }
+  });
+}
+
+async function writeRecord(turn: Turn, record: OnceInfo | null): Promise<void> {
+  const key = jobKey(turn.job);
+  const padding = ' '.repeat(record?.state === 'running' ? reservedBytes : 0);
+  await turn.write([record === null ? { delete: key } : { put: key, value: JSON.stringify(record) + padding }]);
+}
+
+/** Passes the job's return value through JSON, so that this instance sees what the others will see. */
+function toStoredResult(returned: unknown): { readonly result: unknown; readonly problem: string | null } {
+  try {
+    const text = JSON.stringify({ result: returned });
+    checkSize('it', toBytes(text, 'result'), 0, maxResultBytes);
+    const stored = JSON.parse(text) as { readonly result?: unknown };
+    const problem = findShapeProblem(stored);
+    return problem === null ? { result: stored.result, problem } : { result: undefined, problem: `it ${problem}` };
+  } catch (error) {
+    return { result: undefined, problem: describeError(error) };
+  }
+}
 
 /**
- * Returns the current attempt or the outcome of a job, or `null` if it has not started.
+ * Returns the latest attempt at a job, or `null` if it has not started.
  * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
  */
 export async function inspectOnce(client: Client, name: string, options: CallOptions = {}): Promise<OnceInfo | null> {
   checkArgumentCount('inspectOnce', arguments, 3);
   checkClient(client);
   checkOptions(options, callRules);
-  const entry = await client.get(recordKey(name), options);
+  const entry = await client.get(jobKey({ kind: 'once', name }), options);
   return entry && parseOnceInfo(entry);
 }
 
 export function parseOnceInfo(entry: Entry): OnceInfo {
-  return parseOutcome(entry) ?? { ...parseRunStart(entry, parseFields(entry)), state: 'running' };
+  const fields = RecordFields.of(entry);
+  const state = fields.oneOf('state', ['running', 'done', 'failed']);
+  if (state === 'failed') return fields.failure();
+  const lastFailure = fields.optional('lastFailure')?.failure() ?? null;
+  if (state === 'running') return { state, ...fields.runStart(), lastFailure };
+  return { state, ...fields.runEnd(), result: fields.get('result'), lastFailure };
 }
 
 /**
@@ -148,30 +187,6 @@ export async function deleteOnce(client: Client, name: string, options: CallOpti
   checkArgumentCount('deleteOnce', arguments, 3);
   checkClient(client);
   checkOptions(options, callRules);
-  const { deleted } = await client.delete(recordKey(name), options);
+  const { deleted } = await client.delete(jobKey({ kind: 'once', name }), options);
   return deleted > 0;
-}
-
-/** Returns the key of the job's record, which is also the name of its lock. */
-function recordKey(name: string): string {
-  return `jobs/once/${escapeName(name)}`;
-}
-
-/** Returns the outcome as it was recorded. If a quota has no room for it, that is a failure with a short message. */
-async function writeOutcome(client: Client, lock: Lock, key: string, outcome: JobOutcome): Promise<JobOutcome> {
-  const write = async (recorded: JobOutcome): Promise<JobOutcome> => {
-    await writeGuarded(client, lock, [{ put: key, value: JSON.stringify(recorded) }]);
-    return recorded;
-  };
-  try {
-    return await write(outcome);
-  } catch (refusal) {
-    if (!ConclaveError.is(refusal, 'LIMIT_EXCEEDED')) throw refusal;
-    const { attempt, by, endedAt, fence, startedAt, state } = outcome;
-    const error =
-      state === 'done'
-        ? 'the job succeeded, but a quota left no room for its result'
-        : 'the job failed, and a quota left no room for its error';
-    return write({ state: 'failed', error, by, fence, attempt, startedAt, endedAt });
-  }
 }

@@ -56,20 +56,24 @@ test('a scheduled job continues without the permission to write its history', as
   assert.match(errors, /missing from the history: .*keys write/);
 });
 
-test('once records a short outcome at a full byte quota, and a failure in place of a long one', async (context) => {
-  const { client } = await (await Harness.start(context, 1)).client();
+test('at a full byte quota, once records its outcome without a long result or error', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
   const long = 'x'.repeat(1_000);
   for (const [name, end, expected] of [
-    ['short', () => ({ rows: 42 }), 'done'],
-    ['result', () => long, 'the job succeeded, but a quota left no room for its result'],
-    ['error', () => Promise.reject(new Error(long)), 'the job failed, and a quota left no room for its error'],
+    ['short', () => 42, 'done 42'],
+    ['result', () => long, 'done undefined'],
+    ['error', () => Promise.reject(new Error(long)), 'a quota left no room for the error'],
   ] as const) {
     await setQuota(client, { prefix: 'jobs/', bytes: null });
-    const outcome = await once(client, name, async () => fillByteQuota(client).then<unknown>(end));
-    assert.equal(outcome.state === 'failed' ? outcome.error : outcome.state, expected);
-    const { cause: _cause, ran: _ran, ...recorded } = outcome;
-    assert.deepEqual(await inspectOnce(client, name), recorded);
+    const settled = await once(client, name, async () => fillByteQuota(client).then<unknown>(end)).catch(String);
+    assert.equal(settled, await Promise.resolve<unknown>(end()).catch(String));
+    const record = await inspectOnce(client, name);
+    assert.equal(
+      record?.state === 'done' ? `done ${record.result}` : record?.state === 'failed' && record.error,
+      expected,
+    );
   }
+  assert.match(network.warnings.join(), /^once result: later callers get undefined, .* a quota left no room for it$/);
   await assert.rejects(
     once(client, 'new', () => assert.fail('the job started without room for its outcome')),
     { code: 'LIMIT_EXCEEDED' },
@@ -92,8 +96,7 @@ test('once keeps its lock and its outcome while disk space is low', async (conte
   await Promise.race([outcome, until(() => network.errors.length > 0)]);
   assert.match(network.errors.join(), /waiting to record its outcome: disk space is low/);
   harness.cluster.setDiskLow(1, false);
-  const recorded = await outcome;
-  assert.deepEqual([recorded.state === 'done' && recorded.result, recorded.attempt], [7, 1]);
+  assert.deepEqual([await outcome, (await inspectOnce(client, 'job'))?.attempt], [7, 1]);
 });
 
 test('once waits for a lost permission, until its caller cancels or ten minutes pass', async (context) => {

@@ -47,12 +47,13 @@ function rejectAmbiguous(expression: string, timezone: string): void {
     );
   }
   if (expression.includes(':')) throw new Error('expected [SECOND] MINUTE HOUR DAY MONTH WEEKDAY, not a date or time');
-  // Debian's cron requires both fields to match if one of them starts with "*". croner requires only one.
+  // With both fields restricted, node-cron requires both to match, and croner and most crontabs only one.
   const [day = '*', , weekday = '*'] = expression.trim().split(/\s+/).slice(-3);
-  if (day !== '*' && weekday !== '*' && !weekday.startsWith('+') && (day.startsWith('*') || weekday.startsWith('*'))) {
+  if (day !== '*' && weekday !== '*' && !weekday.startsWith('+')) {
     throw new Error(
       `cron programs disagree on whether day ${day} and weekday ${weekday} must both match. ` +
-        `Write +${weekday} to require both, or a range in place of "*" to accept either`,
+        `Write +${weekday} to require both, or MON#1 with day * for the first Monday. ` +
+        'To run on either, register one job for the day and one for the weekday',
     );
   }
   // For example, Intl reads BST as Bangladesh, and EST has no daylight saving time.

@@ -26,7 +26,7 @@ const calls: Readonly<Record<string, Limited>> = {
       }),
       timeLimit,
     ),
-  'jobs/once/a': async (client, work) => assert.equal((await once(client, 'a', work, { maxHoldMs })).state, 'failed'),
+  'jobs/once/a': async (client, work) => assert.rejects(once(client, 'a', work, { maxHoldMs }), timeLimit),
   'jobs/cron/a': async (client, work) => {
     await using _job = cron(client, 'a', '*/10 * * * * *', work, { maxHoldMs });
     await until(async () => (await listCronRuns(client, 'a'))[0]?.state === 'failed');
@@ -135,5 +135,5 @@ test('a job that uses up its time without yielding is not done', async (context)
   const work = ({ remainingMs }: Context): void => {
     while (remainingMs() > 0) network.skippedMs += 100;
   };
-  assert.equal((await once(client, 'a', work, { maxHoldMs })).state, 'failed');
+  await assert.rejects(once(client, 'a', work, { maxHoldMs }), timeLimit);
 });

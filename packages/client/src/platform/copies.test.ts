@@ -64,12 +64,11 @@ test('copies share the reentrant locks of an owner', async (context) => {
 test('instanceof recognizes the errors of a copy, and still tells classes apart', () => {
   const copy = loadCopy();
   class Subclass extends ConclaveError {}
-  const classes = [ConclaveError, jobs.JobNotStartedError, Subclass];
+  const classes = [ConclaveError, Subclass];
   const matches = (error: unknown): boolean[] => classes.map((each) => error instanceof each);
-  assert.deepEqual(matches(new copy.ConclaveError('INTERNAL', '')), [true, false, false]);
-  assert.deepEqual(matches(new copy.JobNotStartedError('')), [false, true, false]);
-  assert.deepEqual(matches(new Subclass('INTERNAL', '')), [true, false, true]);
-  assert.deepEqual(matches(null), [false, false, false]);
+  assert.deepEqual(matches(new copy.ConclaveError('INTERNAL', '')), [true, false]);
+  assert.deepEqual(matches(new Subclass('INTERNAL', '')), [true, true]);
+  assert.deepEqual(matches(null), [false, false]);
   assert.equal(copy.asConclaveError(new ProtocolError('TOO_LARGE', '')).code, 'TOO_LARGE');
 });
 

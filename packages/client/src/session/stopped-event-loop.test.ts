@@ -6,7 +6,7 @@ import { Harness } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import type { CallOptions } from '../call/call.ts';
 import type { Client } from '../client.ts';
-import { cron, runAsLeader } from '../jobs.ts';
+import { runAsLeader } from '../jobs.ts';
 
 function lastMutation({ framesSent }: TestNetwork): Operation['type'] | undefined {
   const message = framesSent.flat().findLast(({ type }) => type === 'mutate');
@@ -17,7 +17,6 @@ test('a call that gives up has sent its cleanup by the time it settles', async (
   const harness = await Harness.start(context);
   const { client: other } = await harness.client();
   await other.lock('l', { mode: 'shared' });
-  await other.lock('jobs/cron/c');
   await other.semaphore('s', { permits: 1 }).acquire();
   await other.election('e').campaign('');
 
@@ -43,11 +42,6 @@ test('a call that gives up has sent its cleanup by the time it settles', async (
   await check('acquire', 'lockCancel', (client, signal) => client.semaphore('s', { permits: 1 }).acquire({ signal }));
   await check('campaign', 'lockCancel', (client, signal) => client.election('e').campaign('', { signal }));
   await check('runAsLeader', 'lockCancel', (client, signal) => runAsLeader(client, 'e', async () => {}, { signal }));
-  await check('cron', 'lockCancel', async (client) => {
-    const job = cron(client, 'c', '* * * * *', () => {});
-    await harness.sleep(500);
-    await job.close();
-  });
   await check('release', 'lockRelease', async (client) => (await client.lock('m')).release(aborted));
   await check('resign', 'lockRelease', async (client) => (await client.election('f').campaign('')).resign(aborted));
   await check('downgrade', 'lockConvert', async (client) => (await client.lock('m')).downgrade(aborted));

@@ -1,5 +1,7 @@
 import { ConclaveError } from '@conclave/client';
 
+export { formatAge, formatDuration } from '@conclave/operator';
+
 const grouped = new Intl.NumberFormat('en-US');
 const prefixes = ['', 'k', 'M', 'G', 'T'] as const;
 const binaryUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
@@ -33,29 +35,6 @@ export function formatLatency(microseconds: number): string {
   if (microseconds < 1_000) return `${threeDigits(microseconds)} µs`;
   if (microseconds < 1_000_000) return `${threeDigits(microseconds / 1_000)} ms`;
   return `${threeDigits(microseconds / 1_000_000)} s`;
-}
-
-const second = 1_000;
-const minute = 60 * second;
-const hour = 60 * minute;
-const day = 24 * hour;
-
-/** Formats a measured duration: 200 ms, 1.25 s, 42 s, 3 min 20 s. */
-export function formatDuration(ms: number): string {
-  return ms < 10 * second ? formatShort(Math.max(0, Math.round(ms))) : formatAge(ms);
-}
-
-function formatShort(ms: number): string {
-  return ms < second ? `${ms} ms` : `${threeDigits(ms / second)} s`;
-}
-
-/** Formats a duration that counts along with the clock, with its two largest units: 4 s, 3 min 20 s, 3 d 4 h. */
-export function formatAge(ms: number): string {
-  if (ms < minute) return `${Math.max(0, Math.floor(ms / second))} s`;
-  const [large, largeName, small, smallName] =
-    ms < hour ? [minute, 'min', second, 's'] : ms < day ? [hour, 'h', minute, 'min'] : ([day, 'd', hour, 'h'] as const);
-  const rest = Math.floor((ms % large) / small);
-  return `${Math.floor(ms / large)} ${largeName}${rest === 0 ? '' : ` ${rest} ${smallName}`}`;
 }
 
 function threeDigits(value: number): string {

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import { cron, inspectCron, once } from '@conclave/client/jobs';
+import { cron, inspectCron, listCronRuns, once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { adminSocketPath } from '@conclave/server';
 
-test("a monitor that may only read a namespace's jobs learns which have failed or stopped", async () => {
+test('a monitor learns which jobs have failed, and with write access runs, pauses, resumes and deletes one', async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
   const endpoints = [`unix:${adminSocketPath(cluster.directoryOf(1))}`];
   await using host = await connect({ endpoints, timeoutMs: waitTimeoutMs, onError: () => {} });
@@ -30,19 +30,32 @@ test("a monitor that may only read a namespace's jobs learns which have failed o
     waitTimeoutMs,
     () => 'the job has not registered',
   );
-  await once(shop, 'import', () => Promise.reject(new Error('the disk is full')));
+  await assert.rejects(once(shop, 'import', () => Promise.reject(new Error('the disk is full'))));
+  await shop.put('jobs/cron/%', 'the key of no job');
   await expectJobs('list', 0, /nightly\/report +@yearly +Not run yet.*\nimport +once +Failed/);
-  await expectJobs('inspect import', 0, /failed +\S+ on .*: the disk is full/);
+  await expectJobs('inspect import', 0, /failed +\S+ for \d+ ms on .*: the disk is full/);
   await expectJobs('check', 1, /^import +Failed +The last run failed: the disk is full$/);
   await expectJobs('check nightly/report', 0, /No problems found in 1 job/);
 
-  await expectJobs('run import', 7, /keys write/);
-  await setRole(host, 'monitor', ['keys read shop/jobs/', 'locks read shop/jobs/', 'keys write shop/jobs/reruns/']);
-  await expectJobs('run nightly/report', 1, /only a failed job can run again/);
-  await expectJobs('run import', 0, /^Requested another run of shop\/import. Nothing runs now/);
-  assert.equal((await once(shop, 'import', () => {})).ran, true);
+  await expectJobs('run nightly/report', 7, /keys write/);
+  await setRole(host, 'monitor', ['keys read shop/jobs/', 'keys write shop/jobs/cron/', 'keys write shop/jobs/runs/']);
+  await expectJobs('run import', 1, /import is a one-time job/);
+  await expectJobs('pause nightly/report', 0, /^shop\/nightly\/report is paused\.$/);
+  await expectJobs('run nightly/report', 0, /will run as soon as an instance is free/);
+  await waitFor(
+    async () => (await listCronRuns(shop, 'nightly/report')).length === 1,
+    waitTimeoutMs,
+    () => 'the job has not run',
+  );
+  await expectJobs('inspect nightly/report', 0, /status +Paused\n.*\ndone .*, manual$/);
+  await expectJobs('resume nightly/report', 0, /continues with its next firing/);
 
   await nightly.close();
-  await expectJobs('check --json', 1, /"status":"no instances"/);
+  await shop.put('jobs/cron/nightly%2Freport', '{');
+  await once(shop, 'import', () => {});
+  await expectJobs('list', 0, /nightly\/report +cron +Unreadable.*\nimport +once +Succeeded/);
+  await expectJobs('inspect import', 0, /\ndone .*\nfailed .*the disk is full$/);
+  await expectJobs('delete nightly/report', 0, /is deleted/);
+  await expectJobs('check', 0, /No problems found in 1 job/);
   await expectJobs('check --namespace bank/', 7, /keys read/);
 });

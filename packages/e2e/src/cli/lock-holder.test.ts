@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { after, test } from 'node:test';
 import { inspectLease, inspectLock } from '@conclave/client/admin';
 import { realEnvironment } from '@conclave/client/internal';
-import { once } from '@conclave/client/jobs';
+import { inspectOnce, once } from '@conclave/client/jobs';
 import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -75,7 +75,8 @@ test('conclave lock names its command without the arguments, and the log names i
 });
 
 test('a job records its process, and a deadlock names it', async () => {
-  assert.equal((await once(admin, 'import', () => {})).by, selfName);
+  await once(admin, 'import', () => {});
+  assert.equal((await inspectOnce(admin, 'import'))?.by, selfName);
   const readers = await Promise.all([1, 2].map(async () => admin.lock('shared', { mode: 'shared' })));
   const upgrades = readers.map(async (reader) => reader.upgrade());
   await assert.rejects(Promise.race(upgrades), ({ message }: Error) => message.includes(` on "${selfName}")`));

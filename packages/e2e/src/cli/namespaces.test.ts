@@ -34,7 +34,7 @@ async function populate(root: Client): Promise<void> {
     const client = team === 'root' ? root : root.namespace(`${team}/`);
     await client.put(`config/of-${team}`, '1');
     await client.lock(`of-${team}`);
-    await once(client, `of-${team}`, () => Promise.reject(new Error('planned failure')));
+    await assert.rejects(once(client, `of-${team}`, () => Promise.reject(new Error('planned failure'))));
   }
 }
 

@@ -60,19 +60,27 @@ test('only one of several concurrent invocations runs the command, and all repor
   for (const outcome of outcomes) assert.deepEqual({ ...outcome, ran: true }, { ...outcomes[0], ran: true });
 });
 
-test('a failed command is not rerun: the first invocation exits with its code, and later ones with 1', {
-  timeout,
-}, async () => {
-  const [first, second] = [await once('broken', 'exit 7'), await once('broken', 'echo again')];
-  assert.deepEqual([first.code, second.code, second.stdout], [7, 1, '']);
-  assert.equal(parseOutcome(second)['error'], 'command exited with code 7');
+test('a failed command exits with its code, and runs again until it has succeeded', { timeout }, async () => {
+  const all = [await once('broken', 'exit 7'), await once('broken', 'echo again'), await once('broken', 'exit 7')];
+  assert.deepEqual(
+    all.map((each) => [each.code, each.stdout, parseOutcome(each)['state']]),
+    [
+      [7, '', 'failed'],
+      [0, 'again', 'done'],
+      [0, '', 'done'],
+    ],
+  );
+  assert.match(
+    (await runConclave(['once', 'broken', ...endpoints, '--', 'false'])).stderr,
+    /^broken already succeeded/,
+  );
   assert.equal((await runConclave(['once', 'broken', ...endpoints])).code, 2);
 });
 
 test('deleting the outcome allows the command to run again', { timeout }, async () => {
-  assert.equal((await once('again', 'exit 7')).code, 7);
-  assert.equal((await runConclave(['delete', 'jobs/once/again', ...endpoints])).code, 0);
   assert.equal((await once('again', 'exit 0')).code, 0);
+  assert.equal((await runConclave(['delete', 'jobs/once/again', ...endpoints])).code, 0);
+  assert.equal((await once('again', 'exit 7')).code, 7);
 });
 
 test('a waiting invocation reruns the command if the first one is killed', { timeout }, async () => {
@@ -86,7 +94,7 @@ test('a waiting invocation reruns the command if the first one is killed', { tim
   assert.deepEqual(await second.waitForExit(waitTimeoutMs), { code: 0, signal: null }, second.output());
 });
 
-test('a command that cannot start exits with 127 or 126 and does not count as an attempt', {
+test('a command that cannot start exits with 127 or 126, and leaves the job to the next caller', {
   timeout,
 }, async () => {
   const args = ['once', 'typo', '--json', ...endpoints, '--'];
@@ -94,7 +102,7 @@ test('a command that cannot start exits with 127 or 126 and does not count as an
   assert.deepEqual([missing.code, missing.stderr], [127, 'conclave once: no-such-command: command not found']);
   assert.equal((await runConclave([...args, '/'])).code, 126);
   const next = await once('typo', 'echo $CONCLAVE_ATTEMPT');
-  assert.deepEqual([next.code, next.stdout], [0, '1']);
+  assert.deepEqual([next.code, next.stdout], [0, '3']);
 });
 
 test('an interrupted command has no recorded outcome and runs again', { timeout }, async () => {

@@ -126,7 +126,14 @@ const data: readonly Step[] = [
   { script: 'conclave lock job -- true' },
   { script: 'conclave elect job me -- true' },
   { script: `conclave once job -- sh -c 'echo ran >> once.log'` },
-  { script: 'conclave jobs run broken', before: async () => sh('conclave once broken -- false', 1) },
+  {
+    script: 'conclave jobs run report',
+    before: async () =>
+      client.put('jobs/cron/report', JSON.stringify({ schedule: '@daily', timezone: 'UTC', last: new Date() })),
+  },
+  { script: 'conclave jobs pause report' },
+  { script: 'conclave jobs resume report' },
+  { script: 'conclave jobs delete report', refusal: 1 },
   { script: 'conclave lease grant --ttl 1h', adds: /^lease/ },
   {
     script: 'conclave lease renew $ID',

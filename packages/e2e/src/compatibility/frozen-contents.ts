@@ -104,7 +104,7 @@ export async function approve(reviewer: Client): Promise<void> {
 export async function storeJobs(client: Client): Promise<void> {
   await once(client, 'migrate', () => 'migrated');
   let hasRun = false;
-  await using _job = cron(client, 'report', '* * * * * *', () => 'reported', { onRun: () => (hasRun = true) });
+  await using _job = cron(client, 'report', '* * * * * *', () => {}, { onRun: () => (hasRun = true) });
   await waitFor(
     () => hasRun,
     waitTimeoutMs,

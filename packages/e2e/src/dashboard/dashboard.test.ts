@@ -347,12 +347,11 @@ test('Events and Clients: show live changes and connections', options, async () 
   await page.getByRole('cell', { name: 'büro&1\ufffd · reader', exact: true }).waitFor();
 });
 
-test('Jobs: shows the schedule, failures and instances, also in a namespace', options, async () => {
+test('Jobs: shows the schedule and failures, also in a namespace', options, async () => {
   await using worker = await cluster.connect();
   let runs = 0;
-  const bill = (): unknown => {
+  const bill = (): void => {
     if (++runs % 4 === 1) throw new Error('the payment provider timed out');
-    return { invoices: 12 };
   };
   await using billing = cron(worker, 'billing/eu', '* * * * * *', bill, { by: 'web-1' });
   await using _report = cron(worker, 'report', '0 0 29 2 *', () => {});
@@ -370,18 +369,16 @@ test('Jobs: shows the schedule, failures and instances, also in a namespace', op
   await expectText(panel, 'web-1');
   await checkAppearance(page, 'job');
   await billing.close();
-  await expectText(panel, 'No instances');
+  await row('damaged').click();
+  await page.getByRole('region', { name: 'damaged' }).getByRole('button', { name: 'Delete' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+  await row('damaged').waitFor({ state: 'detached' });
   await button('One-time').click();
   await expectText(row('migrations/17'), 'Succeeded');
 
-  // Only its record reveals the first namespace, and only its lock the second.
+  // Only its record reveals this prefix.
   await once(worker.namespace('shop/'), 'import', () => {});
   await expectText(row('shop/import'), 'Succeeded');
-  await using nested = cron(worker.namespace('acme/prod/'), 'restock', '0 0 29 2 *', () => {});
-  await button('Scheduled').click();
-  await expectText(row('acme/prod/restock'), 'Not run yet');
-  await nested.close();
-  await expectText(row('acme/prod/restock'), 'No instances');
 });
 
 test('Services: follows announcements as they start, change and end', options, async () => {

@@ -124,7 +124,7 @@ test('a job is listed while it fails or nobody runs it, and returns after it was
   await page.reload();
   await navigationLink(page, 'Jobs 2').waitFor();
   await section(page, 'Failing jobs').getByRole('link', { name: 'shop/report' }).click();
-  await expectText(section(page, 'report'), 'No instances');
+  await expectText(section(page, 'report'), 'Overdue');
 });
 
 test('hundreds of completed releases and finished jobs hide no older proposal', options, async () => {

@@ -1,10 +1,11 @@
 // The Locks pages, as the person on call sees them. The tests share one member, and depend on running in order.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import type { Client, Session } from '@conclave/client';
 import { createToken, inspectLock, revokeLock } from '@conclave/client/admin';
-import { cron } from '@conclave/client/jobs';
+import { cron, once as runOnce } from '@conclave/client/jobs';
 import { requires } from '@conclave/harness/processes/requires';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { createNamespace } from '@conclave/operator';
@@ -63,28 +64,26 @@ async function contend(client: Client, name: string, waiters: number, during?: (
   await expectRequests(held.name, 1);
 }
 
-test('two idle instances that stand by for each other’s job show no contention and nothing red', options, async () => {
+test('an instance that waits for another’s one-time job shows no contention and nothing red', options, async () => {
+  await using _job = cron(team.app, 'invoices', '0 0 29 2 *', () => {});
   const other = (await team.cluster.connect(appToken)).namespace('shop/');
-  const schedule = async (client: Client, name: string, instances: number): Promise<AsyncDisposable> => {
-    const job = cron(client, name, '0 0 29 2 *', () => {});
-    await expectRequests(`shop/jobs/cron/${name}`, instances);
-    return job;
-  };
-  await using _invoices = await schedule(team.app, 'invoices', 1);
-  await using _cleanup = await schedule(other, 'cleanup', 1);
-  await using _invoicesStandby = await schedule(other, 'invoices', 2);
-  await using _cleanupStandby = await schedule(team.app, 'cleanup', 2);
+  const migration = new AbortController();
+  const migrate = async (): Promise<unknown> => once(migration.signal, 'abort').then(() => null);
+  const calls = [team.app, other].map(async (client) => runOnce(client, 'migrate', migrate));
+  await expectRequests('shop/jobs/once/migrate', 2);
   await open('locks');
   await expectText(page, 'No locks in use');
   await page.getByLabel('Show the locks of jobs').check();
   for (const text of ['1 standby', 'No contention', 'No lost locks']) await expectText(page, text);
   const alarming = page.getByRole('main').locator('.bad, .warn, .waits-for');
   assert.equal(await alarming.count(), 0);
-  await page.getByRole('link', { name: 'shop/jobs/cron/invoices' }).click();
+  await page.getByRole('link', { name: 'shop/jobs/once/migrate' }).click();
   await expectText(page, 'Queue (1)');
   assert.equal(await alarming.count(), 0);
   await page.goBack();
   await page.getByLabel('Show the locks of jobs').uncheck();
+  migration.abort();
+  await Promise.all(calls);
 });
 
 test('Keys and Events hide the keys of jobs until asked', options, async () => {

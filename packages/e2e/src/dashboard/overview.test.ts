@@ -83,7 +83,7 @@ test('a role sees only the parts of the overview that its grants cover', options
   assert.doesNotMatch(await tab.innerText('main'), /Voters|shop/);
 });
 
-test('on call sees the cause of a failure and the hosts of a job, and runs it again', options, async () => {
+test('on call sees the cause of a failure and its host, and pauses, runs and resumes the job', options, async () => {
   // The record makes the last firing a missed one, which the instance runs at once.
   const schedule = '0 0 29 2 *';
   const [last, next] = [new Date('2020-02-29'), new Date('2024-02-29')];
@@ -107,17 +107,25 @@ test('on call sees the cause of a failure and the hosts of a job, and runs it ag
   await section('Entries').getByRole('link', { name: 'send-invoices' }).click();
   const job = section('send-invoices');
   await expectText(job, 'connect ECONNREFUSED');
-  await expectText(job.locator('.facts'), `${process.pid}`);
+  await expectText(job.locator('.runs'), `${process.pid}`);
   await checkAppearance(page, 'job-failed');
-  await button(job, 'Run again').click();
-  await confirm(page, 'Run again');
-  await expectText(job, 'Succeeded');
+  for (const [action, result] of [
+    ['Pause', 'Paused'],
+    ['Run', 'manual'],
+    ['Resume', 'Succeeded'],
+  ] as const) {
+    await button(job, action).click();
+    await confirm(page, action);
+    await expectText(job, result);
+  }
   assert.equal(runs, 2);
 });
 
 test('on a phone, a long namespace leaves room for the name of a job', options, async () => {
   await using _job = cron(team.app.namespace('production/europe/orders/'), 'expire-carts', '0 0 29 2 *', () => {});
   await goTo('Jobs');
+  await page.getByLabel('Add prefix').fill('shop/production/europe/orders/');
+  await page.keyboard.press('Enter');
   await page.setViewportSize(phone);
   const cell = page.getByRole('cell', { name: 'expire-carts' });
   const [outer, name] = [await cell.boundingBox(), await cell.getByText('expire-carts').boundingBox()];

@@ -65,3 +65,20 @@ test('a failed release names its cause, a good one is not marked, and repeated f
   assert.match(bad, /^\|bad\|.* failed and was rolled back\|.*too large/);
   assert.deepEqual(others, []);
 });
+
+test('a run that holds up a firing is in the timeline while it hangs, and afterward', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect({ onWarning: () => {} });
+  for (const key of ['jobs/cron/a', 'jobs/cron/%', 'jobs/runs/rollup/0', 'jobs/once/a']) await client.put(key, '{}');
+  let runs = 0;
+  const work = async (): Promise<void> => cluster.sleep(++runs === 1 ? 12_000 : 0);
+  await using _job = cron(client, 'rollup', '* * * * * *', work, { by: 'web' });
+  await cluster.sleep(8_000);
+  assert.deepEqual(await linesOf(client), [
+    '|warn|A run of the job rollup holds up the next one|It started on web, and has not ended.',
+  ]);
+  await cluster.sleep(8_000);
+  assert.deepEqual(await linesOf(client), [
+    '|warn|A run of the job rollup held up the next one|On web, where it took 12 s.',
+  ]);
+});

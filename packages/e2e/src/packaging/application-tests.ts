@@ -22,7 +22,7 @@ const tests = `
     expect((await client.get('config/flags')).json()).toStrictEqual(flags);
     await client.lock('held');
     await expect(client.lock('held', { timeoutMs: 20 })).rejects.toBeInstanceOf(ConclaveError);
-    expect((await once(client, 'job', () => 7)).result).toBe(7);
+    expect(await once(client, 'job', () => 7)).toBe(7);
     const provider = new FlagProvider(client, 'flags');
     await provider.initialize();
     expect((await provider.resolveObjectEvaluation('theme', {}, {}, console)).value).toStrictEqual({ dark: true });

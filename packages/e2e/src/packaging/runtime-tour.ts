@@ -43,7 +43,7 @@ async function useFeatures(client: Client, pauses: boolean): Promise<object> {
   if (pauses) await nextValue(client, 'continue', (await client.put('paused', '')).revision);
   const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: 'guarded', value: 'yes' }] });
 
-  await once(client, 'job', async () => client.put('job', 'done'));
+  await once(client, 'job', async () => void (await client.put('job', 'done')));
   return { watched, limit: await changed, waited, guarded: ok, job: (await client.get('job'))?.text() };
 }
 

@@ -59,7 +59,7 @@ async function storeApplicationData(): Promise<void> {
   await admin.put('jobs/once/failed', record({ state: 'failed', error: terminalEscapes }));
   const state = { schedule: terminalEscapes, timezone: '', last: ended.endedAt, next: run.startedAt, running: null };
   await admin.put('jobs/cron/odd', JSON.stringify(state));
-  await admin.put(`jobs/runs/odd/${run.startedAt}`, record({ state: 'done' }));
+  await admin.put(`jobs/runs/odd/${run.startedAt}`, record({ state: 'done', firing: run.startedAt }));
   for (const text of texts) {
     const session = await admin.session({ ttlMs: 300_000, metadata: { [text]: text } });
     await admin.announce(`services/${text}`, text, { ttlMs: 300_000 });
@@ -151,7 +151,7 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
     'locks?lock=__proto__': 'text=/fence \\d/',
     jobs: 'text=Unreadable',
     'jobs?job=odd': '.runs li',
-    'jobs?show=once&job=done': '.runs li',
+    'jobs?show=once&job=done': 'text=not a valid job record',
     services: '.instances',
     clients: 'td >> text=root',
     access: 'text=everything',

@@ -1,11 +1,11 @@
 // Answers "what happened?" for the command line and the dashboard, from the records that the cluster already keeps.
 import type { CallOptions, Client, KeyEntry } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { listIncidents, listLostLocks, listNamespaces, unwrap } from '@conclave/client/internal';
+import { jobFolders, listIncidents, listLostLocks, listNamespaces, unwrap } from '@conclave/client/internal';
 import { configKeys } from '@conclave/protocol';
 import type { Timeline } from './entry.ts';
-import { outcomeFolders, readFailedJobs } from './failed-jobs.ts';
 import { describeIncident } from './incidents.ts';
+import { readJobProblems } from './jobs.ts';
 import { describeLosses } from './lost-locks.ts';
 import { readReleases } from './releases.ts';
 
@@ -58,9 +58,9 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     return { ...found, more: [found, ...lists].some(({ more }) => more) };
   };
   const jobs = namespaces
-    .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
-    .filter(({ kind, namespace }) => mayRead(namespace + outcomeFolders[kind]))
-    .map(async (folder) => readFailedJobs(root, folder, since, read));
+    .flatMap((namespace) => (['cron', 'runs', 'once'] as const).map((folder) => ({ folder, namespace })))
+    .filter(({ folder, namespace }) => mayRead(namespace + jobFolders[folder]))
+    .map(async (place) => readJobProblems(root, place, since, read));
 
   const parts = await Promise.all([incidents(), losses(), releases(), ...jobs]);
   const entries = parts

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setNamespace } from '@conclave/client/internal';
-import { cron, deleteOnce, once } from '@conclave/client/jobs';
+import { cron, deleteCron, deleteOnce, once } from '@conclave/client/jobs';
 import { ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
 import { censusLimits, JobCensus } from './job-census.ts';
 
@@ -22,17 +22,17 @@ test('every member counts failed, hung and abandoned jobs by namespace, unless i
   cron(await open(cluster, 'healthy'), 'job', '* * * * * *', () => {});
   const failing = await open(cluster, 'failing');
   cron(failing, 'job', '* * * * * *', fail);
-  await once(failing, 'import', fail);
+  await assert.rejects(once(failing, 'import', fail));
   const hung = await open(cluster, 'hung');
   const last = new Date(memberOf(cluster).clock.wallMs() - 5 * 3_600_000);
   await hung.put('jobs/cron/job', JSON.stringify({ schedule: '@hourly', timezone: 'UTC', last, running: null }));
   cron(hung, 'job', '@hourly', async () => new Promise(() => {}), { catchUp: 'all' });
   const abandoned = await open(cluster, 'abandoned');
-  const [stopped] = ['job', 'job2'].map((name) => cron(abandoned, name, '@yearly', () => {}));
+  const stopped = ['job', 'retired'].map((name) => cron(abandoned, name, '* * * * * *', () => {}));
   await cluster.sleep(2_000);
-  await stopped?.close();
-  // Halfway between two firings, each instance holds its lock.
-  await cluster.sleep(1_500 - (memberOf(cluster).clock.wallMs() % 1_000));
+  await Promise.all(stopped.map(async (job) => job.close()));
+  await deleteCron(abandoned, 'retired');
+  await cluster.sleep(65_000);
   for (const id of [1, 2, 3]) {
     assert.deepEqual(Object.fromEntries(await new JobCensus(memberOf(cluster, id)).count()), {
       '': none,
@@ -52,7 +52,7 @@ test('counts are cached', async () => {
   const shop = await open(cluster, 'shop');
   const census = new JobCensus(memberOf(cluster));
   const countFailed = async (): Promise<unknown> => (await census.count()).get('shop/')?.failed;
-  await once(shop, 'import', fail);
+  await assert.rejects(once(shop, 'import', fail));
   assert.equal(await countFailed(), 1);
   await deleteOnce(shop, 'import');
   assert.equal(await countFailed(), 1);
@@ -65,14 +65,16 @@ test("invalid, huge or countless records hide no other namespace's jobs", async 
   const { bytesPerNamespace, jobsPerNamespace } = censusLimits;
   const many = await open(cluster, 'many');
   const junk = ['null', '{', '{"running":7}', '['.repeat(500)];
-  await Promise.all(
-    Array.from({ length: jobsPerNamespace + 4 }, async (_, i) => many.put(`jobs/cron/${i}`, junk[i % 4] ?? '')),
-  );
+  const steps = Array.from({ length: jobsPerNamespace + 4 }, (_, i) => ({
+    put: `jobs/cron/${i}`,
+    value: junk[i % 4]!,
+  }));
+  while (steps.length > 0) await many.txn({ then: steps.splice(0, 1_000) });
   await many.put(Buffer.concat([Buffer.from('jobs/cron/!'), Buffer.alloc(4_000, 0xff)]), Uint8Array.of(0xff));
   const huge = await open(cluster, 'huge');
   for (let i = 0; i < 16; i++) await huge.put(`jobs/once/${i}`, '['.repeat(bytesPerNamespace / 16));
-  await once(huge, 'last', fail);
-  await once(await open(cluster, 'shop'), 'import', fail);
+  await assert.rejects(once(huge, 'last', fail));
+  await assert.rejects(once(await open(cluster, 'shop'), 'import', fail));
   assert.deepEqual(Object.fromEntries(await new JobCensus(memberOf(cluster)).count()), {
     '': none,
     'many/': { ...none, failed: jobsPerNamespace - 1, unchecked: 5 },

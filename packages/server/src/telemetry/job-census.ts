@@ -2,10 +2,14 @@
 import {
   assessJob,
   ConclaveError,
-  type Job,
   type JobName,
-  parseJobRecord,
+  jobFolders,
+  lastOutcome,
+  parseJobName,
+  parseStoredJob,
   rangeOperation,
+  runsForStatus,
+  runsPrefix,
 } from '@conclave/client/internal';
 import type { Member } from '@conclave/member';
 import {
@@ -26,7 +30,7 @@ export interface JobCounts {
 }
 
 export const censusLimits = {
-  jobsPerNamespace: 2_000,
+  jobsPerNamespace: 10_000,
   bytesPerNamespace: 16_777_216,
   /** Twice the largest result of a job. Parsing a larger record would block the event loop. */
   recordBytes: 131_072,
@@ -45,8 +49,6 @@ interface Cached {
 
 /** All namespaces take turns within the share of one client. */
 const flow = { client: 'job census', connection: noConnection };
-/** The output of `encodeURIComponent`. Any other key belongs to no job. */
-const escapedName = /^[\w.!~*'()%-]+$/;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -120,9 +122,12 @@ class Scan {
 
   step(): void {
     const [kind = 'once'] = this.#kinds;
-    const folder = encoder.encode(`${this.#namespace}jobs/${kind}/`);
+    const folder = encoder.encode(this.#namespace + jobFolders[kind]);
     const countOnly = this.#jobs >= censusLimits.jobsPerNamespace || this.#bytes >= censusLimits.bytesPerNamespace;
-    const { count, entries } = this.#readOne({ key: this.#from ?? folder, end: endOfPrefix(folder) }, { countOnly });
+    const { count, entries } = this.#read(
+      { key: this.#from ?? folder, end: endOfPrefix(folder) },
+      { countOnly, limit: 1 },
+    );
     const [stored] = entries;
     if (stored === undefined) {
       this.counts.unchecked += count;
@@ -132,17 +137,18 @@ class Scan {
     }
     this.#from = Uint8Array.of(...stored.key, 0);
     this.#jobs++;
-    const path = decoder.decode(stored.key.subarray(folder.length));
-    if (!escapedName.test(path)) return;
-    const runs = kind === 'cron' ? this.#readLastRun(path) : [];
+    const name = parseJobName(decoder.decode(stored.key.subarray(folder.length)));
+    if (name === null) return;
+    const runs = kind === 'cron' ? this.#readLastRuns(name) : [];
     if ([stored, ...runs].some(({ value }) => (value?.length ?? 0) > censusLimits.recordBytes)) this.counts.unchecked++;
     else this.#assess(kind, stored, runs);
   }
 
   #assess(kind: JobName['kind'], stored: KeyValue, runs: readonly KeyValue[]): void {
     try {
-      const job = { ...parseJobRecord(kind, stored, runs), instances: this.#readInstances(stored.key) };
-      if (job.runs[0]?.state === 'failed') this.counts.failed++;
+      const parsed = parseStoredJob(kind, stored, runs);
+      const job = { ...parsed, isInterrupted: parsed.running !== null && !this.#isHeld(stored.key) };
+      if (lastOutcome(job)?.state === 'failed') this.counts.failed++;
       if (assessJob(job, this.#member.clock.wallMs()).advice !== undefined) this.counts.overdue++;
     } catch (error) {
       if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
@@ -150,21 +156,21 @@ class Scan {
     }
   }
 
-  #readLastRun(path: string): readonly KeyValue[] {
-    const key = encoder.encode(`${this.#namespace}jobs/runs/${path}/`);
-    return this.#readOne({ key, end: endOfPrefix(key) }, { order: 'descending' }).entries;
+  #readLastRuns(name: string): readonly KeyValue[] {
+    const key = encoder.encode(this.#namespace + runsPrefix(name));
+    return this.#read({ key, end: endOfPrefix(key) }, { order: 'descending', limit: runsForStatus }).entries;
   }
 
-  #readOne(...[range, options]: Parameters<typeof rangeOperation>): RangeResult {
-    const result = this.#member.queryLocally(rangeOperation(range, { ...options, limit: 1 })) as RangeResult;
-    this.#bytes += result.entries[0]?.value?.length ?? 0;
+  #read(...query: Parameters<typeof rangeOperation>): RangeResult {
+    const result = this.#member.queryLocally(rangeOperation(...query)) as RangeResult;
+    for (const { value } of result.entries) this.#bytes += value?.length ?? 0;
     return result;
   }
 
   /** Uses a listing, because the query for one lock describes every waiter. */
-  #readInstances(name: Uint8Array): Job['instances'] {
+  #isHeld(name: Uint8Array): boolean {
     const query = { type: 'locks', kind: 'lock', prefix: name, after: null, limit: 1 } as const;
     const [lock] = (this.#member.queryLocally(query) as LockListResult).locks;
-    return { count: lock?.name.name.length === name.length ? lock.holding + lock.waiting : 0, sessions: [] };
+    return lock?.name.name.length === name.length && lock.holding > 0;
   }
 }

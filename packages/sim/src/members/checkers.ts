@@ -9,6 +9,7 @@ import { ExactlyOnce } from './invariants/exactly-once.ts';
 import { Exclusion } from './invariants/exclusion.ts';
 import { Fences } from './invariants/fences.ts';
 import { FinishedJobs } from './invariants/finished-jobs.ts';
+import { Firings } from './invariants/firings.ts';
 import { GrantOrder } from './invariants/grant-order.ts';
 import { Guards } from './invariants/guards.ts';
 import { Holds } from './invariants/holds.ts';
@@ -62,6 +63,7 @@ export class Checkers {
       new LoggedTtl(),
       new SafeRetries(),
       new FinishedJobs(),
+      new Firings(),
     ];
     observers.push(history, ...this.#invariants);
   }

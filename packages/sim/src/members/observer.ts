@@ -74,15 +74,16 @@ export interface MemberObserver {
   onWorkStarted?(run: WorkRun): void;
   /** The function has taken its last step. */
   onWorkFinished?(run: WorkRun): void;
-  /** The SDK told an application that a job is done. `key` is that of the job's record. */
-  onJobDone?(key: string, result: unknown): void;
+  /** The SDK told an application that a job is done. `key` is that of the record, and `fence` that of the run. */
+  onJobDone?(key: string, fence: number): void;
   onEnd?(): void;
 }
 
 /** One execution of the function that an application passed to `withLock`, `once` or `cron`. */
 export interface WorkRun {
-  /** The function returns this ID. */
   readonly id: number;
+  /** The function returns the fence of its lock. */
+  readonly fence: number;
   /** Names the call and its retries. `null` for `cron`, which calls its function many times. */
   readonly task: string | null;
 }

@@ -1,4 +1,5 @@
 import type { Client, Held } from '@conclave/client';
+import { controlCron } from '@conclave/client/internal';
 import { cron, once } from '@conclave/client/jobs';
 import type { Random } from '@conclave/member/in-memory';
 import { expectedError } from './calls.ts';
@@ -25,7 +26,7 @@ const orderLock = 'orders';
 
 /**
  * Applications that pass a function to `withLock`, `once` or `cron` and believe what the SDK tells them. They repeat a
- * call after `not-applied`, and move on to the next job once it has an outcome.
+ * call after `not-applied`, and move on to the next job once it has succeeded.
  */
 export class Tasks {
   readonly counts = { tasks: 0, taskRetries: 0, workRuns: 0, earlyReturns: 0, escapedErrors: 0, overruns: 0 };
@@ -72,8 +73,8 @@ export class Tasks {
   async #runOnce(client: ClientProcess, sdk: Client, task: string): Promise<void> {
     const job = this.#job;
     const { options, work } = this.#plan(client, sdk, task);
-    const outcome = await once(sdk, `j${job}`, work, { ...options, timeoutMs: this.#randomWaitMs(), maxAttempts });
-    if (outcome.state === 'done') this.#trustDone(client, `jobs/once/j${job}`, outcome.result);
+    const fence = await once(sdk, `j${job}`, work, { ...options, timeoutMs: this.#randomWaitMs() });
+    this.#trustDone(client, `jobs/once/j${job}`, fence);
     this.#job = Math.max(this.#job, job + 1);
   }
 
@@ -84,17 +85,29 @@ export class Tasks {
     const instance = cron(sdk, name, '* * * * * *', work, {
       ...options,
       maxAttempts,
-      onRun: (run) => {
-        if (run.state === 'done') this.#trustDone(client, `jobs/runs/${name}/${run.firing.toISOString()}`, run.result);
+      catchUp: this.#random.pick(['none', 'latest', 'all'] as const),
+      onRun: ({ fence, firing, isManual, state }) => {
+        const key = `jobs/runs/${name}/${firing.toISOString()}${isManual ? '+manual' : ''}`;
+        if (state === 'done') this.#trustDone(client, key, fence);
       },
       onError: (error) => void expectedError(client, error, task),
     });
-    await process.sleep(this.#random.between(0, maxCronLifeMs));
+    for (let half = 0; half < 2; half++) {
+      await process.sleep(this.#random.between(0, maxCronLifeMs / 2));
+      await this.#actOnCall(client, sdk, task);
+    }
     await instance.close();
   }
 
-  #trustDone(client: ClientProcess, key: string, result: unknown): void {
-    this.#observe(client, (observer) => observer.onJobDone?.(key, result));
+  async #actOnCall(client: ClientProcess, sdk: Client, task: string): Promise<void> {
+    const action = this.#random.pick(['run', 'pause', 'resume', 'resume'] as const);
+    await controlCron(sdk, client.name, action, { timeoutMs: maxWaitMs }).catch(
+      (error: unknown) => void expectedError(client, error, task, ['NOT_FOUND']),
+    );
+  }
+
+  #trustDone(client: ClientProcess, key: string, fence: number): void {
+    this.#observe(client, (observer) => observer.onJobDone?.(key, fence));
   }
 
   #randomWaitMs(): number {
@@ -119,9 +132,9 @@ export class Tasks {
     };
   }
 
-  /** Returns the ID of the run, even if it stops early because its signal has aborted. */
+  /** Returns the fence, even if it stops early because its signal has aborted. */
   async #work(client: ClientProcess, sdk: Client, context: WorkContext, task: string | null): Promise<number> {
-    const run: WorkRun = { id: ++this.counts.workRuns, task };
+    const run: WorkRun = { id: ++this.counts.workRuns, fence: context.fence, task };
     this.#observe(client, (observer) => observer.onWorkStarted?.(run));
     const endClaim = this.#claim(client, context);
     // The function can outlive its call.
@@ -131,7 +144,7 @@ export class Tasks {
       for (; step < steps && !context.signal.aborted; step++) await this.#takeStep(client, sdk, context, run);
       if (step < steps) this.counts.earlyReturns++;
       else this.#observe(client, (observer) => observer.onWorkFinished?.(run));
-      return run.id;
+      return run.fence;
     } catch (error) {
       this.counts.escapedErrors++;
       throw error;

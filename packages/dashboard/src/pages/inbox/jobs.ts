@@ -1,17 +1,14 @@
 import { ConclaveError, type KeyEntry } from '@conclave/client';
-import { listLocks } from '@conclave/client/admin';
-import { assessJob, type JobRecord, readJobRecord } from '@conclave/client/internal';
+import { assessJob, type Job, lastOutcome, runsForStatus } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
-import { client, clientIn } from '../../cluster/connection.ts';
 import { coveredPrefixes } from '../../namespaces/coverage.ts';
-import { chosenNamespace, hrefTo } from '../../router.ts';
+import { hrefTo } from '../../router.ts';
 import { type JobId, parseJobKey } from '../jobs/job.ts';
-import { fetchInstances } from '../jobs/queries.ts';
+import { fetchJob, withoutResults } from '../jobs/queries.ts';
 import { findPlainPrefixes } from '../keys/queries.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
 const maxJobsPerKind = 1_000;
-const maxLocks = 5_000;
 /** The SDK's limit. Other writers can store a megabyte, which the browser would have to lay out. */
 const maxErrorLength = 1_024;
 const searchIntervalMs = 60_000;
@@ -20,18 +17,17 @@ interface Stored {
   readonly id: JobId;
   readonly revision: number;
   /** `null` if the record is invalid. */
-  readonly job: JobRecord | null;
+  readonly job: Job | null;
 }
 
-/** Finds the jobs whose latest run has failed, and the scheduled jobs that no instance runs. */
+/** Finds the jobs whose latest run has failed, and those that hang or are overdue. */
 export function jobScanner(signal: AbortSignal): Scanner {
-  // A prefix stays when its last instance stops, because that is when its jobs need attention.
   const seen = new Set(may.peek().jobNamespaces);
   let searchDueMs = 0;
   const readJobs = cachedReader(async (key) => readJob(key, signal));
   return async () => {
     if (seen.size > 0 && performance.now() >= searchDueMs) {
-      for (const found of await searchPrefixes(signal)) seen.add(found);
+      for (const found of await findPlainPrefixes('jobs/', signal)) seen.add(found);
       searchDueMs = performance.now() + searchIntervalMs;
     }
     const prefixes = coveredPrefixes(seen).filter((prefix) => may.peek().readPrefix(`${prefix}jobs/`));
@@ -43,39 +39,24 @@ export function jobScanner(signal: AbortSignal): Scanner {
       return { keys: keys.slice(0, maxJobsPerKind), more: more || keys.length > maxJobsPerKind };
     });
     const stored = await readJobs(lists.flatMap(({ keys }) => keys));
-    const items = await readEach(stored, async (each) => toItem(each, signal));
+    const items = stored.flatMap((each) => toItem(each) ?? []);
     return { items, isPartial: lists.some(({ more }) => more) };
   };
-}
-
-/** Only the locks of its live instances reveal a nested prefix that is no namespace. */
-async function searchPrefixes(signal: AbortSignal): Promise<string[]> {
-  const found = await findPlainPrefixes('jobs/', signal);
-  if (!may.peek().listedLockKinds.includes('lock')) return found;
-  let count = 0;
-  for await (const { name } of listLocks(client, { prefix: chosenNamespace.peek(), signal })) {
-    found.push(parseJobKey(name)?.namespace ?? '');
-    if (++count === maxLocks) break;
-  }
-  return found;
 }
 
 async function readJob({ key, modRevision: revision }: KeyEntry, signal: AbortSignal): Promise<Stored | null> {
   const id = parseJobKey(key);
   if (id === null) return null;
   try {
-    const job = await readJobRecord(clientIn(id.namespace), id, 1, { signal });
-    // A result can take 64 KiB, and would stay in the cache.
-    return job === null
-      ? null
-      : { id, revision, job: { ...job, runs: job.runs.filter(({ state }) => state !== 'done') } };
+    const job = await fetchJob(id, runsForStatus, signal);
+    return job && { id, revision, job: withoutResults(job) };
   } catch (error) {
     if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
     return { id, revision, job: null };
   }
 }
 
-async function toItem({ id, job, revision }: Stored, signal: AbortSignal): Promise<Item | null> {
+function toItem({ id, job, revision }: Stored): Item | null {
   const { kind, name, namespace } = id;
   const href = hrefTo('jobs', { show: kind, prefix: namespace, job: name });
   const common = { section: 'jobs', revision, title: namespace + name, href } as const;
@@ -86,7 +67,7 @@ async function toItem({ id, job, revision }: Stored, signal: AbortSignal): Promi
       badge: { tone: 'warn', text: 'Unreadable' },
       lines: ['Its record is not valid.'],
     };
-  const [last] = job.runs;
+  const last = lastOutcome(job);
   // A job stays failing while it runs again.
   if (last?.state === 'failed') {
     const item = {
@@ -97,8 +78,6 @@ async function toItem({ id, job, revision }: Stored, signal: AbortSignal): Promi
     };
     return kind === 'cron' || isRecent(item) ? item : null;
   }
-  // Only a job that has missed a run is worth another request, which tells a long run from a stopped instance.
-  if (assessJob({ ...job, running: null, instances: null }, Date.now()).advice === undefined) return null;
-  const { advice, ...badge } = assessJob({ ...job, instances: await fetchInstances(id, signal) }, Date.now());
+  const { advice, ...badge } = assessJob(job, Date.now());
   return advice === undefined ? null : { ...common, timeMs: job.cron?.next?.getTime() ?? null, badge, lines: [advice] };
 }

@@ -1,27 +1,24 @@
-import { assessJob, describeRerun, type Job, rerunJob, rerunsPrefix } from '@conclave/client/internal';
-import type { CronRun, JobOutcome } from '@conclave/client/jobs';
+import { assessJob, type Job, skipCauses } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { may } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
-import { clientIn } from '../../cluster/connection.ts';
 import { sessionText } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
-import { Callout, Empty, Failure, notify } from '../../design/feedback.tsx';
-import { formatCount, formatDuration } from '../../design/format.ts';
+import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { DateTime, nowMs, Since, Until } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
-import { Requester } from '../locks/labels.tsx';
-import { type JobId, jobKey } from './job.ts';
+import type { JobId } from './job.ts';
+import { JobActions } from './job-actions.tsx';
 import { useJob } from './queries.ts';
 
 const maxRuns = 100;
-const maxInstances = 8;
 const maxResultLength = 500;
 
-/** Shows a job's schedule, instances and runs. */
+type AnyRun = Job['runs'][number];
+
+/** Shows a job's schedule and runs. */
 export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
   const { error, value: job } = useJob(id, maxRuns);
   const back = hrefTo('jobs', { show: id.kind, prefix: id.namespace });
@@ -34,7 +31,6 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
           {id.name}
         </h2>
         {job && <StatusBadge job={job} />}
-        {job && <RunAgain id={id} job={job} />}
         <a class="button quiet icon-only side wide-only" href={back} aria-label="Close">
           <Icon name="close" />
         </a>
@@ -42,43 +38,14 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
       <Failure error={error} />
       {job === undefined && error === null ? <Loading /> : null}
       {job === null ? <Empty title="Job not found" /> : null}
-      {job && (
+      {job || error !== null ? (
         <div class="body stack">
-          <Facts job={job} />
-          <Runs runs={job.runs} />
+          {id.kind === 'cron' ? <JobActions id={id} cron={job?.cron ?? null} /> : null}
+          {job && <Facts job={job} />}
+          {job && <Runs runs={job.runs} />}
         </div>
-      )}
+      ) : null}
     </section>
-  );
-}
-
-function RunAgain({ id, job }: { readonly id: JobId; readonly job: Job }): JSX.Element | null {
-  const [isOpen, setOpen] = useState(false);
-  if (!may.value.writeUnder(id.namespace + rerunsPrefix)) return null;
-  const hasFailed = job.runs.find(({ state }) => state !== 'skipped')?.state === 'failed';
-  const request = async (options: { readonly reason?: string }): Promise<void> => {
-    await rerunJob(clientIn(id.namespace), id, options);
-    notify(`Requested another run of ${id.name}.`);
-  };
-  return (
-    <>
-      {hasFailed ? (
-        <button type="button" class="button" onClick={() => setOpen(true)}>
-          Run again
-        </button>
-      ) : null}
-      {isOpen ? (
-        <ChangeDialog
-          target={jobKey(id)}
-          title={`Run ${id.name} again?`}
-          action="Run again"
-          change={request}
-          onClose={() => setOpen(false)}
-        >
-          <p>{describeRerun(job)}</p>
-        </ChangeDialog>
-      ) : null}
-    </>
   );
 }
 
@@ -88,6 +55,7 @@ export function StatusBadge({ job }: { readonly job: Job }): JSX.Element {
 }
 
 export function NextRun({ job }: { readonly job: Job }): JSX.Element {
+  if (job.cron?.isPaused) return <>paused</>;
   const next = job.cron?.next ?? null;
   return next === null ? <>never</> : <Until timeMs={next.getTime()} />;
 }
@@ -100,7 +68,7 @@ export function Instance({ by }: { readonly by: string }): JSX.Element {
 }
 
 function Facts({ job }: { readonly job: Job }): JSX.Element | null {
-  const { cron, instances, running } = job;
+  const { cron, running } = job;
   const { advice } = assessJob(job, nowMs.value);
   if (cron === null && running === null) return null;
   return (
@@ -117,7 +85,7 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
             <dd>
               <NextRun job={job} />{' '}
               <span class="muted">
-                {cron.next && (
+                {cron.next && !cron.isPaused && (
                   <>
                     · <DateTime timeMs={cron.next.getTime()} />
                   </>
@@ -131,24 +99,18 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
             <dt>Current run</dt>
             <dd>
               on <Instance by={running.by} /> for <Since timeMs={running.startedAt.getTime()} />
-              {formatAttempt(running.attempt)}
+              {formatNotes(running)}
             </dd>
           </>
         )}
-        {instances === null || instances.count === 0 ? null : (
+        {cron?.requestedAt ? (
           <>
-            <dt>Instances</dt>
+            <dt>Manual run</dt>
             <dd>
-              {instances.sessions.slice(0, maxInstances).map(({ owner, process, session }, index) => (
-                <p key={index}>
-                  <Requester of={{ owner, process, session }} />{' '}
-                  {index === 0 && running === null ? <span class="badge">runs next</span> : null}
-                </p>
-              ))}
-              {instances.count > maxInstances ? `and ${formatCount(instances.count - maxInstances)} more` : null}
+              waiting for <Since timeMs={cron.requestedAt.getTime()} />
             </dd>
           </>
-        )}
+        ) : null}
       </dl>
     </>
   );
@@ -179,7 +141,8 @@ function Runs({ runs }: Pick<Job, 'runs'>): JSX.Element {
   );
 }
 
-function Skipped({ run: { firing, firstFiring } }: { readonly run: CronRun & { state: 'skipped' } }): JSX.Element {
+function Skipped({ run }: { readonly run: AnyRun & { state: 'skipped' } }): JSX.Element {
+  const { cause, firing, firstFiring } = run;
   return (
     <li>
       <span class="warn">
@@ -193,16 +156,16 @@ function Skipped({ run: { firing, firstFiring } }: { readonly run: CronRun & { s
             to <DateTime timeMs={firing.getTime()} />
           </>
         ) : null}{' '}
-        <span class="muted">skipped, because no instance could start in time</span>
+        <span class="muted">skipped, because {skipCauses[cause]}</span>
       </div>
     </li>
   );
 }
 
-function Run({ run }: { readonly run: JobOutcome }): JSX.Element {
-  const { attempt, by, endedAt, startedAt, state } = run;
+function Run({ run }: { readonly run: Exclude<AnyRun, { state: 'skipped' }> }): JSX.Element {
+  const { by, endedAt, startedAt, state } = run;
   const tookMs = Math.max(0, endedAt.getTime() - startedAt.getTime());
-  const result = run.state === 'done' && run.result !== null ? formatResult(run.result) : '';
+  const result = 'result' in run && run.result !== undefined ? formatResult(run.result) : '';
   return (
     <li>
       <span class={state === 'done' ? 'good' : 'bad'}>
@@ -213,25 +176,23 @@ function Run({ run }: { readonly run: JobOutcome }): JSX.Element {
         <DateTime timeMs={startedAt.getTime()} />{' '}
         <span class="muted">
           on <Instance by={by} />
-          {formatAttempt(attempt)}
+          {formatNotes(run)}
         </span>
         {run.state === 'failed' ? <pre class="bad">{run.error}</pre> : null}
         {result === '' ? null : <pre class="muted">{result}</pre>}
       </div>
-      <span class="muted number">{formatDuration(tookMs)}</span>
+      <span class={`number ${'heldUp' in run && run.heldUp !== null ? 'warn' : 'muted'}`}>
+        {formatDuration(tookMs)}
+      </span>
     </li>
   );
 }
 
 function formatResult(result: unknown): string {
-  try {
-    const text = JSON.stringify(result);
-    return text.length > maxResultLength ? `${text.slice(0, maxResultLength)}…` : text;
-  } catch {
-    return 'The result is nested too deeply to show.';
-  }
+  const text = JSON.stringify(result);
+  return text.length > maxResultLength ? `${text.slice(0, maxResultLength)}…` : text;
 }
 
-function formatAttempt(attempt: number): string {
-  return attempt === 1 ? '' : `, attempt ${attempt}`;
+function formatNotes(run: NonNullable<Job['running']>): string {
+  return ('isManual' in run && run.isManual ? ', manual' : '') + (run.attempt > 1 ? `, attempt ${run.attempt}` : '');
 }

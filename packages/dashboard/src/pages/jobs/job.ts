@@ -1,4 +1,4 @@
-import { type JobName, jobKey as keyInNamespace, limits } from '@conclave/client/internal';
+import { type JobName, jobKey as keyInNamespace, limits, parseJobName } from '@conclave/client/internal';
 
 export type JobKind = JobName['kind'];
 
@@ -18,10 +18,6 @@ export function parseJobKey(key: string): JobId | null {
   if (key.startsWith('\0') || new TextEncoder().encode(key).length > limits.maxLockNameBytes) return null;
   const [, namespace, kind, escaped] = /^(.*)jobs\/(cron|once)\/([^/]+)$/s.exec(key) ?? [];
   if (namespace === undefined || escaped === undefined) return null;
-  try {
-    const id = { namespace, kind: kind as JobKind, name: decodeURIComponent(escaped) };
-    return jobKey(id) === key ? id : null;
-  } catch {
-    return null;
-  }
+  const name = parseJobName(escaped);
+  return name === null ? null : { namespace, kind: kind as JobKind, name };
 }

@@ -1,4 +1,4 @@
-import { assessJob, type Job } from '@conclave/client/internal';
+import { assessJob, type Job, lastOutcome } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
@@ -119,13 +119,6 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
       cell: (job) => <NextRun job={job} />,
       sortValue: ({ cron }) => cron?.next?.toISOString() ?? null,
     },
-    {
-      name: 'Instances',
-      width: '100px',
-      class: 'number wide-only',
-      cell: ({ instances }) => (instances === null ? '–' : formatCount(instances.count)),
-      sortValue: ({ instances }) => instances?.count ?? null,
-    },
   ],
   once: [
     status,
@@ -177,7 +170,7 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
       seesAll={may.value.readPrefix(chosenNamespace.value)}
     >
       A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>. If
-      its prefix is no namespace and no instance is running, add the prefix above.
+      its prefix is no namespace, add the prefix above.
     </NoneFound>
   );
   return (
@@ -230,7 +223,7 @@ function JobRow({ columns, id, index, isSelected }: JobRowProps): JSX.Element {
 }
 
 function latestRun({ running, runs }: Pick<Job, 'running' | 'runs'>): NonNullable<Job['running']> | undefined {
-  return running ?? runs.find(({ state }) => state !== 'skipped');
+  return running ?? lastOutcome({ runs }) ?? undefined;
 }
 
 function countFailures({ runs }: Pick<Job, 'runs'>): number {

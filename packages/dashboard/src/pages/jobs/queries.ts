@@ -1,6 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { type Job, readJobInstances, readJobRecord } from '@conclave/client/internal';
-import { useRef } from 'preact/hooks';
+import { type Job, readJob } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
 import { maxMatches, type QueryResult, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
@@ -8,7 +7,6 @@ import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.t
 import { coveredPrefixes } from '../../namespaces/coverage.ts';
 import { readEach } from '../inbox/scan.ts';
 import { findPlainPrefixes } from '../keys/queries.ts';
-import { useLocksWhere } from '../locks/queries.ts';
 import { type JobId, type JobKind, jobKey, parseJobKey } from './job.ts';
 
 async function* listJobIds(
@@ -53,11 +51,8 @@ export function useAllJobs(
     for await (const id of listJobIds(namespaces, kind, null)) if (ids.push(id) === maxMatches) break;
     yield* await readEach(ids, async (id) => {
       try {
-        const record = await readJobRecord(clientIn(id.namespace), id, maxRuns, { signal });
-        if (record === null) return null;
-        // A result can take 64 KiB.
-        const runs = record.runs.map((run) => (run.state === 'done' ? { ...run, result: null } : run));
-        return { id, job: { ...record, runs, instances: await fetchInstances(id, signal) } };
+        const job = await fetchJob(id, maxRuns, signal);
+        return job && { id, job: withoutResults(job) };
       } catch (error) {
         if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
         return { id, job: null };
@@ -69,39 +64,29 @@ export function useAllJobs(
 
 /**
  * Returns the covered prefixes whose jobs the user may read. Besides the namespaces and `requested`, it has those that
- * top-level folders, grants and the locks of live instances reveal.
+ * top-level folders and grants reveal.
  */
 export function useJobNamespaces(requested: string): Omit<Scan<string>, 'scanned'> {
   async function* listStored(signal: AbortSignal): AsyncGenerator<string, void, void> {
     yield* await findPlainPrefixes('jobs/', signal);
   }
   const stored = useScan('namespaces', listStored, () => true);
-  const locks = useLocksWhere('jobs', ({ name }) => parseJobKey(name) !== null);
-  const active = locks.found.flatMap(({ name }) => parseJobKey(name)?.namespace ?? []);
-  // A namespace stays in the list when its last instance stops, because that is when its jobs need attention.
-  const seen = useRef(new Set(may.value.jobNamespaces)).current;
-  for (const namespace of [requested, ...stored.found, ...active]) seen.add(namespace);
-  const found = coveredPrefixes(seen).filter((namespace) => may.value.readPrefix(`${namespace}jobs/`));
-  return { found, isDone: stored.isDone && locks.isDone, error: stored.error ?? locks.error };
+  const known = new Set([...may.value.jobNamespaces, requested, ...stored.found]);
+  const found = coveredPrefixes(known).filter((namespace) => may.value.readPrefix(`${namespace}jobs/`));
+  return { found, isDone: stored.isDone, error: stored.error };
 }
 
 /** Keeps a job and its last `maxRuns` runs up to date. The value is `null` if the job has no record. */
 export function useJob(id: JobId, maxRuns: number): QueryResult<Job | null> {
-  const previous = useRef<Job | null>(null);
-  return useQuery(jobKey(id), async (signal) => {
-    const [record, instances] = await Promise.all([
-      readJobRecord(clientIn(id.namespace), id, maxRuns, { signal }, previous.current),
-      fetchInstances(id, signal),
-    ]);
-    const before = previous.current?.instances ?? null;
-    previous.current = record === null ? null : { ...record, instances };
-    // A sole instance releases the lock for a moment after each run, so only a second empty result counts.
-    return record === null
-      ? null
-      : { ...record, instances: instances?.count === 0 ? (before ?? instances) : instances };
-  });
+  return useQuery(jobKey(id), async (signal) => fetchJob(id, maxRuns, signal));
 }
 
-export async function fetchInstances(id: JobId, signal: AbortSignal): Promise<Job['instances']> {
-  return may.value.readLock('lock', jobKey(id)) ? readJobInstances(clientIn(id.namespace), id, { signal }) : null;
+export async function fetchJob(id: JobId, maxRuns: number, signal: AbortSignal): Promise<Job | null> {
+  const mayReadLock = may.peek().readLock('lock', jobKey(id));
+  return readJob(clientIn(id.namespace), id, { maxRuns, mayReadLock, signal });
+}
+
+/** The result of a one-time job can take 64 KiB, which is too much to keep for every job of a list. */
+export function withoutResults(job: Job): Job {
+  return { ...job, runs: job.runs.map((run) => ('result' in run ? { ...run, result: undefined } : run)) };
 }

@@ -168,7 +168,7 @@ const jobRows = [
   }),
   row('inspectCron', ({ client }, options) => jobs.inspectCron(client, 'j', options)),
   row('listCronRuns', ({ client }, options) => jobs.listCronRuns(client, 'j', options)),
-  given(lastFired(2099))('repairCron', ({ client }, options) => jobs.repairCron(client, 'j', options), {
+  given(lastFired(2099))('deleteCron', ({ client }, options) => jobs.deleteCron(client, 'j', options), {
     effect: ({ other }) => jobs.inspectCron(other, 'j'),
   }),
   ...closing('CronHandle', async ({ client }) => jobs.cron(client, 'j', yearly, () => {})),

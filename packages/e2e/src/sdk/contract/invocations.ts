@@ -170,7 +170,7 @@ const jobInvocations = [
     deleteOnce: [NAME, {}],
     inspectCron: [NAME, {}],
     listCronRuns: [NAME, {}],
-    repairCron: [NAME, {}],
+    deleteCron: [NAME, {}],
   }),
   ...methods('HoldContext', leaderContext, { remainingMs: [], assertHeld: [], guard: [] }),
   ...methods('LeaderContext', leaderContext, { proof: ['db', {}], proclaim: ['v', {}] }),

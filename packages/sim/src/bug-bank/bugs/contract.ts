@@ -59,7 +59,7 @@ const planted: readonly Bug[] = [
     onlyWith: 'tasks',
     edits: [
       {
-        file: 'client/src/jobs/run.ts',
+        file: 'client/src/jobs/once.ts',
         find: 'throw withUnknownOutcome(error);',
         replace: 'throw error ?? withUnknownOutcome(error);',
       },
@@ -70,7 +70,20 @@ const planted: readonly Bug[] = [
     what: 'a job that returns early because of its signal is recorded as done',
     seenIn: 'Conclave before 1.0',
     onlyWith: 'tasks',
-    edits: [{ file: 'client/src/jobs/run.ts', find: '    scope.signal.throwIfAborted();\n', replace: '' }],
+    edits: [{ file: 'client/src/jobs/turn.ts', find: '      scope.signal.throwIfAborted();\n', replace: '' }],
+  },
+  {
+    name: 'resume-runs-missed-firings',
+    what: 'a job that is resumed catches up on the firings of its pause',
+    seenIn: "Kubernetes' CronJob, when it is no longer suspended",
+    onlyWith: 'tasks',
+    edits: [
+      {
+        file: 'client/src/jobs/cron-planner.ts',
+        find: 'if (resumedAt !== null) {',
+        replace: 'if (resumedAt !== null && isPaused) {',
+      },
+    ],
   },
   {
     name: 'time-limit-frees-without-abort',

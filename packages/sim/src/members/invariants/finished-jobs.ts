@@ -6,32 +6,33 @@ import type { AppliedCommand } from '../oracle.ts';
 export class FinishedJobs implements MemberObserver {
   readonly name = 'done means finished';
   readonly counts = { onceDone: 0, firingsDone: 0 };
-  readonly #finished = new Set<unknown>();
-  /** The ID of the run that is recorded as done, by the key of the record. */
-  readonly #recorded = new Map<string, unknown>();
+  /** The fences of the runs that have finished. Each of these locks is granted alone, so no two runs share a fence. */
+  readonly #finished = new Set<number>();
+  /** The fence of the run that is recorded as done, by the key of the record. */
+  readonly #recorded = new Map<string, number>();
 
-  onWorkFinished({ id }: WorkRun): void {
-    this.#finished.add(id);
+  onWorkFinished({ fence }: WorkRun): void {
+    this.#finished.add(fence);
   }
 
   onApply({ changes }: AppliedCommand): void {
     for (const { key, value } of changes) {
       if (value === null || !/^jobs\/(?:once|runs)\//.test(key)) continue;
-      const { result, state } = JSON.parse(value) as { readonly state: string; readonly result?: number };
-      const isKept = !this.#recorded.has(key) || this.#recorded.get(key) === result;
+      const { fence, state } = JSON.parse(value) as { readonly state: string; readonly fence: number };
+      const isKept = !this.#recorded.has(key) || (state === 'done' && this.#recorded.get(key) === fence);
       assertInvariant(isKept, this.name, () => `${key} was done, but became ${value.trim()}`);
       if (state !== 'done') continue;
-      assertInvariant(this.#finished.has(result), this.name, () => `${key} is done, but run ${result} did not finish`);
-      this.#recorded.set(key, result);
+      assertInvariant(this.#finished.has(fence), this.name, () => `${key} is done, but run ${fence} did not finish`);
+      this.#recorded.set(key, fence);
       this.counts[key.startsWith('jobs/once/') ? 'onceDone' : 'firingsDone']++;
     }
   }
 
-  onJobDone(key: string, result: unknown): void {
+  onJobDone(key: string, fence: number): void {
     assertInvariant(
-      this.#recorded.get(key) === result,
+      this.#recorded.get(key) === fence,
       this.name,
-      () => `the SDK says that run ${String(result)} finished ${key}, but the log does not`,
+      () => `the SDK says that run ${fence} finished ${key}, but the log does not`,
     );
   }
 }

@@ -1,0 +1,101 @@
+// What on call can do to a scheduled job.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { Harness, until } from '../../testing/harness.ts';
+import { startSecured } from '../../testing/secured.ts';
+import { setRole } from '../admin.ts';
+import type { Client } from '../client.ts';
+import { type CronContext, cron, deleteCron, inspectCron, listCronRuns } from '../jobs.ts';
+import { controlCron } from './cron-state.ts';
+
+const everyMinute = '* * * * *';
+
+/** Starts two instances of a job that takes `runMs`, and waits until its first firing has started. */
+async function start(context: TestContext, runMs = 0) {
+  const harness = await Harness.start(context, 1);
+  const started: CronContext[] = [];
+  let running = 0;
+  const work = async (run: CronContext): Promise<void> => {
+    started.push(run);
+    try {
+      assert.equal(++running, 1, 'two runs overlap');
+      await harness.sleep(runMs);
+    } finally {
+      running--;
+    }
+  };
+  const instances = [await harness.client(), await harness.client()];
+  const handles = instances.map(({ client }) => cron(client, 'job', everyMinute, work, { catchUp: 'all' }));
+  const { client: onCall } = await harness.client();
+  await until(() => started.length === 1);
+  return { harness, onCall, started, handles, instances };
+}
+
+/** Describes the history, oldest first. */
+async function history(client: Client): Promise<string[]> {
+  const runs = (await listCronRuns(client, 'job')).toReversed();
+  return runs.map((run) => (run.state === 'skipped' ? run.cause : `${run.isManual ? 'manual ' : ''}${run.state}`));
+}
+
+test('a manual run waits for the scheduled one, and the next firing waits for it', async (context) => {
+  const { harness, onCall } = await start(context, 40_000);
+  assert.deepEqual([await controlCron(onCall, 'job', 'run'), await controlCron(onCall, 'job', 'run')], [true, false]);
+  await harness.sleep(125_000);
+  assert.deepEqual(await history(onCall), ['done', 'manual done', 'done']);
+});
+
+test('a paused job fires no more, can run by hand, and does not catch up when it resumes', async (context) => {
+  const { harness, instances, onCall, started } = await start(context, 10_000);
+  assert.deepEqual(
+    [await controlCron(onCall, 'job', 'pause'), await controlCron(onCall, 'job', 'pause')],
+    [true, false],
+  );
+  await harness.sleep(90_000);
+  await controlCron(onCall, 'job', 'run');
+  await harness.sleep(100_000);
+  assert.deepEqual(await history(onCall), ['done', 'manual done']);
+  await controlCron(onCall, 'job', 'resume');
+  await harness.sleep(70_000);
+  assert.deepEqual(await history(onCall), ['done', 'manual done', 'paused', 'done']);
+  assert.equal(started[2]!.firing.getTime() - started[0]!.firing.getTime(), 240_000);
+  assert.deepEqual(
+    instances.flatMap(({ network }) => [...network.warnings, ...network.errors]),
+    [],
+  );
+});
+
+test('a pause and a request for a run outlast a deployment', async (context) => {
+  const { handles, harness, onCall } = await start(context);
+  await Promise.all(handles.map(async (handle) => handle.close()));
+  for (const action of ['pause', 'run'] as const) await controlCron(onCall, 'job', action);
+  await using _job = cron(onCall, 'job', '*/2 * * * *', () => {});
+  await harness.sleep(300_000);
+  assert.deepEqual(await history(onCall), ['done', 'manual done']);
+});
+
+test('deleting a job takes its history along, and only a live instance brings it back', async (context) => {
+  const { handles, harness, onCall } = await start(context, 10_000);
+  await harness.sleep(65_000);
+  assert.equal(await deleteCron(onCall, 'job'), true);
+  await harness.sleep(10_000);
+  assert.deepEqual([await history(onCall), (await inspectCron(onCall, 'job'))?.running], [[], null]);
+  await harness.sleep(60_000);
+  assert.deepEqual(await history(onCall), ['done']);
+  await Promise.all(handles.map(async (handle) => handle.close()));
+  await deleteCron(onCall, 'job');
+  assert.deepEqual((await onCall.list('jobs/')).entries, []);
+  await assert.rejects(controlCron(onCall, 'job', 'pause'), { code: 'NOT_FOUND' });
+});
+
+test('an instance that may not watch all jobs says so, and still finds a request', async (context) => {
+  const { admin, harness, issue } = await startSecured(context, ['wss://m1:1']);
+  const { token } = await issue();
+  await setRole(admin, 'app', ['keys read,write jobs/cron/job', 'keys read,write jobs/runs/job/', 'locks hold *']);
+  const { client, network } = await harness.client({ credentials: token });
+  await using _job = cron(client, 'job', '0 0 29 2 *', () => {});
+  await harness.sleep(1_000);
+  await controlCron(admin, 'job', 'run');
+  await harness.sleep(130_000);
+  assert.deepEqual(await history(admin), ['manual done']);
+  assert.match(network.warnings.join('\n'), /^cron: manual runs can start a minute late.*$/);
+});

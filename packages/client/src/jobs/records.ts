@@ -1,0 +1,114 @@
+// What the records of all jobs have in common. Any client can write these keys, so every field is validated.
+import { ConclaveError } from '../call/error.ts';
+import { findShapeProblem } from '../config/document-shape.ts';
+import type { Entry } from '../keys/entry.ts';
+
+export const maxResultBytes = 65_536;
+/** No instance writes a larger record, so a reader does not parse one. */
+const maxRecordBytes = maxResultBytes + 24_576;
+/** Size limit of the `by` option. */
+export const maxByBytes = 1_024;
+
+/** A run that has started. */
+export interface RunStart {
+  /** The name of the instance that ran the job. */
+  readonly by: string;
+  readonly fence: number;
+  readonly attempt: number;
+  /** Wall-clock time on that instance. */
+  readonly startedAt: Date;
+}
+
+export interface RunEnd extends RunStart {
+  readonly endedAt: Date;
+}
+
+export interface FailedRun extends RunEnd {
+  readonly state: 'failed';
+  /** The message of the job's exception, with its causes. */
+  readonly error: string;
+}
+
+/** A run that has ended. */
+export type JobOutcome = (RunEnd & { readonly state: 'done' }) | FailedRun;
+
+/** One object in a stored record. Each method throws INVALID_ARGUMENT for an invalid field. */
+export class RecordFields {
+  readonly #key: string;
+  readonly #fields: Readonly<Record<string, unknown>>;
+
+  static of(entry: Entry): RecordFields {
+    const bytes = entry.value.length;
+    if (bytes > maxRecordBytes) throw invalidRecord(entry.key, `it has ${bytes} bytes, the limit is ${maxRecordBytes}`);
+    const value = entry.json();
+    const problem = findShapeProblem(value);
+    if (problem !== null) throw invalidRecord(entry.key, `it ${problem}`);
+    return new RecordFields(entry.key, 'the value', value);
+  }
+
+  constructor(key: string, name: string, value: unknown) {
+    if (typeof value !== 'object' || value === null) throw invalidRecord(key, `${name} is not an object`);
+    this.#key = key;
+    this.#fields = value as Readonly<Record<string, unknown>>;
+  }
+
+  get(name: string): unknown {
+    return this.#fields[name];
+  }
+
+  /** Returns `null` if the field is missing or `null`. */
+  optional(name: string): RecordFields | null {
+    return this.#has(name) ? new RecordFields(this.#key, name, this.get(name)) : null;
+  }
+
+  text(name: string, maxLength: number = maxRecordBytes): string {
+    const value = this.get(name);
+    if (typeof value === 'string' && value.length <= maxLength) return value;
+    throw invalidRecord(this.#key, `${name} must be a string of at most ${maxLength} bytes`);
+  }
+
+  oneOf<const T extends string>(name: string, choices: readonly T[]): T {
+    const found = choices.find((choice) => choice === this.get(name));
+    if (found === undefined) throw invalidRecord(this.#key, `${name} must be ${choices.join(' or ')}`);
+    return found;
+  }
+
+  date(name: string): Date {
+    const text = this.get(name);
+    // Date also accepts formats such as "1", which it reads in the machine's time zone.
+    const date = new Date(typeof text === 'string' && /^\d{4}-.*Z$/.test(text) ? text : Number.NaN);
+    if (Number.isNaN(date.getTime())) throw invalidRecord(this.#key, `${name} is not an ISO time in UTC`);
+    return date;
+  }
+
+  optionalDate(name: string): Date | null {
+    return this.#has(name) ? this.date(name) : null;
+  }
+
+  runStart(): RunStart {
+    const [fence, attempt] = [this.#count('fence'), this.#count('attempt')];
+    return { by: this.text('by', maxByBytes), fence, attempt, startedAt: this.date('startedAt') };
+  }
+
+  runEnd(): RunEnd {
+    return { ...this.runStart(), endedAt: this.date('endedAt') };
+  }
+
+  failure(): FailedRun {
+    return { state: 'failed', ...this.runEnd(), error: this.text('error') };
+  }
+
+  #has(name: string): boolean {
+    return (this.get(name) ?? null) !== null;
+  }
+
+  #count(name: string): number {
+    const value = this.get(name);
+    if (typeof value === 'number' && Number.isSafeInteger(value) && value > 0) return value;
+    throw invalidRecord(this.#key, `${name} must be a positive integer`);
+  }
+}
+
+function invalidRecord(key: string, reason: string): ConclaveError {
+  return new ConclaveError('INVALID_ARGUMENT', `${key} is not a valid job record: ${reason}`);
+}
