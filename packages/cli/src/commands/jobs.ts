@@ -5,6 +5,7 @@ import {
   type CronAction,
   controlCron,
   describeSkipped,
+  findFailure,
   type Job,
   type JobName,
   type JobStatus,
@@ -129,14 +130,14 @@ const pause = changeCommand({
 
 const resume = changeCommand({
   summary: 'Let a paused job fire again.',
-  details: ['The firings that it missed while it was paused do not run.'],
+  details: ['The firings that it has missed do not run. A run that was interrupted starts again.'],
   apply: control('resume'),
   messages: { changed: 'continues with its next firing.', unchanged: 'is not paused.' },
 });
 
 const remove = changeCommand({
   summary: 'Delete a scheduled job and its history.',
-  details: ['An instance that still has the job registers it again, starting from now. To stop it instead, pause it.'],
+  details: ['An instance that still has the job registers it again, and it then fires even if it was paused.'],
   apply: async ({ client, name }, write) => deleteCron(client, name, write),
   messages: { changed: 'is deleted.', unchanged: 'was already deleted.' },
 });
@@ -206,9 +207,9 @@ async function inspectJobs(
 }
 
 /** Says why the job needs attention. A failure counts until a later run has succeeded. */
-function problemOf({ runs, status }: Inspection): string | null {
-  const last = lastOutcome({ runs });
-  return status.advice ?? (last?.state === 'failed' ? `The last run failed: ${last.error}` : null);
+function problemOf(job: Inspection): string | null {
+  const failure = findFailure(job);
+  return job.status.advice ?? (failure && `The last run failed: ${failure.error}`);
 }
 
 function reportJobs(flags: OutputFlags, found: readonly Inspection[], text: string | readonly Cell[][]): void {

@@ -99,3 +99,17 @@ test('an instance that may not watch all jobs says so, and still finds a request
   assert.deepEqual(await history(admin), ['manual done']);
   assert.match(network.warnings.join('\n'), /^cron: manual runs can start a minute late.*$/);
 });
+
+test('a schedule that was deployed during a pause does not catch up on it', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const before = cron(client, 'job', '0 12 * * *', () => {});
+  await harness.sleep(1_000);
+  await controlCron(client, 'job', 'pause');
+  await before.close();
+  await using _after = cron(client, 'job', everyMinute, () => {}, { catchUp: 'all' });
+  await harness.sleep(200_000);
+  await controlCron(client, 'job', 'resume');
+  await harness.sleep(60_000);
+  assert.deepEqual(await history(client), ['done']);
+});

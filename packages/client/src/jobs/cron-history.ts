@@ -43,6 +43,11 @@ export const skipCauses: Readonly<Record<SkippedFirings['cause'], string>> = {
   'no-instance': 'no instance could start in time',
 };
 
+/** Whether the firings were lost, as opposed to dropped by a pause or a deployment that somebody intended. */
+export function isUnintended({ cause }: SkippedFirings): boolean {
+  return cause === 'previous-run' || cause === 'no-instance';
+}
+
 /** Returns a text such as "the firing of 2027-01-02T03:00:00.000Z, because the job was paused". */
 export function describeSkipped({ cause, firing, firstFiring }: SkippedFirings): string {
   const [first, last] = [firstFiring.toISOString(), firing.toISOString()];

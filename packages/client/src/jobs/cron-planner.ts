@@ -41,7 +41,7 @@ export class CronPlanner {
 
   /** Returns the record of a new job. It starts now, so earlier firings do not count as missed. */
   create(time: Date): CronInfo {
-    const idle = { next: null, running: null, isPaused: false, resumedAt: null, requestedAt: null };
+    const idle = { next: null, running: null, isPaused: false, resumedAt: null, requestedAt: null, troubledAt: null };
     return this.withNext({ ...this.#ownSchedule, last: time, ...idle });
   }
 
@@ -64,13 +64,18 @@ export class CronPlanner {
       const isWanted = !isPaused || isManual || requestedAt !== null;
       return isWanted ? { type: 'run', firing, isManual } : { type: 'wait', until: null };
     }
-    if (resumedAt !== null) {
-      const missed = this.#findMissed(info, earlier(resumedAt, time));
-      return missed === null ? { type: 'update', info: { ...info, resumedAt: null } } : { ...missed, cause: 'paused' };
-    }
+    if (resumedAt !== null) return this.#planResumption(info, earlier(resumedAt, time));
     const step: Step = isPaused ? { type: 'wait', until: null } : this.#planSchedule(info, time, catchUp);
     // A manual run comes after all that is due, so the history stays in order.
     return step.type === 'wait' && requestedAt !== null ? { type: 'run', firing: time, isManual: true } : step;
+  }
+
+  #planResumption(info: CronInfo, resumedAt: Date): Step {
+    const missed = this.#findMissed(info, resumedAt);
+    if (missed !== null) return { ...missed, cause: 'paused' };
+    // A schedule that was deployed during the pause must not catch up on it either.
+    const last = this.#follows(info) ? info.last : later(info.last, resumedAt);
+    return { type: 'update', info: { ...info, last, resumedAt: null } };
   }
 
   #planSchedule(info: CronInfo, time: Date, catchUp: CatchUp): Step {
@@ -87,6 +92,7 @@ export class CronPlanner {
     const abandonedAt = otherNext === null ? time : new Date(otherNext.getTime() + otherScheduleMs);
     if (!this.#mayReplace && abandonedAt > time)
       return { type: 'wait', until: earlier(ownNext ?? abandonedAt, abandonedAt) };
+    this.#mayReplace = true;
     // A changed schedule starts now. Its earlier times were never scheduled, so they were not missed.
     return this.#findMissed(info, time) ?? { type: 'update', info: { ...info, ...this.#ownSchedule, last } };
   }
@@ -108,7 +114,8 @@ export class CronPlanner {
     if (firstFiring === null || firstFiring > until) return null;
     const firing = stored?.latest(until) ?? firstFiring;
     const isOwn = this.#schedule.latest(firing)?.getTime() === firing.getTime();
-    return { type: 'skip', firstFiring, firing, cause: isOwn ? 'no-instance' : 'new-schedule' };
+    const wasAbandoned = firstFiring.getTime() + otherScheduleMs < this.#registeredAt.getTime();
+    return { type: 'skip', firstFiring, firing, cause: isOwn || wasAbandoned ? 'no-instance' : 'new-schedule' };
   }
 
   get #ownSchedule(): Pick<CronInfo, 'schedule' | 'timezone'> {

@@ -70,7 +70,9 @@ export class CronRecorder {
         if (stored?.info.running?.fence !== run.fence) return;
         const { info } = stored;
         run = { ...run, heldUp: findHeldUp(info, run.endedAt.getTime()) };
-        if (await this.#addToHistory(stored, { ...info, last: startedUntil(info), running: null }, run)) return;
+        const troubledAt = run.state === 'failed' || run.heldUp !== null ? run.endedAt : info.troubledAt;
+        const changed = { ...info, last: startedUntil(info), running: null, troubledAt };
+        if (await this.#addToHistory(stored, changed, run)) return;
       }
     });
     return run;

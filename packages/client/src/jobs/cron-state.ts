@@ -11,7 +11,7 @@ import { now } from './turn.ts';
 
 export const maxScheduleBytes = 1_024;
 /** The record is padded to this size. It then does not grow when a run starts, so a full quota does not stop the job. */
-const recordBytes = 512;
+const recordBytes = 640;
 /** A run may end this long after the next firing without counting as having held it up. */
 const overrunToleranceMs = 3_000;
 
@@ -40,6 +40,8 @@ export interface CronInfo {
   readonly resumedAt: Date | null;
   /** When an operator asked for a manual run. `null` once that has started. */
   readonly requestedAt: Date | null;
+  /** The end of the last run that failed or held up a firing. */
+  readonly troubledAt: Date | null;
 }
 
 /** A job's record, and what is needed to change it by compare-and-set. */
@@ -77,6 +79,7 @@ export function parseCronInfo(entry: Entry): CronInfo {
     isPaused: fields.get('isPaused') === true,
     resumedAt: fields.optionalDate('resumedAt'),
     requestedAt: fields.optionalDate('requestedAt'),
+    troubledAt: fields.optionalDate('troubledAt'),
   };
 }
 

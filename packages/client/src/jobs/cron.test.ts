@@ -317,7 +317,7 @@ test('inspectCron and listCronRuns show a job without registering it, and follow
   await until(async () => (await listCronRuns(client, 'job')).length > 0);
   await handle.close();
   assert.deepEqual(seen, ['web-1', next]);
-  const idle = { running: null, isPaused: false, resumedAt: null, requestedAt: null };
+  const idle = { running: null, isPaused: false, resumedAt: null, requestedAt: null, troubledAt: null };
   assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, next, ...idle });
 
   const moved = cron(client, 'job', schedule, () => {}, { timezone: 'Asia/Tokyo' });
@@ -549,5 +549,27 @@ test('a missed firing that a new schedule does not name is recorded, and fails a
   await until(() => network.warnings.length > 0);
   const job = await readJob(client, { kind: 'cron', name: 'job' }, { maxRuns: 1, mayReadLock: true });
   const { advice } = assessJob(job ?? assert.fail('no record'), now(client).getTime());
-  assert.equal(advice, `The job skipped the firing of ${last.toISOString()}, because the schedule has changed.`);
+  assert.equal(advice, `The job skipped the firing of ${last.toISOString()}, because no instance could start in time.`);
+});
+
+test('a rolling deployment of a rarer schedule ends with that schedule, and needs no attention', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const [{ client: old }, { client, network }] = [await harness.client(), await harness.client()];
+  const before = cron(old, 'job', '* * * * *', () => {});
+  await harness.sleep(5_000);
+  await using _after = cron(client, 'job', '0 12 * * *', () => {});
+  await until(async () => (await listCronRuns(client, 'job')).length === 2);
+  await before.close();
+  await harness.sleep(300_000);
+  const job = await readJob(client, { kind: 'cron', name: 'job' }, { maxRuns: 9, mayReadLock: true });
+  assert.ok(job !== null);
+  assert.deepEqual(
+    [
+      job.cron?.schedule,
+      job.runs.map(({ state }) => state),
+      assessJob(job, now(client).getTime()).text,
+      network.warnings,
+    ],
+    ['0 12 * * *', ['skipped', 'done', 'done'], 'Succeeded', []],
+  );
 });

@@ -19,7 +19,7 @@ import { checkClient, getCore, getInternals } from '../client-handle.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { WorkOptions } from '../lock/work.ts';
 import type { Environment } from '../platform/environment.ts';
-import { defaultKeep, describeSkipped, type FinishedRun, type SkippedFirings } from './cron-history.ts';
+import { defaultKeep, describeSkipped, type FinishedRun, isUnintended, type SkippedFirings } from './cron-history.ts';
 import { CronPlanner, type Step } from './cron-planner.ts';
 import { CronRecorder } from './cron-recorder.ts';
 import {
@@ -314,7 +314,7 @@ class CronInstance implements CronHandle {
   }
 
   #warnOf(skipped: SkippedFirings | null): void {
-    if (skipped === null || skipped.cause === 'paused') return;
+    if (skipped === null || !isUnintended(skipped)) return;
     this.#environment.warn?.(`${this.#label}: skipped ${describeSkipped(skipped)}`);
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assessJob, type Job } from './job-status.ts';
+import { assessJob, findFailure, type Job } from './job-status.ts';
 
 const hour = (hours: number): Date => new Date(hours * 3_600_000);
 
@@ -9,7 +9,7 @@ test("a job's status is its most urgent condition", () => {
   const done = { ...running, endedAt: hour(-1), state: 'done' } as const;
   const failed = { ...done, state: 'failed', error: 'timeout' } as const;
   const skipped = { ...done, state: 'skipped', firstFiring: hour(-1), firing: hour(-1), cause: 'no-instance' } as const;
-  const idle = { running: null, isPaused: false, resumedAt: null, requestedAt: null };
+  const idle = { running: null, isPaused: false, resumedAt: null, requestedAt: null, troubledAt: null };
   const cron = { schedule: '0 * * * *', timezone: 'UTC', last: hour(-1), next: hour(1), ...idle };
   const busy = { ...cron, running: { ...running, firing: hour(-1), isManual: false } };
   const job: Job = { cron, running: null, isInterrupted: false, runs: [done, failed] };
@@ -31,4 +31,9 @@ test("a job's status is its most urgent condition", () => {
     [{ cron: { ...cron, last: hour(0.5) } }, 'Wrong clock'],
   ];
   for (const [change, text] of cases) assert.equal(assessJob({ ...job, ...change }, 0).text, text);
+  const failing = { ...job, runs: [skipped, failed] };
+  assert.deepEqual(
+    [findFailure(failing), findFailure({ ...failing, cron: { ...cron, isPaused: true } })],
+    [failed, null],
+  );
 });

@@ -1,7 +1,7 @@
 // Tells people whether a job needs attention, on the dashboard, on the command line and in the metrics.
-import { type CronRun, describeSkipped } from './cron-history.ts';
+import { type CronRun, describeSkipped, isUnintended } from './cron-history.ts';
 import { type CronInfo, findHeldUp } from './cron-state.ts';
-import type { JobOutcome, RunStart } from './records.ts';
+import type { FailedRun, JobOutcome, RunStart } from './records.ts';
 
 export interface Job {
   /** `null` for a one-time job. */
@@ -32,14 +32,20 @@ export function assessJob(job: Job, nowMs: number): JobStatus {
   const problem = cron && assessSchedule(cron, nowMs);
   if (problem !== null) return problem;
   const [last] = job.runs;
-  if (last?.state === 'skipped' && last.cause !== 'paused')
+  if (last?.state === 'skipped' && isUnintended(last))
     return { tone: 'warn', text: 'Skipped', advice: `The job skipped ${describeSkipped(last)}.` };
   const { state } = lastOutcome(job) ?? {};
   if (state === undefined) return { tone: '', text: 'Not run yet' };
   return state === 'failed' ? { tone: 'bad', text: 'Failed' } : { tone: 'good', text: 'Succeeded' };
 }
 
-/** Returns the last run that has ended. If it failed, the job counts as failing until another one succeeds. */
+/** Returns the failure that needs attention. It does so until a run succeeds, except while the job is paused. */
+export function findFailure(job: Job): FailedRun | null {
+  const last = lastOutcome(job);
+  return last?.state === 'failed' && job.cron?.isPaused !== true ? last : null;
+}
+
+/** Returns the last run that has ended. */
 export function lastOutcome({ runs }: Pick<Job, 'runs'>): JobOutcome | null {
   return runs.find((run) => run.state !== 'skipped') ?? null;
 }

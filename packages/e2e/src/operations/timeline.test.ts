@@ -70,6 +70,10 @@ test('a run that holds up a firing is in the timeline while it hangs, and afterw
   await using cluster = await ConfigCluster.start();
   const client = await cluster.connect({ onWarning: () => {} });
   for (const key of ['jobs/cron/a', 'jobs/cron/%', 'jobs/runs/rollup/0', 'jobs/once/a']) await client.put(key, '{}');
+  for (let batch = 0; batch < 6; batch++)
+    await client.txn({
+      then: Array.from({ length: 1_000 }, (_, i) => ({ put: `jobs/runs/a/${batch}-${i}`, value: '' })),
+    });
   let runs = 0;
   const work = async (): Promise<void> => cluster.sleep(++runs === 1 ? 12_000 : 0);
   await using _job = cron(client, 'rollup', '* * * * * *', work, { by: 'web' });

@@ -6,61 +6,63 @@ import {
   jobFolders,
   parseJob,
   parseJobName,
-  parseRun,
+  runsPrefix,
 } from '@conclave/client/internal';
 import { formatDuration } from '../durations.ts';
 import { moment, sentences, type Timeline, type TimelineEntry } from './entry.ts';
 
-/** Enough for 50 scheduled jobs of one namespace that keep the default number of runs. */
-const maxRecords = 5_000;
+const maxJobs = 10_000;
+/** Only the histories of the jobs that had a problem most recently are read. */
+const maxHistories = 100;
+/** The default history, with its older failures. */
+const maxRuns = 120;
 
-type Folder = keyof typeof jobFolders;
 type Run = Exclude<Job['runs'][number], { readonly state: 'skipped' }>;
 type Description = Omit<TimelineEntry, 'kind' | 'namespace' | 'target'>;
 
 /** Returns an entry for each run that hangs now, and for each series of runs that had the same problem. */
 export async function readJobProblems(
   root: Client,
-  { folder, namespace }: { readonly folder: Folder; readonly namespace: string },
+  { kind, namespace }: { readonly kind: JobName['kind']; readonly namespace: string },
   since: Date,
   read: ReadOptions,
 ): Promise<Timeline> {
-  const prefix = namespace + jobFolders[folder];
-  const { entries: records, more } = await root.list({ prefix }, { ...read, limit: maxRecords });
-  const kind: JobName['kind'] = folder === 'once' ? 'once' : 'cron';
-  const entries = [...groupByJob(records, prefix)].flatMap(([name, own]) =>
-    describeJob(name, folder, own, since).map(
-      (description): TimelineEntry => ({
-        kind: 'job',
-        ...description,
-        namespace,
-        target: { type: 'job', namespace, kind, name },
-      }),
-    ),
+  const prefix = namespace + jobFolders[kind];
+  const { entries: records, more } = await root.list({ prefix }, { ...read, limit: maxJobs });
+  const jobs = records.flatMap((record) => parseRecord(kind, record, prefix) ?? []);
+  const troubledMs = ({ job }: (typeof jobs)[number]): number => job.cron?.troubledAt?.getTime() ?? -1;
+  const troubled = jobs
+    .filter((each) => troubledMs(each) >= since.getTime())
+    .sort((a, b) => troubledMs(b) - troubledMs(a));
+  await Promise.all(
+    troubled.slice(0, maxHistories).map(async (each) => {
+      const history = await root.list(namespace + runsPrefix(each.name), { ...read, reverse: true, limit: maxRuns });
+      each.job = parseJob(kind, each.record, history.entries);
+    }),
   );
-  return { entries, more };
-}
-
-function groupByJob(records: readonly Entry[], prefix: string): Map<string, Entry[]> {
-  const byJob = new Map<string, Entry[]>();
-  for (const record of records) {
-    const name = parseJobName(record.key.slice(prefix.length).split('/')[0]!);
-    if (name === null) continue;
-    if (!byJob.has(name)) byJob.set(name, []);
-    byJob.get(name)!.push(record);
-  }
-  return byJob;
+  const entries = jobs.flatMap(({ job, name }) => {
+    const runs = job.runs.filter((run): run is Run => run.state !== 'skipped' && run.endedAt >= since).toReversed();
+    const descriptions = [
+      ...describeHang(name, job),
+      ...findSeries(runs).map((series) => describeSeries(name, series)),
+    ];
+    const target = { type: 'job', namespace, kind, name } as const;
+    return descriptions.map((description): TimelineEntry => ({ kind: 'job', ...description, namespace, target }));
+  });
+  return { entries, more: more || troubled.length > maxHistories };
 }
 
 /** Any application can write these keys, so an invalid record must not spoil the timeline. */
-function describeJob(name: string, folder: Folder, records: readonly Entry[], since: Date): Description[] {
+function parseRecord(
+  kind: JobName['kind'],
+  record: Entry,
+  prefix: string,
+): { readonly name: string; readonly record: Entry; job: Job } | null {
+  const name = parseJobName(record.key.slice(prefix.length));
   try {
-    if (folder === 'cron') return describeHang(name, parseJob(folder, records[0]!, []));
-    const history = folder === 'once' ? parseJob(folder, records[0]!, []).runs : records.map(parseRun);
-    const runs = history.filter((run): run is Run => run !== null && run.state !== 'skipped' && run.endedAt >= since);
-    return findSeries(runs).map((series) => describeSeries(name, series));
+    return name === null ? null : { name, record, job: parseJob(kind, record, []) };
   } catch (error) {
-    if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return [];
+    if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return null;
     throw error;
   }
 }

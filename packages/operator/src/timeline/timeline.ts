@@ -58,8 +58,9 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     return { ...found, more: [found, ...lists].some(({ more }) => more) };
   };
   const jobs = namespaces
-    .flatMap((namespace) => (['cron', 'runs', 'once'] as const).map((folder) => ({ folder, namespace })))
-    .filter(({ folder, namespace }) => mayRead(namespace + jobFolders[folder]))
+    .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
+    .filter(({ kind, namespace }) => mayRead(namespace + jobFolders[kind]))
+    .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs))
     .map(async (place) => readJobProblems(root, place, since, read));
 
   const parts = await Promise.all([incidents(), losses(), releases(), ...jobs]);

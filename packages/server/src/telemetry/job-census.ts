@@ -2,9 +2,9 @@
 import {
   assessJob,
   ConclaveError,
+  findFailure,
   type JobName,
   jobFolders,
-  lastOutcome,
   parseJobName,
   parseStoredJob,
   rangeOperation,
@@ -148,7 +148,7 @@ class Scan {
     try {
       const parsed = parseStoredJob(kind, stored, runs);
       const job = { ...parsed, isInterrupted: parsed.running !== null && !this.#isHeld(stored.key) };
-      if (lastOutcome(job)?.state === 'failed') this.counts.failed++;
+      if (findFailure(job) !== null) this.counts.failed++;
       if (assessJob(job, this.#member.clock.wallMs()).advice !== undefined) this.counts.overdue++;
     } catch (error) {
       if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;

@@ -1,5 +1,5 @@
 import { ConclaveError, type KeyEntry } from '@conclave/client';
-import { assessJob, type Job, lastOutcome, runsForStatus } from '@conclave/client/internal';
+import { assessJob, findFailure, type Job, runsForStatus } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { coveredPrefixes } from '../../namespaces/coverage.ts';
 import { hrefTo } from '../../router.ts';
@@ -67,9 +67,9 @@ function toItem({ id, job, revision }: Stored): Item | null {
       badge: { tone: 'warn', text: 'Unreadable' },
       lines: ['Its record is not valid.'],
     };
-  const last = lastOutcome(job);
+  const last = findFailure(job);
   // A job stays failing while it runs again.
-  if (last?.state === 'failed') {
+  if (last !== null) {
     const item = {
       ...common,
       timeMs: last.endedAt.getTime(),

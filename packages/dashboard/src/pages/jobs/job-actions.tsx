@@ -13,7 +13,7 @@ const actions = {
   resume: { label: 'Resume', effect: 'The job continues with its next firing. Those that it has missed do not run.' },
   delete: {
     label: 'Delete',
-    effect: 'This deletes the job and its history. An instance that still has the job registers it again.',
+    effect: 'Its history goes too. An instance that still has the job registers it again, without a pause.',
   },
 } as const;
 

@@ -80,8 +80,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'client/src/jobs/cron-planner.ts',
-        find: 'if (resumedAt !== null) {',
-        replace: 'if (resumedAt !== null && isPaused) {',
+        find: 'if (resumedAt !== null) return',
+        replace: 'if (resumedAt !== null && isPaused) return',
       },
     ],
   },
