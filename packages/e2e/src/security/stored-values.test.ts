@@ -55,7 +55,8 @@ async function storeApplicationData(): Promise<void> {
   const run = { by: terminalEscapes, fence: 2 ** 52, attempt: 2 ** 52, startedAt: '0000-01-01T00:00:00.000Z' };
   const ended = { ...run, endedAt: '9999-12-31T23:59:59.999Z' };
   const record = (fields: object): string => JSON.stringify({ ...ended, ...fields });
-  await admin.put('jobs/once/done', record({ state: 'done', result: 'deep' }).replace('"deep"', deepJson(40_000)));
+  for (const [name, depth] of Object.entries({ done: 90, deep: 40_000 }))
+    await admin.put(`jobs/once/${name}`, record({ state: 'done', result: 'deep' }).replace('"deep"', deepJson(depth)));
   await admin.put('jobs/once/failed', record({ state: 'failed', error: terminalEscapes }));
   const state = { schedule: terminalEscapes, timezone: '', last: ended.endedAt, next: run.startedAt, running: null };
   await admin.put('jobs/cron/odd', JSON.stringify(state));
@@ -151,7 +152,7 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
     'locks?lock=__proto__': 'text=/fence \\d/',
     jobs: 'text=Unreadable',
     'jobs?job=odd': '.runs li',
-    'jobs?show=once&job=done': 'text=not a valid job record',
+    'jobs?show=once&job=done': '.runs li',
     services: '.instances',
     clients: 'td >> text=root',
     access: 'text=everything',
