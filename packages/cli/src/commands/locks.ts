@@ -19,14 +19,14 @@ import {
   withClient,
 } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { choice, integer, toggle, withDefault } from '../command-line/flag.ts';
+import { integer, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
-import { namespace } from '../namespace.ts';
+import { type NamespaceFlags, namespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnce } from '../output.ts';
 import { listScopes } from '../scopes.ts';
 import { fetchSessions, formatMetadata, type Sessions } from '../session-metadata.ts';
 import { checkNamespace } from '../unknown-names.ts';
-import { fetchHistory, findRevokedFence, printHistory } from './locks-history.ts';
+import { fetchHistory, findRevokedFence, type LockHistory, printHistory } from './locks-history.ts';
 import { top } from './locks-top.ts';
 
 const clientDetails = [
@@ -36,32 +36,59 @@ const clientDetails = [
 
 const maxSuggestedLocks = 10_000;
 
-const lockFlags = {
-  kind: withDefault(choice('KIND', 'lock, election or semaphore', ['lock', 'election', 'semaphore']), 'lock'),
-  namespace,
-  ...clientFlags,
-};
+const kinds = ['lock', 'semaphore', 'election'] as const;
+type Kind = (typeof kinds)[number];
+
+const lockFlags = { namespace, ...clientFlags };
 
 /** Returns the name with its namespace, because the history and the scopes of locks use full names. */
 function parseFullName(flags: KeyFlags, name: string): Uint8Array {
   return Buffer.concat([Buffer.from(flags.namespace ?? ''), Buffer.from(parseKey(flags, name))]);
 }
 
+/** Returns the kinds that the caller may access under this name. With none, a lock gets the cluster's refusal. */
+async function allowedKinds({ call, client }: Connection, action: 'read' | 'revoke', key: Uint8Array): Promise<Kind[]> {
+  const { allows } = await whoami(unwrap(client).root, call);
+  const allowed = kinds.filter((kind) => allows(`${kind}s ${action}`, { key }));
+  return allowed.length > 0 ? allowed : ['lock'];
+}
+
+/** A lock, a semaphore and an election can have the same name. */
+async function inspectKinds({ call, client }: Connection, name: Uint8Array): Promise<LockInfo[]> {
+  const allowed = await allowedKinds({ call, client }, 'read', name);
+  return Promise.all(allowed.map(async (kind) => inspectLock(unwrap(client).root, name, { kind, ...call })));
+}
+
+/** Returns each kind and prefix that the caller may list. With none, locks get the cluster's refusal. */
+async function listableParts(flags: NamespaceFlags, connection: Connection): Promise<{ kind: Kind; prefix: string }[]> {
+  const { allows, ranges } = await whoami(unwrap(connection.client).root, connection.call);
+  const parts: { kind: Kind; prefix: string }[] = [];
+  const omitted: Kind[] = [];
+  for (const kind of kinds) {
+    const permission = `${kind}s read` as const;
+    const scopes = ranges(permission).length === 0 ? [] : await listScopes(flags, connection, permission);
+    const prefixes = scopes
+      .map((scope) => scope.namespace)
+      .filter((prefix) => (prefix === '' ? allows(permission) : allows(permission, { prefix })));
+    if (prefixes.length === 0) omitted.push(kind);
+    parts.push(...prefixes.map((prefix) => ({ kind, prefix })));
+  }
+  if (parts.length === 0) return [{ kind: 'lock', prefix: flags.namespace ?? '' }];
+  for (const kind of omitted) warnOnce(`${kind}s are left out, because you lack ${kind}s read`);
+  return parts;
+}
+
 const list = command({
-  summary: 'List locks that have holders or waiters.',
+  summary: 'List the locks, semaphores and elections that have holders or waiters.',
   details: clientDetails,
-  json: '{locks:[{name,nameEncoding?,holder,holding,waiting,delayed}]}, with a holder as in `locks inspect`',
+  json: '{locks:[{kind,name,nameEncoding?,holder,holding,waiting,delayed}]}, with a holder as in `locks inspect`',
   flags: { all: toggle('include the locks of cron and once jobs'), ...lockFlags },
   async run(flags) {
     const prefix = Buffer.from(flags.namespace ?? '');
     const listings: LockListing[] = [];
     const sessions = await withClient(flags, async ({ call, client }) => {
-      for (const scope of await listScopes(flags, { call, client }, `${flags.kind}s read`)) {
-        for await (const listing of listLocks(unwrap(client).root, {
-          prefix: scope.namespace,
-          kind: flags.kind,
-          ...call,
-        })) {
+      for (const part of await listableParts(flags, { call, client })) {
+        for await (const listing of listLocks(unwrap(client).root, { ...part, ...call })) {
           if (!flags.all && listing.kind === 'lock' && isJobLock(listing.name)) continue;
           listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
         }
@@ -70,8 +97,9 @@ const list = command({
       const holders = listings.flatMap(({ holder }) => holder ?? []);
       return fetchSessions({ call, client }, holders);
     });
-    const items = listings.map(({ delayed, holder, holding, nameBytes, waiting }) => {
+    const items = listings.map(({ delayed, holder, holding, kind, nameBytes, waiting }) => {
       return {
+        kind,
         ...jsonBytes('name', nameBytes),
         holder: holder && withMetadata(sessions, holder),
         holding,
@@ -79,12 +107,13 @@ const list = command({
         delayed,
       };
     });
-    const rows = listings.map(({ delayed, holder, holding, nameBytes, waiting }) => {
+    const rows = listings.map(({ delayed, holder, holding, kind, nameBytes, waiting }) => {
       const { fence = null, owner = null, session = null, since } = holder ?? {};
       const state = delayed ? 'delayed' : '';
       const client = formatMetadata(sessions.get(session ?? 0)?.metadata) || (holder?.process ?? '');
       return [
         formatKey(nameBytes),
+        kind,
         session,
         fence,
         holding,
@@ -95,55 +124,76 @@ const list = command({
         client,
       ];
     });
-    const header = ['NAME', 'SESSION', 'FENCE', 'HOLDING', 'WAITING', 'SINCE', '', 'PRINCIPAL', 'CLIENT'];
+    const header = ['NAME', 'KIND', 'SESSION', 'FENCE', 'HOLDING', 'WAITING', 'SINCE', '', 'PRINCIPAL', 'CLIENT'];
     report(flags, { locks: items }, [header, ...rows]);
   },
 });
 
 const inspect = command({
-  summary: 'Show the holders, waiters, recent requests and losses of a lock.',
+  summary: 'Show the holders, waiters and history of a lock, semaphore or election.',
   details: clientDetails,
   isJsonExperimental: true,
   json: [
-    '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,requests,lost}',
+    '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,requests,lost,others?}',
     '  holders:  [{session,sequence,owner,process,mode,count,since,fence,delayMs,waitsFor:[{kind,name}],metadata}]',
     '  queue:    [{session,sequence,owner,process,mode,count,since,priority,metadata}]',
     '  requests: [{session,owner,process,fence,end,queuedAt,grantedAt,endedAt}]',
     '  lost:     [{fence,session,owner,process,since,lostAt,cause,by,reason,explanation}]',
+    '  others:   the same fields for each further kind that has this name',
   ].join('\n'),
   arguments: ['NAME'],
   flags: { base64, ...lockFlags },
   async run(flags, name) {
-    const { kind } = flags;
     await withClient(flags, async ({ call, client }) => {
-      const info = await inspectLock(unwrap(client).root, parseFullName(flags, name), { kind, ...call });
-      const requests = [...info.holders, ...info.queue];
-      const history = await fetchHistory({ call, client }, info);
-      if (requests.length + history.requests.length + history.lost.length === 0)
-        await warnOfTypo({ call, client }, info);
+      const found = await findUsedKinds({ call, client }, parseFullName(flags, name));
+      const requests = found.flatMap(({ info }) => [...info.holders, ...info.queue]);
       const sessions = await fetchSessions({ call, client }, requests);
-      const nameBytes = info.nameBytes.subarray(Buffer.byteLength(flags.namespace ?? ''));
-      if (!flags.json) {
-        printInfo({ ...info, nameBytes }, sessions);
-        return printHistory(history);
+      const nameBytes = Buffer.from(parseKey(flags, name));
+      if (flags.json) {
+        const [first, ...others] = found.map(({ history, info }) => {
+          const [holders, queue] = [info.holders, info.queue].map((part) =>
+            part.map((request) => withMetadata(sessions, request)),
+          );
+          const { holding, kind, permits, waiting } = info;
+          return { kind, ...jsonBytes('name', nameBytes), permits, holding, holders, waiting, queue, ...history };
+        });
+        return printJson({ ...first, ...(others.length > 0 && { others }) });
       }
-      const [holders, queue] = [info.holders, info.queue].map((part) =>
-        part.map((request) => withMetadata(sessions, request)),
-      );
-      const { holding, permits, waiting } = info;
-      printJson({ kind, ...jsonBytes('name', nameBytes), permits, holding, holders, waiting, queue, ...history });
+      for (const [index, { history, info }] of found.entries()) {
+        if (index > 0) printLine('');
+        printInfo({ ...info, nameBytes }, sessions);
+        printHistory(history);
+      }
     });
   },
 });
 
+/** Returns the kinds that are in use under this name, then those that have a history, or else one that is unused. */
+async function findUsedKinds(
+  connection: Connection,
+  name: Uint8Array,
+): Promise<{ info: LockInfo; history: LockHistory }[]> {
+  const infos = await inspectKinds(connection, name);
+  const all = await Promise.all(infos.map(async (info) => ({ info, history: await fetchHistory(connection, info) })));
+  const used = new Set([
+    ...all.filter(({ info }) => info.holders.length + info.queue.length > 0),
+    ...all.filter(({ history }) => history.requests.length + history.lost.length > 0),
+  ]);
+  if (used.size > 0) return [...used];
+  await warnOfTypo(connection, name);
+  return all.slice(0, 1);
+}
+
 /** A lock exists only while it is in use, so only a similar name in use hints at a typo. */
-async function warnOfTypo({ call, client }: Connection, { kind, nameBytes }: LockInfo): Promise<void> {
-  if (!(await whoami(unwrap(client).root, call)).allows(`${kind}s read`)) return;
+async function warnOfTypo({ call, client }: Connection, name: Uint8Array): Promise<void> {
+  const { allows } = await whoami(unwrap(client).root, call);
   const known: string[] = [];
-  for await (const lock of listLocks(unwrap(client).root, { kind, ...call }))
-    if (known.push(formatKey(lock.nameBytes)) === maxSuggestedLocks) break;
-  const suggestion = suggestName(formatKey(nameBytes), known);
-  if (suggestion !== '') warnOnce(`the ${kind} ${formatKey(nameBytes)} is not in use${suggestion}`);
+  for (const kind of kinds.filter((each) => allows(`${each}s read`))) {
+    for await (const lock of listLocks(unwrap(client).root, { kind, ...call }))
+      if (known.push(formatKey(lock.nameBytes)) >= maxSuggestedLocks) break;
+  }
+  const suggestion = suggestName(formatKey(name), known);
+  if (suggestion !== '') warnOnce(`the lock ${formatKey(name)} is not in use${suggestion}`);
 }
 
 function withMetadata(sessions: Sessions, request: Pick<LockRequestInfo, 'session'>): object {
@@ -161,8 +211,7 @@ function printInfo({ holders, kind, nameBytes, permits, queue }: LockInfo, sessi
     ...holders.map((holder) => row(holder.delayMs === null ? 'holds' : 'delayed', holder, '')),
     ...queue.map((waiter) => row('waits', waiter, waiter.priority === 0 ? '' : `priority ${waiter.priority}`)),
   ];
-  const hint = kind === 'lock' ? '. For an election or a semaphore, pass --kind' : '';
-  if (rows.length === 0) printLine(`no holders or waiters${hint}`);
+  if (rows.length === 0) printLine('no holders or waiters');
   else printTable([['', 'SESSION', 'MODE', 'FENCE', 'SINCE', '', 'PRINCIPAL', 'CLIENT'], ...rows]);
   const waits = holders.flatMap(({ session, waitsFor }) =>
     waitsFor.map((awaited) => `session ${session} also waits for the ${awaited.kind} ${awaited.name}`),
@@ -175,7 +224,7 @@ function formatMode({ count, mode }: LockRequestInfo): string {
 }
 
 const revoke = command({
-  summary: "Revoke another client's lock.",
+  summary: "Revoke another client's lock, permits or leadership.",
   details: [
     'The next grant waits for one TTL. Exits with 1 if the lock is not held.',
     'If the previous holder was revoked too, --fence is required, so that a repeated command spares the next holder.',
@@ -190,18 +239,19 @@ const revoke = command({
     ...lockFlags,
   },
   async run(flags, name) {
-    const { kind, now } = flags;
     const fullName = parseFullName(flags, name);
     await withClient(flags, async ({ call, client, write }) => {
-      const inspectHolders = async (): Promise<LockInfo> => {
-        const info = await inspectLock(unwrap(client).root, fullName, { kind, ...call });
-        if (info.holders.length === 0) await warnOfTypo({ call, client }, info);
-        return info;
-      };
-      const fence = flags.fence ?? (await findOnlyFence({ call, client }, name, await inspectHolders()));
+      const { fence, candidates } =
+        flags.fence === undefined
+          ? await findOnlyHold({ call, client }, name, fullName)
+          : { fence: flags.fence, candidates: await allowedKinds({ call, client }, 'revoke', fullName) };
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
-      const { delayMs = 0, revoked = false } =
-        fence === null ? {} : await revokeLock(unwrap(client).root, fullName, { kind, fence, now, ...write });
+      let result = { revoked: false, delayMs: 0 };
+      for (const kind of candidates) {
+        if (fence === null || result.revoked) break;
+        result = await revokeLock(unwrap(client).root, fullName, { kind, fence, now: flags.now, ...write });
+      }
+      const { delayMs, revoked } = result;
       const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
       if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
       if (!revoked) throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);
@@ -214,15 +264,26 @@ export const locks: Command = {
   subcommands: { list, top, inspect, revoke },
 };
 
-/** Returns `null` if the lock is not held. Throws `UsageError` if it is unclear which holder the operator means. */
-async function findOnlyFence(connection: Connection, name: string, info: LockInfo): Promise<number | null> {
-  const fences = [...new Set(info.holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => fence))];
-  const [fence = null] = fences;
+/** The fence is `null` if nothing holds the name. Throws `UsageError` if it is unclear which holder is meant. */
+async function findOnlyHold(
+  connection: Connection,
+  name: string,
+  fullName: Uint8Array,
+): Promise<{ fence: number | null; candidates: Kind[] }> {
+  const infos = await inspectKinds(connection, fullName);
+  const holds = infos.flatMap((info) =>
+    info.holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => ({ fence, info })),
+  );
+  const [hold] = holds;
+  if (infos.every(({ holders }) => holders.length === 0)) await warnOfTypo(connection, fullName);
+  if (hold === undefined) return { fence: null, candidates: [] };
+  const { fence, info } = hold;
+  const fences = [...new Set(holds.map((each) => each.fence))];
   if (fences.length > 1)
     throw new UsageError(`${name} has several holders (fences ${fences.join(', ')}): use --fence F`);
   // A repeated command would take the lock from the next holder.
-  const revoked = fence === null ? null : findRevokedFence(await fetchHistory(connection, info));
+  const revoked = findRevokedFence(await fetchHistory(connection, info));
   if (revoked !== null)
     throw new UsageError(`fence ${revoked} of ${name} is revoked. To revoke its new holder, use --fence ${fence}`);
-  return fence;
+  return { fence, candidates: [info.kind] };
 }

@@ -152,7 +152,7 @@ test('locks list and inspect show holders and waiters, and revoke takes the lock
   const listed = (locks as { name: string; holder: { fence: number } | null }[]).find(({ name }) => name === 'stuck');
   assert.deepEqual(
     [listed?.holder?.fence, Object.keys(listed ?? {})],
-    [fence, ['name', 'holder', 'holding', 'waiting', 'delayed']],
+    [fence, ['kind', 'name', 'holder', 'holding', 'waiting', 'delayed']],
   );
   const refused = await runForExitCodes(
     ['lock', 'revoke', 'stuck'],

@@ -65,6 +65,20 @@ test('locks revoke spares the successor of a revoked holder, but not the holder 
   await run('locks revoke stuck --now');
 });
 
+test('the locks commands find a semaphore by its name, even if a lock has the same one', async () => {
+  const api = client.semaphore('geocoder', { permits: 1 });
+  const { fence } = await api.acquire();
+  assert.match(await run('locks list'), /^geocoder semaphore /m);
+  await client.lock('geocoder');
+  assert.match(await run('locks inspect geocoder'), /^lock geocoder\n.*\n\nsemaphore geocoder, 1 permits\n.*holds /s);
+  await run('locks revoke geocoder --now', 2);
+  await run(`locks revoke geocoder --now --fence ${fence}`);
+  const { kind, others } = JSON.parse(await run('locks inspect geocoder --json'));
+  assert.deepEqual([kind, others[0].kind, others[0].lost[0].fence], ['lock', 'semaphore', fence]);
+  await client.semaphore('mailer', { permits: 1 }).acquire();
+  await run('locks revoke mailer --now');
+});
+
 test('locks inspect names the process of an expired hold, even after 3,000 other locks', async () => {
   const args = ['elect', 'outbox', 'me', '--hold', '--ttl', '3s'];
   await using child = conclave(args, { env: { ...env, CONCLAVE_METADATA: 'host=web-17' } });
@@ -81,7 +95,7 @@ test('locks inspect names the process of an expired hold, even after 3,000 other
     await Promise.all(
       Array.from({ length: 100 }, async (_, i) => client.withLock(`order/${batch}-${i}`, async () => {})),
     );
-  const output = await run('locks inspect outbox --kind election');
+  const output = await run('locks inspect outbox');
   assert.match(output, /^expired .* web-17 /m);
   assert.match(output, / lost fence .*\n cause expired\n client web-17 /);
 });
