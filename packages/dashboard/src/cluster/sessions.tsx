@@ -39,6 +39,26 @@ export function formatLabels(metadata: LeaseInfo['metadata'] = {}): string {
   return sanitizeLabel(labels.join(' · '));
 }
 
+/** The start of a long word such as a pod name, without the last characters, which tell its replicas apart. */
+const stemPattern = /([\w-]{14,})(?=[\w-]{6})/;
+
+/** Shows a name that a client chose. Where a line is cut, each long word gives up its middle and keeps its end. */
+export function ProcessName({ name }: { readonly name: string }): JSX.Element {
+  return (
+    <bdi title={name}>
+      {name.split(stemPattern).map((part, index) =>
+        index % 2 === 0 ? (
+          part
+        ) : (
+          <span key={index} class="stem">
+            {part}
+          </span>
+        ),
+      )}
+    </bdi>
+  );
+}
+
 /** Shows the verified principal as a badge, which no label can imitate, followed by the labels. */
 export function SessionClient({ metadata, owner }: Partial<Pick<LeaseInfo, 'metadata' | 'owner'>>): JSX.Element {
   const labels = formatLabels(metadata);
@@ -49,7 +69,7 @@ export function SessionClient({ metadata, owner }: Partial<Pick<LeaseInfo, 'meta
           {owner}
         </span>
       ) : null}{' '}
-      <bdi title={labels}>{labels}</bdi>
+      <ProcessName name={labels} />
     </>
   );
 }

@@ -184,3 +184,21 @@ test('an editor sees no hosts, and a chosen namespace limits the ranking and the
   assert.doesNotMatch(await tab.getByRole('main').innerText(), /shop\//);
   assert.deepEqual(team.problems.flat(), []);
 });
+
+test('a shortened pod name keeps its end, in the ranking, the list and the lanes', options, async () => {
+  const pod = await onHost('import-service-worker-7d9f8b6c5d-x2k4p');
+  await using held = await team.app.lock('imports/1', pod);
+  await assert.rejects(team.app.lock(held.name, { ...(await onHost('web-2')), timeoutMs: 200 }), { code: 'LOCK_BUSY' });
+  const expectEnd = async (name: string): Promise<void> => {
+    const shown = region(name).locator('bdi', { hasText: 'x2k4p' }).first();
+    const cell = await shown.locator('xpath=ancestor::*[self::td or self::p][1]').boundingBox();
+    const stem = await shown.locator('.stem').boundingBox();
+    const roomPx = cell!.x + cell!.width - (stem!.x + stem!.width);
+    assert.ok(roomPx > 70, `${name} leaves ${roomPx} pixels for the end of the name`);
+  };
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await open('locks');
+  for (const name of ['Most contended', 'In use']) await expectEnd(name);
+  await region('In use').getByRole('link', { name: 'shop/imports/1' }).click();
+  await expectEnd('Timeline');
+});

@@ -2,7 +2,7 @@ import type { LockListing } from '@conclave/client/admin';
 import { isJobLock } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
-import { sanitizeLabel } from '../../cluster/sessions.tsx';
+import { ProcessName, sanitizeLabel } from '../../cluster/sessions.tsx';
 import { hrefTo } from '../../router.ts';
 import type { Ending } from './timeline-layout.ts';
 
@@ -44,7 +44,7 @@ export function Requester({ of: { owner, process, session } }: { readonly of: Id
   const name = sanitizeLabel(process ?? unnamed);
   return (
     <span class="requester">
-      <bdi title={name}>{name}</bdi>{' '}
+      <ProcessName name={name} />{' '}
       {owner === null ? null : (
         <span class="badge" title="Verified principal">
           {owner}

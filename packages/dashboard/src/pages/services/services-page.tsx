@@ -92,13 +92,13 @@ function Service({ instances, prefix, timesLeft }: ServiceProps): JSX.Element {
             const leftMs = timesLeft.get(session.id);
             return (
               <tr key={session.id}>
-                <td class="truncate" title={key}>
+                <td class="long-name" title={key}>
                   <KeyLink name={key} text={key.slice(prefix.length)} />
                 </td>
                 <td class="truncate">
                   {preview === null ? <span class="muted">no access</span> : <code title={preview}>{preview}</code>}
                 </td>
-                <td class="truncate wide-only">
+                <td class="wide-only">
                   <SessionLink id={session.id} />
                 </td>
                 <td class="wide-only">
