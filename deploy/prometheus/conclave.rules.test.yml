@@ -8,16 +8,14 @@ tests:
     input_series:
       - { series: 'conclave_has_leader{job="conclave",instance="a"}', values: '1x4 0x20' }
       - { series: 'conclave_has_leader{job="conclave",instance="b"}', values: '1x4 0x20' }
-      - { series: 'conclave_info{job="conclave",instance="a",cluster="orders"}', values: '1x30' }
-      - { series: 'conclave_info{job="conclave",instance="b",cluster="orders"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 1m30s, alertname: ConclaveNoLeader, exp_alerts: [] }
       - eval_time: 2m
         alertname: ConclaveNoLeader
         exp_alerts:
-          - exp_labels: { severity: critical, cluster: orders }
+          - exp_labels: { severity: critical, job: conclave, kind: noLeader }
             exp_annotations:
-              summary: Cluster orders has no leader and cannot accept writes
+              summary: The cluster has no leader and cannot accept writes
               runbook: docs/operations/runbooks/no-leader.md
 
   - name: NoLeader does not fire while any member has a leader
@@ -25,8 +23,6 @@ tests:
     input_series:
       - { series: 'conclave_has_leader{job="conclave",instance="a"}', values: '0x30' }
       - { series: 'conclave_has_leader{job="conclave",instance="b"}', values: '1x30' }
-      - { series: 'conclave_info{job="conclave",instance="a",cluster="orders"}', values: '1x30' }
-      - { series: 'conclave_info{job="conclave",instance="b",cluster="orders"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 5m, alertname: ConclaveNoLeader, exp_alerts: [] }
 
@@ -40,8 +36,9 @@ tests:
       - eval_time: 10m
         alertname: ConclaveMemberDown
         exp_alerts:
-          - exp_labels: { severity: warning, job: conclave, instance: c }
+          - exp_labels: { severity: warning, job: conclave, instance: c, kind: memberDown }
             exp_annotations: { summary: Member c is unreachable, runbook: docs/operations/runbooks/member-down.md }
+      - { eval_time: 13m, alertname: ConclaveMemberDown, exp_alerts: [] }
       - { eval_time: 12m, alertname: ConclaveClusterDown, exp_alerts: [] }
       - eval_time: 13m
         alertname: ConclaveClusterDown
@@ -57,32 +54,65 @@ tests:
       - eval_time: 2m
         alertname: ConclaveClusterDown
         exp_alerts:
-          - exp_labels: { severity: critical, job: conclave }
+          - exp_labels: { severity: critical }
             exp_annotations: { summary: No member can be scraped, runbook: docs/operations/runbooks/member-down.md }
+
+  - name: ClusterDown fires if the targets of one cluster disappear, whatever its job is called
+    interval: 1m
+    input_series:
+      - { series: 'up{job="conclave-staging",instance="a"}', values: '1x20' }
+      - { series: 'up{job="shop/conclave",instance="b"}', values: '1x5 stale' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ConclaveClusterDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: shop/conclave }
+            exp_annotations: { summary: No member can be scraped, runbook: docs/operations/runbooks/member-down.md }
+
+  - name: clusters that share their labels, and one that has never had a backup, fire alerts
+    interval: 1m
+    input_series:
+      - { series: 'conclave_info{job="conclave",instance="a",member="1",cluster_id="orders"}', values: '1x90' }
+      - { series: 'conclave_info{job="conclave",instance="b",member="2",cluster_id="orders"}', values: '1x90' }
+      - { series: 'conclave_info{job="conclave",instance="c",member="1",cluster_id="stock"}', values: '_x70 1x20' }
+      - { series: 'conclave_backup_verified_timestamp_seconds{instance="a"}', values: '_x65 0x25' }
+    alert_rule_test:
+      - { eval_time: 69m, alertname: ConclaveClustersMixed, exp_alerts: [] }
+      - eval_time: 90m
+        alertname: ConclaveClustersMixed
+        exp_alerts:
+          - exp_labels: { severity: warning, job: conclave }
+            exp_annotations:
+              summary: 2 clusters have the same labels, so one can hide the problems of another
+              runbook: docs/operations/runbooks/README.md
+      - eval_time: 60m
+        alertname: ConclaveBackupMissing
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A cluster has no backup schedule that reports to Prometheus
+              runbook: docs/operations/runbooks/backup-old.md
+      - { eval_time: 69m, alertname: ConclaveBackupMissing, exp_alerts: [] }
 
   - name: QuorumAtRisk goes by the best view of each cluster, and ignores one with a single voter
     interval: 1m
     input_series:
-      - { series: 'conclave_info{job="conclave",instance="a",cluster="orders"}', values: '1x20' }
-      - { series: 'conclave_members{job="conclave",instance="a",membership="voter"}', values: '5x20' }
-      - { series: 'conclave_tolerated_failures{job="conclave",instance="a"}', values: '0x20' }
-      - { series: 'conclave_info{job="conclave",instance="b",cluster="stock"}', values: '1x20' }
-      - { series: 'conclave_members{job="conclave",instance="b",membership="voter"}', values: '5x20' }
-      - { series: 'conclave_tolerated_failures{job="conclave",instance="b"}', values: '1x20' }
-      - { series: 'conclave_info{job="conclave",instance="c",cluster="stock"}', values: '1x20' }
-      - { series: 'conclave_members{job="conclave",instance="c",membership="voter"}', values: '5x20' }
-      - { series: 'conclave_tolerated_failures{job="conclave",instance="c"}', values: '-3x20' }
-      - { series: 'conclave_info{job="conclave",instance="d",cluster="dev"}', values: '1x20' }
-      - { series: 'conclave_members{job="conclave",instance="d",membership="voter"}', values: '1x20' }
-      - { series: 'conclave_tolerated_failures{job="conclave",instance="d"}', values: '0x20' }
+      - { series: 'conclave_members{cluster="orders",instance="a",membership="voter"}', values: '5x20' }
+      - { series: 'conclave_tolerated_failures{cluster="orders",instance="a"}', values: '0x20' }
+      - { series: 'conclave_members{cluster="stock",instance="b",membership="voter"}', values: '5x20' }
+      - { series: 'conclave_tolerated_failures{cluster="stock",instance="b"}', values: '1x20' }
+      - { series: 'conclave_members{cluster="stock",instance="c",membership="voter"}', values: '5x20' }
+      - { series: 'conclave_tolerated_failures{cluster="stock",instance="c"}', values: '-3x20' }
+      - { series: 'conclave_members{cluster="dev",instance="d",membership="voter"}', values: '1x20' }
+      - { series: 'conclave_tolerated_failures{cluster="dev",instance="d"}', values: '0x20' }
     alert_rule_test:
       - { eval_time: 2m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
       - eval_time: 10m
         alertname: ConclaveQuorumAtRisk
         exp_alerts:
-          - exp_labels: { severity: critical, job: conclave, cluster: orders }
+          - exp_labels: { severity: critical, cluster: orders }
             exp_annotations:
-              summary: Cluster orders cannot tolerate another member failure
+              summary: The cluster cannot tolerate another member failure
               runbook: docs/operations/runbooks/member-down.md
 
   - name: Alarm fires for a member that is cut off from its peers, even if the leader changes
@@ -151,9 +181,9 @@ tests:
       - eval_time: 5m
         alertname: ConclaveWebhook
         exp_alerts:
-          - exp_labels: { severity: warning, kind: webhookFailing, about: '2' }
+          - exp_labels: { severity: warning, kind: webhookFailing }
             exp_annotations:
-              summary: Member 2 cannot deliver to a webhook
+              summary: The leader cannot deliver to a webhook
               runbook: docs/operations/runbooks/webhook.md
 
   - name: Certificate ignores the minute in which only one of the two files is new
@@ -165,9 +195,9 @@ tests:
       - eval_time: 6m
         alertname: ConclaveCertificate
         exp_alerts:
-          - exp_labels: { severity: warning, kind: certificate, about: '2' }
+          - exp_labels: { severity: warning, kind: certificate }
             exp_annotations:
-              summary: TLS certificate of member 2 is unusable or expires soon
+              summary: A TLS certificate is unusable or expires soon
               runbook: docs/operations/runbooks/certificate.md
 
   - name: member alarms fire alerts
@@ -195,21 +225,21 @@ tests:
       - eval_time: 0m
         alertname: ConclaveWritesRefused
         exp_alerts:
-          - exp_labels: { severity: critical, job: conclave, instance: a, kind: writesRefused, about: '1' }
+          - exp_labels: { severity: critical, job: conclave, kind: writesRefused }
             exp_annotations:
               summary: The cluster is rejecting writes because disk space or memory is low
               runbook: docs/operations/runbooks/writes-refused.md
       - eval_time: 0m
         alertname: ConclaveDataLost
         exp_alerts:
-          - exp_labels: { severity: critical, job: conclave, instance: a, kind: dataLost, about: '3' }
+          - exp_labels: { severity: critical, job: conclave, kind: dataLost, about: '3' }
             exp_annotations:
               summary: Member 3 has damaged or lost data
               runbook: docs/operations/runbooks/data-lost.md
       - eval_time: 0m
         alertname: ConclaveRepaired
         exp_alerts:
-          - exp_labels: { severity: warning, job: conclave, instance: a, kind: memberRepaired, about: '4' }
+          - exp_labels: { severity: warning, job: conclave, kind: memberRepaired, about: '4' }
             exp_annotations:
               summary: Member 4 has replaced a damaged member
               runbook: docs/operations/runbooks/data-lost.md
@@ -230,7 +260,7 @@ tests:
       - eval_time: 0m
         alertname: ConclaveDiverged
         exp_alerts:
-          - exp_labels: { severity: critical, job: conclave, instance: a, kind: diverged, about: '3' }
+          - exp_labels: { severity: critical, job: conclave, kind: diverged, about: '3' }
             exp_annotations:
               summary: The state of member 3 differed from that of the majority
               runbook: docs/operations/runbooks/diverged.md
@@ -244,21 +274,21 @@ tests:
       - eval_time: 0m
         alertname: ConclaveMassExpiry
         exp_alerts:
-          - exp_labels: { severity: warning, job: conclave, instance: a, kind: massExpiry }
+          - exp_labels: { severity: warning, job: conclave, kind: massExpiry }
             exp_annotations:
               summary: Many sessions or leases expired at once
               runbook: docs/operations/runbooks/mass-expiry.md
       - eval_time: 0m
         alertname: ConclaveTokenExpiry
         exp_alerts:
-          - exp_labels: { severity: warning, job: conclave, instance: a, kind: tokenExpiry }
+          - exp_labels: { severity: warning, job: conclave, kind: tokenExpiry }
             exp_annotations:
               summary: An access token expires soon
               runbook: docs/operations/runbooks/token-expiry.md
       - eval_time: 0m
         alertname: ConclaveUpgradePending
         exp_alerts:
-          - exp_labels: { severity: warning, job: conclave, instance: a, kind: upgradePending }
+          - exp_labels: { severity: warning, job: conclave, kind: upgradePending }
             exp_annotations:
               summary: An upgrade has not been finalized for seven days
               runbook: docs/operations/runbooks/upgrade-pending.md
@@ -266,7 +296,7 @@ tests:
       - eval_time: 6m
         alertname: ConclaveClockSkew
         exp_alerts:
-          - exp_labels: { severity: warning, job: conclave, instance: a, kind: clockSkew, about: '2' }
+          - exp_labels: { severity: warning, job: conclave, kind: clockSkew, about: '2' }
             exp_annotations:
               summary: Clock on member 2 is out of sync
               runbook: docs/operations/runbooks/clock-skew.md
@@ -319,9 +349,9 @@ tests:
       - eval_time: 20m
         alertname: ConclaveWritesSlow
         exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
+          - exp_labels: { severity: warning }
             exp_annotations:
-              summary: p99 write latency on a is 450ms
+              summary: p99 write latency is 450ms
               runbook: docs/operations/runbooks/slow-requests.md
 
   - name: EventLoopLag ignores the sampling interval and other jobs
@@ -354,9 +384,9 @@ tests:
       - eval_time: 20m
         alertname: ConclaveRequestsRefused
         exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
+          - exp_labels: { severity: warning }
             exp_annotations:
-              summary: a is rejecting 5% of requests
+              summary: A member is rejecting 5% of requests
               runbook: docs/operations/runbooks/slow-requests.md
 
   - name: failed and day-old backups fire alerts
@@ -403,6 +433,21 @@ tests:
           - exp_labels: { severity: warning, resource: keys }
             exp_annotations: { summary: A keys quota is rejecting requests, runbook: docs/operations/runbooks/quota.md }
 
+  - name: LockStuck fires for a wait of over five minutes, and names Conclave's namespace on Kubernetes
+    interval: 1m
+    input_series:
+      - { series: 'conclave_lock_oldest_wait_seconds{namespace="prod",exported_namespace="shop/"}', values: '0+60x10' }
+      - { series: 'conclave_lock_oldest_wait_seconds{namespace="prod",exported_namespace="bank/"}', values: '20x10' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: ConclaveLockStuck, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: ConclaveLockStuck
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: prod, exported_namespace: shop/ }
+            exp_annotations:
+              summary: A request in shop/ has been waiting for a lock for 7m 0s
+              runbook: docs/operations/runbooks/locks.md
+
   - name: locks and jobs fire one alert per namespace, however many members report them
     interval: 1m
     input_series:
@@ -430,7 +475,7 @@ tests:
           - exp_labels: { severity: warning, namespace: shop/ }
             exp_annotations:
               summary: p99 wait for locks in shop/ is over a second
-              runbook: docs/operations/runbooks/slow-requests.md
+              runbook: docs/operations/runbooks/locks.md
       - { eval_time: 10m, alertname: ConclaveLockTimeouts, exp_alerts: [] }
       - eval_time: 30m
         alertname: ConclaveLockTimeouts
@@ -438,7 +483,7 @@ tests:
           - exp_labels: { severity: warning, namespace: shop/ }
             exp_annotations:
               summary: 6 lock timeouts per minute in shop/
-              runbook: docs/operations/runbooks/slow-requests.md
+              runbook: docs/operations/runbooks/locks.md
       - { eval_time: 10m, alertname: ConclaveLocksLost, exp_alerts: [] }
       - eval_time: 30m
         alertname: ConclaveLocksLost
@@ -446,7 +491,7 @@ tests:
           - exp_labels: { severity: warning, namespace: shop/ }
             exp_annotations:
               summary: A holder in shop/ has lost its lock
-              runbook: docs/operations/runbooks/slow-requests.md
+              runbook: docs/operations/runbooks/locks.md
       - { eval_time: 10m, alertname: ConclaveJobFailed, exp_alerts: [] }
       - eval_time: 30m
         alertname: ConclaveJobFailed

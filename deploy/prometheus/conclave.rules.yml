@@ -1,27 +1,36 @@
 # Alerting rules for Conclave. See docs/reference/metrics.md for the metrics
 # and docs/operations/runbooks for how to respond.
 # To test: promtool test rules conclave.rules.test.yml
+#
+# A cluster is a set of targets that differ only in instance, pod, node and zone. Rules about a whole cluster aggregate
+# without these labels, so that they fire once and keep the labels that tell your clusters apart.
 groups:
   - name: conclave
     rules:
       - alert: ConclaveNoLeader
-        expr: max by (cluster) (conclave_has_leader * on (instance) group_left (cluster) conclave_info) == 0
+        expr: max without (instance, pod, node, zone) (conclave_has_leader) == 0
         for: 30s
-        labels: { severity: critical }
+        labels: { severity: critical, kind: noLeader }
         annotations:
-          summary: Cluster {{ $labels.cluster }} has no leader and cannot accept writes
+          summary: The cluster has no leader and cannot accept writes
           runbook: docs/operations/runbooks/no-leader.md
 
       - alert: ConclaveMemberDown
-        expr: up{job="conclave"} == 0
+        expr: >-
+          up{job=~".*conclave.*"} == 0
+          and ignoring (instance, pod, node, zone) up{job=~".*conclave.*"} == 1
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: warning, kind: memberDown }
         annotations:
           summary: Member {{ $labels.instance }} is unreachable
           runbook: docs/operations/runbooks/member-down.md
 
       - alert: ConclaveClusterDown
-        expr: max by (job) (up{job="conclave"}) == 0 or absent(up{job="conclave"})
+        # Looking back an hour notices a cluster whose targets have disappeared.
+        expr: >-
+          max without (instance, pod, node, zone) (max_over_time(up{job=~".*conclave.*"}[1h]))
+          unless ignoring (instance, pod, node, zone) up{job=~".*conclave.*"} == 1
+          or absent_over_time(up{job=~".*conclave.*"}[1h])
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -31,17 +40,26 @@ groups:
       - alert: ConclaveQuorumAtRisk
         # A member that is cut off misses all the others, so the highest value counts.
         expr: >-
-          max by (job, cluster) (conclave_tolerated_failures * on (instance) group_left (cluster) conclave_info) <= 0
-          and max by (job, cluster)
-          (conclave_members{membership="voter"} * on (instance) group_left (cluster) conclave_info) > 2
+          max without (instance, pod, node, zone) (conclave_tolerated_failures) <= 0
+          and max without (instance, pod, node, zone, membership) (conclave_members{membership="voter"}) > 2
         for: 3m
         labels: { severity: critical }
         annotations:
-          summary: Cluster {{ $labels.cluster }} cannot tolerate another member failure
+          summary: The cluster cannot tolerate another member failure
           runbook: docs/operations/runbooks/member-down.md
 
+      - alert: ConclaveClustersMixed
+        expr: >-
+          count without (cluster_id)
+          (max without (instance, pod, node, zone, version, member) (conclave_info{cluster_id!=""})) > 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} clusters have the same labels, so one can hide the problems of another'
+          runbook: docs/operations/runbooks/README.md
+
       - alert: ConclaveLeaderChanges
-        expr: max by (job) (increase(conclave_leader_changes_total[15m])) >= 4
+        expr: max without (instance, pod, node, zone) (increase(conclave_leader_changes_total[15m])) >= 4
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -65,14 +83,14 @@ groups:
           runbook: docs/operations/runbooks/disk-low.md
 
       - alert: ConclaveWritesRefused
-        expr: conclave_alarm{kind="writesRefused"} == 1
+        expr: max without (instance, pod, node, zone, about) (conclave_alarm{kind="writesRefused"})
         labels: { severity: critical }
         annotations:
           summary: The cluster is rejecting writes because disk space or memory is low
           runbook: docs/operations/runbooks/writes-refused.md
 
       - alert: ConclaveDiskSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(conclave_log_sync_duration_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, rate(conclave_log_sync_duration_seconds_bucket[5m])) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -88,28 +106,31 @@ groups:
           runbook: docs/operations/runbooks/disk-slow.md
 
       - alert: ConclaveWritesSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(conclave_write_duration_seconds_bucket[5m]))) > 0.25
+        expr: >-
+          max without (instance, pod, node, zone)
+          (histogram_quantile(0.99, rate(conclave_write_duration_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: p99 write latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
+          summary: p99 write latency is {{ $value | humanizeDuration }}
           runbook: docs/operations/runbooks/slow-requests.md
 
       - alert: ConclaveRequestsRefused
         expr: >-
-          sum by (instance) (rate(conclave_requests_refused_total[5m]))
-          / (sum by (instance) (rate(conclave_requests_refused_total[5m]))
-          + sum by (instance) (rate(conclave_write_duration_seconds_count[5m]))
-          + sum by (instance) (rate(conclave_read_duration_seconds_count[5m]))) > 0.01
+          max without (instance, pod, node, zone) (
+          sum without (code) (rate(conclave_requests_refused_total[5m]))
+          / (sum without (code) (rate(conclave_requests_refused_total[5m]))
+          + rate(conclave_write_duration_seconds_count[5m])
+          + rate(conclave_read_duration_seconds_count[5m]))) > 0.01
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is rejecting {{ $value | humanizePercentage }} of requests"
+          summary: A member is rejecting {{ $value | humanizePercentage }} of requests
           runbook: docs/operations/runbooks/slow-requests.md
 
       - alert: ConclaveEventLoopLag
         # The metric includes its sampling interval of 50 ms.
-        expr: nodejs_eventloop_lag_p99_seconds{job="conclave"} - 0.05 > 0.1
+        expr: nodejs_eventloop_lag_p99_seconds{job=~".*conclave.*"} - 0.05 > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -117,36 +138,36 @@ groups:
           runbook: docs/operations/runbooks/slow-requests.md
 
       - alert: ConclaveTokenExpiry
-        expr: conclave_alarm{kind="tokenExpiry"} == 1
+        expr: max without (instance, pod, node, zone, about) (conclave_alarm{kind="tokenExpiry"})
         labels: { severity: warning }
         annotations:
           summary: An access token expires soon
           runbook: docs/operations/runbooks/token-expiry.md
 
       - alert: ConclaveUpgradePending
-        expr: conclave_alarm{kind="upgradePending"} == 1
+        expr: max without (instance, pod, node, zone, about) (conclave_alarm{kind="upgradePending"})
         labels: { severity: warning }
         annotations:
           summary: An upgrade has not been finalized for seven days
           runbook: docs/operations/runbooks/upgrade-pending.md
 
       - alert: ConclaveMassExpiry
-        expr: conclave_alarm{kind="massExpiry"} == 1
+        expr: max without (instance, pod, node, zone, about) (conclave_alarm{kind="massExpiry"})
         labels: { severity: warning }
         annotations:
           summary: Many sessions or leases expired at once
           runbook: docs/operations/runbooks/mass-expiry.md
 
       - alert: ConclaveCertificate
-        expr: conclave_alarm{kind="certificate"} == 1
+        expr: max without (instance, pod, node, zone, about) (conclave_alarm{kind="certificate"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: TLS certificate of member {{ $labels.about }} is unusable or expires soon
+          summary: A TLS certificate is unusable or expires soon
           runbook: docs/operations/runbooks/certificate.md
 
       - alert: ConclaveClockSkew
-        expr: conclave_alarm{kind="clockSkew"} == 1
+        expr: max without (instance, pod, node, zone) (conclave_alarm{kind="clockSkew"})
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -161,22 +182,22 @@ groups:
           runbook: docs/operations/runbooks/audit-log.md
 
       - alert: ConclaveWebhook
-        expr: conclave_alarm{kind="webhookFailing"} == 1
+        expr: max without (instance, pod, node, zone, about) (conclave_alarm{kind="webhookFailing"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Member {{ $labels.about }} cannot deliver to a webhook
+          summary: The leader cannot deliver to a webhook
           runbook: docs/operations/runbooks/webhook.md
 
       - alert: ConclaveDataLost
-        expr: conclave_alarm{kind="dataLost"} == 1
+        expr: max without (instance, pod, node, zone) (conclave_alarm{kind="dataLost"})
         labels: { severity: critical }
         annotations:
           summary: Member {{ $labels.about }} has damaged or lost data
           runbook: docs/operations/runbooks/data-lost.md
 
       - alert: ConclaveRepaired
-        expr: conclave_alarm{kind="memberRepaired"} == 1
+        expr: max without (instance, pod, node, zone) (conclave_alarm{kind="memberRepaired"})
         labels: { severity: warning }
         annotations:
           summary: Member {{ $labels.about }} has replaced a damaged member
@@ -197,7 +218,7 @@ groups:
           runbook: docs/operations/runbooks/memory-high.md
 
       - alert: ConclaveDiverged
-        expr: conclave_alarm{kind="diverged"} == 1
+        expr: max without (instance, pod, node, zone) (conclave_alarm{kind="diverged"})
         labels: { severity: critical }
         annotations:
           summary: The state of member {{ $labels.about }} differed from that of the majority
@@ -210,12 +231,13 @@ groups:
           summary: Member {{ $labels.about }} disagrees with another voter and serves only admin requests
           runbook: docs/operations/runbooks/diverged.md
 
-      # Any alarm that no rule above has picked up, such as memberDown for a member that is cut off from its peers.
+      # Any alarm whose kind no alert above has, such as memberDown for a member that is cut off from its peers.
       # ConclaveDiskSlow, ConclaveLeaderChanges and ConclaveRequestsRefused cover the three exceptions.
       - alert: ConclaveAlarm
         expr: >-
-          max by (job, kind, about) (conclave_alarm{kind!~"diskSlow|leaderChanges|clientsRejected"}
-          unless on (instance, kind) ALERTS{alertname!="ConclaveAlarm"})
+          max without (instance, pod, node, zone) (conclave_alarm{kind!~"diskSlow|leaderChanges|clientsRejected"})
+          unless ignoring (instance, pod, node, zone, about, alertname, alertstate, severity)
+          ALERTS{alertname!="ConclaveAlarm"}
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -223,7 +245,7 @@ groups:
           runbook: docs/operations/runbooks/README.md
 
       - alert: ConclaveQuotaNearLimit
-        expr: max without (instance) (conclave_quota_used / conclave_quota_limit) > 0.9
+        expr: max without (instance, pod, node, zone) (conclave_quota_used / conclave_quota_limit) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -231,63 +253,78 @@ groups:
           runbook: docs/operations/runbooks/quota.md
 
       - alert: ConclaveQuotaExceeded
-        expr: sum without (instance) (rate(conclave_quota_rejections_total[5m])) > 0
+        expr: sum without (instance, pod, node, zone) (rate(conclave_quota_rejections_total[5m])) > 0
         labels: { severity: warning }
         annotations:
           summary: A {{ $labels.resource }} quota is rejecting requests
           runbook: docs/operations/runbooks/quota.md
 
       # Every member reports the whole cluster's locks and jobs, so these rules take the maximum and never the sum.
+      - alert: ConclaveLockStuck
+        expr: max without (instance, pod, node, zone) (conclave_lock_oldest_wait_seconds) > 300
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            A request in {{ or $labels.exported_namespace $labels.namespace "the root" }}
+            has been waiting for a lock for {{ $value | humanizeDuration }}
+          runbook: docs/operations/runbooks/locks.md
+
       - alert: ConclaveLockWaitsLong
         expr: >-
-          max by (job, namespace)
+          max without (instance, pod, node, zone)
           (histogram_quantile(0.99, rate(conclave_lock_wait_seconds_bucket[5m]))) > 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'p99 wait for locks in {{ or $labels.namespace "the root" }} is over a second'
-          runbook: docs/operations/runbooks/slow-requests.md
+          summary: >-
+            p99 wait for locks in {{ or $labels.exported_namespace $labels.namespace "the root" }} is over a second
+          runbook: docs/operations/runbooks/locks.md
 
       - alert: ConclaveLockTimeouts
-        expr: max by (job, namespace) (rate(conclave_lock_timeouts_total[5m])) * 60 > 1
+        expr: max without (instance, pod, node, zone) (rate(conclave_lock_timeouts_total[5m])) * 60 > 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value | humanize }} lock timeouts per minute in {{ or $labels.namespace "the root" }}'
-          runbook: docs/operations/runbooks/slow-requests.md
+          summary: >-
+            {{ $value | humanize }} lock timeouts per minute
+            in {{ or $labels.exported_namespace $labels.namespace "the root" }}
+          runbook: docs/operations/runbooks/locks.md
 
       - alert: ConclaveLocksLost
-        expr: max by (job, namespace) (increase(conclave_lock_losses_total[10m])) > 0
+        expr: max without (instance, pod, node, zone) (increase(conclave_lock_losses_total[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'A holder in {{ or $labels.namespace "the root" }} has lost its lock'
-          runbook: docs/operations/runbooks/slow-requests.md
+          summary: 'A holder in {{ or $labels.exported_namespace $labels.namespace "the root" }} has lost its lock'
+          runbook: docs/operations/runbooks/locks.md
 
       - alert: ConclaveJobFailed
-        expr: max by (job, namespace) (conclave_jobs_failed) > 0
+        expr: max without (instance, pod, node, zone) (conclave_jobs_failed) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: 'A job in {{ or $labels.namespace "the root" }} has failed'
+          summary: 'A job in {{ or $labels.exported_namespace $labels.namespace "the root" }} has failed'
           runbook: docs/operations/runbooks/jobs.md
 
       - alert: ConclaveJobOverdue
-        expr: max by (job, namespace) (conclave_jobs_overdue) > 0
+        expr: max without (instance, pod, node, zone) (conclave_jobs_overdue) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'A job in {{ or $labels.namespace "the root" }} is late or hangs'
+          summary: 'A job in {{ or $labels.exported_namespace $labels.namespace "the root" }} is late or hangs'
           runbook: docs/operations/runbooks/jobs.md
 
       - alert: ConclaveJobsUnchecked
-        expr: max by (job, namespace) (conclave_jobs_unchecked) > 0
+        expr: max without (instance, pod, node, zone) (conclave_jobs_unchecked) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: 'Some jobs in {{ or $labels.namespace "the root" }} are not monitored'
+          summary: 'Some jobs in {{ or $labels.exported_namespace $labels.namespace "the root" }} are not monitored'
           runbook: docs/operations/runbooks/jobs.md
 
-      # From the textfile that `conclave snapshot schedule` writes.
+  # From the textfile that `conclave snapshot schedule` writes.
+  - name: conclave-backups
+    rules:
       - alert: ConclaveBackupFailed
         expr: conclave_backup_failed == 1
         labels: { severity: warning }
@@ -300,4 +337,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The last verified backup is {{ $value | humanizeDuration }} old
+          runbook: docs/operations/runbooks/backup-old.md
+
+      # The textfile has the labels of a node exporter and not those of its cluster, so this rule can only count.
+      - alert: ConclaveBackupMissing
+        expr: >-
+          count(max without (instance, pod, node, zone, version, member) (conclave_info))
+          > (count(conclave_backup_verified_timestamp_seconds) or vector(0))
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: A cluster has no backup schedule that reports to Prometheus
           runbook: docs/operations/runbooks/backup-old.md

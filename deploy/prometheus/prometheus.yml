@@ -1,4 +1,4 @@
-# Scrapes every member. The rules expect the job to be called conclave.
+# Scrapes every member. The rules expect a job for each cluster, with conclave in its name.
 rule_files: [conclave.rules.yml]
 scrape_configs:
   - job_name: conclave

@@ -1,4 +1,5 @@
 export type { Configuration, MemberId } from '@conclave/core';
+export type { Backlog } from '@conclave/state-machine';
 export { DamagedStateError, FailedCommandError, UnsupportedLevelError } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';

@@ -23,6 +23,7 @@ export { mayBeManaged, type ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export { assertLevelSupported } from './level.ts';
 export { isElection, isStandby, lockKey, parseLockKey, processIn } from './locks/lock.ts';
+export type { Backlog } from './locks/lock-view.ts';
 export type { RestrictedLostHoldList } from './locks/lost-holds.ts';
 export type { LockTransition } from './locks/transitions.ts';
 export type { Membership } from './members.ts';

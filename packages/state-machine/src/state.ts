@@ -35,6 +35,8 @@ export interface State {
   /** Sessions, keyed by the hash of their secret as a Latin-1 string. */
   readonly secrets: Map<string, SessionLease>;
   readonly locks: SortedMap<string, Lock>;
+  /** Queued requests and upgrading holds, for metrics. The order differs between members. */
+  readonly waiters: Set<LockRequest>;
   /** Ended holds that are still in their lock delay, keyed by `requestName`. */
   readonly delayed: Map<string, LockRequest>;
   readonly lostHolds: LostHolds;
@@ -74,6 +76,7 @@ export function emptyState(source: ValueSource): State {
     leases: new Map(),
     secrets: new Map(),
     locks: sortedMap(),
+    waiters: new Set(),
     delayed: new Map(),
     lostHolds: new LostHolds(),
     incidents: new Map(),

@@ -19,32 +19,37 @@ spec:
           secret: { name: {{ include "conclave.tlsSecret" . }}, key: ca.crt }
       authorization:
         credentials: { name: {{ $name }}-metrics, key: token }
-      # The alert rules expect this job name, and an instance that survives a restart.
+      # The alert rules select this job name, and need an instance that survives a restart.
       relabelings:
         - { action: replace, targetLabel: job, replacement: conclave }
         - { action: replace, targetLabel: instance, sourceLabels: [namespace, pod], separator: / }
 {{- if .Values.monitoring.alerts }}
 {{- $namespace := .Release.Namespace }}
-{{- /* Prometheus renames Conclave's label `namespace`, because each target has that of Kubernetes. */}}
-{{- $text := .Files.Get "files/conclave.rules.yml" | replace "(job, namespace)" "(job, exported_namespace)" }}
-{{- $text = $text | replace "$labels.namespace" "$labels.exported_namespace" }}
-{{- /* All releases share the job name, so the rules must count members by Service. */}}
-{{- $up := printf "up{job=\"conclave\", namespace=%q, service=\"%s-headless\"}" $namespace $name }}
-{{- $text = $text | replace "by (job" "by (namespace, service" }}
-{{- $rules := $text | replace "absent(up{job=\"conclave\"})" (printf "absent(%s)" $up) | fromYaml }}
+{{- $text := .Files.Get "files/conclave.rules.yml" }}
+{{- $backups := last (fromYaml $text).groups }}
+{{- /* Each release has its own copy of the rules, so every selector must match only its members. */}}
+{{- $release := printf "job=\"conclave\", namespace=%q, service=\"%s-headless\"" $namespace $name }}
+{{- $text = regexReplaceAll `\b(conclave_\w+)\{` $text (printf "${1}{%s, " $release) }}
+{{- $text = regexReplaceAll `\b(conclave_\w+)\b([^{])` $text (printf "${1}{%s}${2}" $release) }}
+{{- $text = $text | replace `job=~".*conclave.*"` $release }}
+{{- /* The label `namespace` is that of Kubernetes here. */}}
+{{- $text = $text | replace " $labels.namespace" "" }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: {{- toYaml $metadata | nindent 2 }}
 spec:
   groups:
-    {{- toYaml $rules.groups | nindent 4 }}
+    {{- toYaml (initial (fromYaml $text).groups) | nindent 4 }}
+    {{- if not .Values.backup.enabled }}
+    {{- toYaml (list $backups) | nindent 4 }}
+    {{- end }}
     - name: conclave-kubernetes
       rules:
         # A pod that cannot be scheduled is not a target, so ConclaveMemberDown misses it.
         - alert: ConclaveMemberMissing
           expr: >-
-            (count({{ $up }}) or vector(0)) < {{ .Values.replicas }}
+            count by (service) (up{ {{- $release -}} }) < {{ .Values.replicas }}
           for: 5m
           labels: { severity: warning, namespace: {{ quote $namespace }} }
           annotations:
@@ -52,14 +57,15 @@ spec:
             runbook: docs/operations/runbooks/member-down.md
         {{- if .Values.backup.enabled }}
         {{- $cronJob := printf "{namespace=%q, cronjob=\"%s-backup\"}" $namespace $name }}
-        # These metrics come from kube-state-metrics.
+        # These metrics come from kube-state-metrics. Without it, the alert fires too.
         - alert: ConclaveBackupOld
           expr: >-
             time() - (kube_cronjob_status_last_successful_time{{ $cronJob }} or kube_cronjob_created{{ $cronJob }})
-            > 86400
+            > 86400 or absent(kube_cronjob_created{{ $cronJob }})
+          for: 15m
           labels: { severity: warning }
           annotations:
-            summary: No backup of {{ $name }} has succeeded for a day
+            summary: No backup of {{ $name }} is known to have succeeded within a day
             runbook: docs/operations/runbooks/backup-old.md
         {{- end }}
 {{- end }}

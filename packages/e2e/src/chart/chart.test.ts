@@ -168,7 +168,7 @@ test('dangerous and misspelled values are refused with the reason', { skip }, ()
 
 test("the alerts tell Conclave's namespaces from those of Kubernetes", { skip }, () => {
   const rules = JSON.stringify(find(render('conclave'), 'PrometheusRule').spec);
-  assert.match(rules, /by \(namespace, service, exported_namespace\) \(conclave_jobs_failed\)/);
+  assert.match(rules, /\$labels\.exported_namespace/);
   assert.doesNotMatch(rules, /\$labels\.namespace/);
 });
 
@@ -197,16 +197,16 @@ test('the alerts count each release by itself, and notice missing pods and backu
   };
   const created = { series: 'kube_cronjob_created{namespace="shop", cronjob="conclave-backup"}', values: '0x2000' };
   const atRisk = [
-    member('shop', 0, 'conclave_info', 1, ', cluster="c"'),
+    member('bank', 0, 'conclave_has_leader', 0),
     member('shop', 0, 'conclave_members', 3, ', membership="voter"'),
     member('shop', 0, 'conclave_tolerated_failures', 0),
   ];
   const tests = [
     scenario(
       [...up('shop', [1, 1]), ...atRisk, ...up('bank', [0, 0, 0]), created],
-      ['BackupOld shop', 'MemberMissing shop', 'QuorumAtRisk shop', 'MemberDown bank', 'ClusterDown bank'],
+      ['BackupOld shop', 'MemberMissing shop', 'QuorumAtRisk shop'],
     ),
-    scenario(up('bank', [1, 1, 1]), ['MemberMissing shop', 'ClusterDown shop']),
+    scenario(up('bank', [1, 1, 1]), ['BackupOld shop', 'ClusterDown shop']),
   ];
   const file = join(directory.path, 'tests.json');
   writeFileSync(join(directory.path, 'rules.json'), JSON.stringify(rules));

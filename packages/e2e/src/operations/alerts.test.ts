@@ -11,6 +11,14 @@ import { root } from '@conclave/tooling/workspace';
 const folder = join(root, 'deploy/prometheus');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
+function assertRulesPass(tests: readonly object[]): void {
+  using directory = temporaryDirectory();
+  const file = join(directory.path, 'tests.json');
+  writeFileSync(file, JSON.stringify({ rule_files: [join(folder, 'conclave.rules.yml')], tests }));
+  const tested = spawnSync(programPath('promtool') ?? '', ['test', 'rules', file], { encoding: 'utf8' });
+  assert.equal(tested.status, 0, `${tested.stdout}${tested.stderr}`);
+}
+
 test('promtool accepts the Prometheus configuration, and the alert rules pass their tests', {
   skip: requires('promtool'),
 }, () => {
@@ -51,11 +59,43 @@ test('every alarm that lasts fires one alert, which is critical if the alarm is'
   const tests = [
     { interval: '1m', input_series: series, promql_expr_test: [{ eval_time: '6m', expr, exp_samples: samples }] },
   ];
-  using directory = temporaryDirectory();
-  const file = join(directory.path, 'tests.json');
-  writeFileSync(file, JSON.stringify({ rule_files: [join(folder, 'conclave.rules.yml')], tests }));
-  const tested = spawnSync(programPath('promtool') ?? '', ['test', 'rules', file], { encoding: 'utf8' });
-  assert.equal(tested.status, 0, `${tested.stdout}${tested.stderr}`);
+  assertRulesPass(tests);
+});
+
+test('a problem that every pod reports fires one alert for each cluster', { skip: requires('promtool') }, () => {
+  const alarm = (kind: string, about = 'POD'): string => `conclave_alarm{kind="${kind}", about="${about}",} 1x30`;
+  const problems = {
+    ClusterDown: ['up{} 0x30'],
+    NoLeader: ['conclave_has_leader{} 0x30', alarm('noLeader')],
+    QuorumAtRisk: ['conclave_tolerated_failures{} 0x30', 'conclave_members{membership="voter",} 3x30'],
+    LeaderChanges: ['conclave_leader_changes_total{} 0+1x30'],
+    UpgradePending: [alarm('upgradePending')],
+    Certificate: [alarm('certificate')],
+    DataLost: [alarm('dataLost', '4')],
+    QuotaNearLimit: ['conclave_quota_used{} 95x30', 'conclave_quota_limit{} 100x30'],
+    QuotaExceeded: ['conclave_quota_rejections_total{} 0+1x30'],
+    LockStuck: ['conclave_lock_oldest_wait_seconds{exported_namespace="shop/",} 0+60x30'],
+    LocksLost: ['conclave_lock_losses_total{exported_namespace="shop/",} 0+1x30'],
+    JobFailed: ['conclave_jobs_failed{exported_namespace="shop/",} 1x30'],
+  };
+  // The clusters differ in one label only, as they do behind Thanos.
+  const targets = ['east', 'west'].flatMap((cluster) =>
+    ['1', '2', '3'].map((pod) => ({
+      pod,
+      labels: `job="conclave-headless", cluster="${cluster}", namespace="prod", instance="${pod}", pod="${pod}"`,
+    })),
+  );
+  const series = Object.values(problems)
+    .flat()
+    .flatMap((line) => {
+      const [name = '', values] = line.split('} ');
+      return targets.map(({ labels, pod }) => ({ series: `${name.replace('POD', pod)}${labels}}`, values }));
+    });
+  const samples = Object.keys(problems).map((name) => ({ labels: `{alertname="Conclave${name}"}`, value: 2 }));
+  const expr = 'count by (alertname) (ALERTS{alertstate="firing"})';
+  assertRulesPass([
+    { interval: '1m', input_series: series, promql_expr_test: [{ eval_time: '20m', expr, exp_samples: samples }] },
+  ]);
 });
 
 test('every alert has a test', () => {

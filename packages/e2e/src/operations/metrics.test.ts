@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { programPath, requires } from '@conclave/harness/processes/requires';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
@@ -72,4 +73,16 @@ test('lock metrics name the namespace and never the lock', async () => {
   assert.match(metrics, /^conclave_lock_hold_seconds_count\{namespace=""\} 1$/m);
   assert.match(metrics, /^conclave_lock_losses_total\{namespace=""\} 0$/m);
   assert.doesNotMatch(metrics, /orders/);
+});
+
+test('a request shows in the metrics while it is still waiting', async () => {
+  await using client = await connect({ endpoints: [member.origin.replace('http', 'ws')], onWarning: () => {} });
+  await client.lock('stuck');
+  client.lock('stuck').catch(() => {});
+  const waiting = /^conclave_lock_waiters\{namespace=""\} 1$.*^conclave_lock_oldest_wait_seconds\S+ [\d.]*[1-9]/ms;
+  await waitFor(
+    async () => waiting.test(await fetchMetrics()),
+    waitTimeoutMs,
+    () => 'the metrics show no waiter',
+  );
 });

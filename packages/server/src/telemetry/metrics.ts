@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Histogram, Member } from '@conclave/member';
+import type { Backlog, Histogram, Member } from '@conclave/member';
 import { endOfPrefix, type Permissions } from '@conclave/protocol';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
@@ -17,18 +17,27 @@ interface Sample {
 /** A single value, labeled values, or a histogram of durations. `null` omits the sample. */
 type Value = number | null | readonly Sample[] | Histogram;
 
-type JobsByNamespace = ReadonlyMap<string, JobCounts>;
+/** The counts by namespace that several metrics share. */
+interface Counts {
+  readonly jobs: ReadonlyMap<string, JobCounts>;
+  readonly backlogs: ReadonlyMap<string, Backlog>;
+}
 
 interface Definition {
   readonly type: 'counter' | 'gauge' | 'histogram';
   readonly help: string;
-  readonly read: (member: Member, jobs: JobsByNamespace) => Value;
+  readonly read: (member: Member, counts: Counts) => Value;
 }
 
 const flag = (value: boolean): number => (value ? 1 : 0);
 
 function readJobs(count: keyof JobCounts): Definition['read'] {
-  return (_, jobs) => [...jobs].map(([namespace, counts]) => ({ labels: { namespace }, value: counts[count] }));
+  return (_, { jobs }) => [...jobs].map(([namespace, counts]) => ({ labels: { namespace }, value: counts[count] }));
+}
+
+function readBacklogs(read: (backlog: Backlog) => number): Definition['read'] {
+  return (_, { backlogs }) =>
+    [...backlogs].map(([namespace, backlog]) => ({ labels: { namespace }, value: read(backlog) }));
 }
 
 /**
@@ -42,7 +51,7 @@ const metrics: Readonly<Record<string, Definition>> = {
     type: 'gauge',
     help: 'Always 1. The labels identify the release, member and cluster.',
     read: ({ raft: { id }, status: { clusterId } }) => [
-      { labels: { version, member: id, cluster: clusterId }, value: 1 },
+      { labels: { version, member: id, cluster_id: clusterId }, value: 1 },
     ],
   },
   conclave_cluster_level: {
@@ -216,6 +225,16 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Current holds on locks, semaphores and elections.',
     read: ({ stats }) => stats.contents.holds,
   },
+  conclave_lock_waiters: {
+    type: 'gauge',
+    help: 'Lock requests that are waiting now, by namespace. Excludes elections and jobs.',
+    read: readBacklogs(({ waiters }) => waiters),
+  },
+  conclave_lock_oldest_wait_seconds: {
+    type: 'gauge',
+    help: 'Longest current wait for a lock, or 0, by namespace. Excludes elections and jobs.',
+    read: readBacklogs(({ oldestWaitMs }) => oldestWaitMs / 1_000),
+  },
   conclave_lock_wait_seconds: {
     type: 'histogram',
     help: 'Time until a lock request was granted or ended, by namespace. Excludes elections and jobs.',
@@ -282,7 +301,7 @@ const metrics: Readonly<Record<string, Definition>> = {
   },
   conclave_jobs_overdue: {
     type: 'gauge',
-    help: 'Jobs that are late, hung, interrupted or have skipped a firing, by namespace.',
+    help: 'Jobs that are late, hung, skipped, paused or without an instance, by namespace.',
     read: readJobs('overdue'),
   },
   conclave_jobs_unchecked: {
@@ -343,12 +362,14 @@ export class MetricsPage {
   readonly contentType: string;
   readonly #registry: Registry;
   readonly #census: JobCensus;
-  #jobs: JobsByNamespace = new Map();
+  readonly #member: Member;
+  #counts: Counts = { jobs: new Map(), backlogs: new Map() };
   #renderedMs = Number.NEGATIVE_INFINITY;
   #next: Promise<Buffer> | null = null;
 
   constructor(member: Member) {
-    this.#registry = createRegistry(member, () => this.#jobs);
+    this.#member = member;
+    this.#registry = createRegistry(member, () => this.#counts);
     this.#census = new JobCensus(member);
     this.contentType = this.#registry.contentType;
   }
@@ -364,7 +385,7 @@ export class MetricsPage {
     // Later requests need fresh values, so they wait for the next rendering.
     this.#next = null;
     this.#renderedMs = performance.now();
-    this.#jobs = await this.#census.count();
+    this.#counts = { jobs: await this.#census.count(), backlogs: this.#member.stats.locks.backlogs() };
     return Buffer.from(await this.#registry.metrics());
   }
 }
@@ -379,12 +400,12 @@ function visiblePart(page: Buffer, permissions: Permissions): Buffer {
   return Buffer.from(text);
 }
 
-function createRegistry(member: Member, jobs: () => JobsByNamespace): Registry {
+function createRegistry(member: Member, counts: () => Counts): Registry {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: bounds.loopSampleMs });
   for (const name of misnamed) registry.removeSingleMetric(name);
   for (const [name, { help, read, type }] of Object.entries(metrics)) {
-    const get = async (): Promise<object> => ({ name, help, type, values: toSamples(name, read(member, jobs())) });
+    const get = async (): Promise<object> => ({ name, help, type, values: toSamples(name, read(member, counts())) });
     // Values are read from the member at scrape time. The registry needs only these four properties.
     registry.registerMetric({ name, help, type, get } as object as Metric);
   }

@@ -1,5 +1,12 @@
 import type { State } from '../state.ts';
+import { isStandby, type Lock } from './lock.ts';
 import { type LockTransition, transitionOf } from './transitions.ts';
+
+/** The requests that are waiting in one namespace. */
+export interface Backlog {
+  waiters: number;
+  oldestWaitMs: number;
+}
 
 /** The part of the state that lock statistics read. Do not keep it, because a snapshot replaces the state. */
 export class LockView {
@@ -23,6 +30,25 @@ export class LockView {
   *waits(): Generator<LockTransition> {
     for (const lock of this.#state.locks.values())
       for (const request of lock.queue) yield transitionOf(request, lock, 'queued', request.sinceWallMs);
+  }
+
+  /**
+   * Returns the backlog of the root and of every namespace, without standbys. A request for several locks counts once,
+   * under its first. An upgrade counts from the grant of its hold, because the state has no later time for it.
+   */
+  backlogs(nowMs: number): Map<string, Backlog> {
+    const backlogs = new Map(['', ...this.namespaces].map((name) => [name, { waiters: 0, oldestWaitMs: 0 }]));
+    // Finding the namespace is the expensive part, so it happens once for each lock.
+    const byLock = new Map<Lock, Backlog | undefined>();
+    for (const { lock, sinceWallMs } of this.#state.waiters) {
+      if (!byLock.has(lock))
+        byLock.set(lock, isStandby(lock.key) ? undefined : backlogs.get(this.namespaceOf(lock.key)));
+      const backlog = byLock.get(lock);
+      if (backlog === undefined) continue;
+      backlog.waiters += 1;
+      backlog.oldestWaitMs = Math.max(backlog.oldestWaitMs, nowMs - sinceWallMs);
+    }
+    return backlogs;
   }
 
   /** Describes the oldest `max` holds of a lock as if they were released at `atMs`. */

@@ -23,21 +23,23 @@ export function checkWaiterQuota(state: State, { flow, owner, session }: Request
 }
 
 export function addWaiter(
-  { owned, shares }: State,
+  { owned, shares, waiters }: State,
   { flow, owner, session }: Requester,
-  { claims }: LockRequest,
+  request: LockRequest,
 ): void {
-  shares.waiting.take(flow, claims.length);
+  waiters.add(request);
+  shares.waiting.take(flow, request.claims.length);
   owned.waiters.add(owner, 1);
   session.waiting += 1;
 }
 
 export function removeWaiter(
-  { owned, shares }: State,
+  { owned, shares, waiters }: State,
   { flow, owner, session }: Requester,
-  { claims }: LockRequest,
+  request: LockRequest,
 ): void {
-  shares.waiting.release(flow, claims.length);
+  waiters.delete(request);
+  shares.waiting.release(flow, request.claims.length);
   owned.waiters.add(owner, -1);
   session.waiting -= 1;
 }

@@ -10,7 +10,7 @@ import {
   type TopLocksQuery,
   type TopLocksResult,
 } from '@conclave/protocol';
-import { type Applied, isStandby, lockKey, processIn, toLatin1 } from '@conclave/state-machine';
+import { type Applied, type Backlog, isStandby, lockKey, processIn, toLatin1 } from '@conclave/state-machine';
 import { seesLock, type Viewer, visibleRequester } from '../../access/visibility.ts';
 import type { Component, MemberContext } from '../../component.ts';
 import type { Figures } from './figures.ts';
@@ -74,6 +74,12 @@ export class LockStats implements Component {
     const namespaces = ['', ...this.#context.machine.locks.namespaces];
     this.#meters = new Map(namespaces.map((name) => [name, this.#meters.get(name) ?? new LockMeters()]));
     return this.#meters;
+  }
+
+  /** Returns nothing without a leader, because a member that is cut off never learns that a wait has ended. */
+  backlogs(): ReadonlyMap<string, Backlog> {
+    const { machine, raft } = this.#context;
+    return raft.status().leader === null ? new Map() : machine.locks.backlogs(this.#nowMs);
   }
 
   top(viewer: Viewer, { limit, prefix, span }: TopLocksQuery): TopLocksResult {
