@@ -29,7 +29,14 @@ export {
 } from '@conclave/protocol';
 export { type LostLock, listIncidents, listLostLocks } from './admin/incidents.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
-export { inspectLockActivity, type LockActivity, type TopLocks, topLocks } from './admin/lock-stats.ts';
+export {
+  type Episode,
+  inspectLockActivity,
+  type LockActivity,
+  listEpisodes,
+  type TopLocks,
+  topLocks,
+} from './admin/lock-stats.ts';
 export { connectedMember } from './admin/members.ts';
 export { listNamespaces, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
 export { perform } from './admin/perform.ts';

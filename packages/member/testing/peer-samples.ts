@@ -60,6 +60,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
     capacityBytes: 15,
     loweredCapacityBytes: 5,
     connections: 14,
+    lockStatsSinceMs: 16,
     isStopping: true,
     digests: [{ index, term, digest: 'ab'.repeat(12) }],
   },
@@ -72,6 +73,12 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
   stats: { update: bytes, servedAtMs: 1_000, missed: [] },
   inspect: { request },
   inspectSnapshots: { request },
+  inspectLocks: {
+    request,
+    query: bytes,
+    principal: 'ana',
+    grants: [{ permission: 'locks read', range: { key: bytes, end: null } }],
+  },
   inspected: { request, result: bytes },
   snapshotOffer: {
     term,

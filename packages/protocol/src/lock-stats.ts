@@ -1,15 +1,22 @@
-// Statistics about locks. They are not replicated state: each member derives them from the entries that it applies.
+// Statistics about locks. Each member derives them from the entries that it applies. Only episodes are replicated.
 
 import { author, count, Fence, LeaseId, wallTimeMs } from './fields.ts';
 import { limits } from './limits.ts';
-import { LockName } from './operations/locks.ts';
+import { claimMode, LockName } from './operations/locks.ts';
 import { list, nullable, struct, variantBy } from './schema/composites.ts';
-import { bytes, choice, integer, string } from './schema/primitives.ts';
+import { boolean, bytes, choice, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
 import { maxProcessCharacters } from './session-metadata.ts';
 
-/** With these lengths of its lists, a result fits in `wireLimits.maxStatsBytes`. */
-export const lockStatsLimits = { maxRanked: 100, maxHolders: 4, maxRequests: 50 } as const;
+export const lockStatsLimits = {
+  /** With these lengths of its lists, a result fits in `wireLimits.maxStatsBytes`. */
+  maxRanked: 100,
+  maxHolders: 4,
+  maxRequests: 50,
+  maxEpisodes: 128,
+  /** A wait of this length is part of an episode, even if it ends in a grant. */
+  longWaitMs: 5_000,
+} as const;
 
 const process = nullable(string(4 * maxProcessCharacters));
 
@@ -43,7 +50,7 @@ export const LockFigures = struct({
   holders: list<HolderFigures>(HolderFigures, lockStatsLimits.maxHolders),
 });
 
-/** The figures of a lock, or of a prefix of names. */
+/** The figures of a lock, or of all names that match a pattern. */
 export interface RankedLock extends Infer<typeof RankedLock> {}
 export const RankedLock = struct({ name: LockName, figures: LockFigures });
 
@@ -72,7 +79,44 @@ export const EndedLockRequest = struct({
   end: LockRequestEnd,
 });
 
-/** Ranks the locks and prefixes that had waiters, and that the sender may read, by `waitMs`. */
+/** A hold that requests waited for. `heldMs` is its age when the last of them was seen. */
+export interface EpisodeHolder extends Infer<typeof EpisodeHolder> {}
+export const EpisodeHolder = struct({ owner: author, process, mode: claimMode, heldMs: count });
+
+/** A time in which requests for a lock, or for the locks of one pattern, timed out or waited for long. */
+export interface ContentionEpisode extends Infer<typeof ContentionEpisode> {}
+export const ContentionEpisode = struct({
+  /** Unique in its namespace. */
+  id: count,
+  /** The lock whose requests suffered most. */
+  lock: LockName,
+  /** The names of all its locks, with `*` for the parts that vary. `null` if only `lock` suffered. */
+  pattern: nullable(bytes(1, limits.maxLockNameBytes)),
+  /** The start of its first wait, and the end of its last one so far. */
+  sinceMs: wallTimeMs,
+  untilMs: wallTimeMs,
+  isOngoing: boolean,
+  timeouts: count,
+  /** Long waits that have ended, but not in a timeout. */
+  longWaits: count,
+  /** Long waits that had not ended at `untilMs`. */
+  waiting: count,
+  maxWaitMs: count,
+  /** The longest hold of `lock` that a request waited for. `null` if there was none, as during a lock delay. */
+  holder: nullable(EpisodeHolder),
+});
+
+const episodes = list<ContentionEpisode>(ContentionEpisode, lockStatsLimits.maxEpisodes);
+
+/** Selects the episodes of one namespace whose locks the sender may read. An empty namespace is the root. */
+export interface EpisodesQuery extends Infer<typeof EpisodesQuery> {}
+export const EpisodesQuery = variantBy('about', 'episodes', 9, { namespace: bytes(0, limits.maxNamespaceBytes) });
+
+/** Newest first. */
+export interface EpisodesResult extends Infer<typeof EpisodesResult> {}
+export const EpisodesResult = variantBy('about', 'episodes', 9, { episodes });
+
+/** Ranks the locks and patterns that had waiters, and that the sender may read, by `waitMs`. */
 export interface TopLocksQuery extends Infer<typeof TopLocksQuery> {}
 export const TopLocksQuery = variantBy('about', 'topLocks', 4, {
   span: LockSpan,
@@ -85,7 +129,7 @@ export const TopLocksResult = variantBy('about', 'topLocks', 4, {
   /** Start of the figures. */
   sinceMs: wallTimeMs,
   locks: list<RankedLock>(RankedLock, lockStatsLimits.maxRanked),
-  prefixes: list<RankedLock>(RankedLock, lockStatsLimits.maxRanked),
+  patterns: list<RankedLock>(RankedLock, lockStatsLimits.maxRanked),
 });
 
 /** Asks for the recent use of one lock. A lock that the sender may not read looks unused. */
@@ -99,4 +143,6 @@ export const LockActivityResult = variantBy('about', 'lockActivity', 5, {
   figures: nullable(LockFigures),
   /** Newest first. */
   requests: list<EndedLockRequest>(EndedLockRequest, lockStatsLimits.maxRequests),
+  /** The episodes of the lock and of its pattern, newest first. */
+  episodes,
 });

@@ -3,7 +3,7 @@
 // docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 8c7dd0ac9bbfe7b9 Initial version.
+// 1 8954b2615aad4022 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -2,7 +2,14 @@
 
 import { author, count, LeaseId, memberId, shortString, wallTimeMs } from './fields.ts';
 import { wireLimits } from './limits.ts';
-import { LockActivityQuery, LockActivityResult, TopLocksQuery, TopLocksResult } from './lock-stats.ts';
+import {
+  EpisodesQuery,
+  EpisodesResult,
+  LockActivityQuery,
+  LockActivityResult,
+  TopLocksQuery,
+  TopLocksResult,
+} from './lock-stats.ts';
 import { list, nullable, struct, union, variantBy } from './schema/composites.ts';
 import { boolean, choice, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
@@ -204,6 +211,7 @@ export const StatsQuery = union('stats query', [
   variantBy('about', 'incidents', 8, { sinceMs: wallTimeMs }),
   TopLocksQuery,
   LockActivityQuery,
+  EpisodesQuery,
 ]);
 
 export type StatsResult = Infer<typeof StatsResult>;
@@ -216,6 +224,7 @@ export const StatsResult = union('stats result', [
   variantBy('about', 'incidents', 8, { incidents: list<Incident>(Incident, statsLimits.maxIncidents) }),
   TopLocksResult,
   LockActivityResult,
+  EpisodesResult,
 ]);
 
 /** Explanation of an alarm for operators. */

@@ -148,8 +148,8 @@ export class ApplyContext {
 
   /** Reports a step of a lock request. Call it before the step changes the request. */
   report(request: LockRequest, type: LockTransition['type']): void {
-    for (const { lock } of request.claims) {
-      const transition = transitionOf(request, lock, type, this.wallTimeMs);
+    for (const claim of request.claims) {
+      const transition = transitionOf(request, claim, type, this.wallTimeMs);
       if (this.transitions === null) this.transitions = [transition];
       else this.transitions.push(transition);
     }

@@ -27,6 +27,7 @@ import { checkReview } from './keys/review.ts';
 import { clusterLevel } from './level.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
+import { episodeSet } from './locks/episodes.ts';
 import { lossExplain } from './locks/lost-holds.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
 import type { LockTransition } from './locks/transitions.ts';
@@ -272,6 +273,9 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return null;
     case 'memberRepairClose':
       memberRepairClose(state, operation);
+      return null;
+    case 'episodeSet':
+      episodeSet(state, operation);
       return null;
     case 'incidentSet':
       incidentSet(state, operation);

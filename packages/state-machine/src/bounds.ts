@@ -72,6 +72,13 @@ export const lostHoldBounds = {
   perCommand: 256,
 } as const;
 
+export const episodeBounds = {
+  /** The size of an episode, apart from its names. */
+  episodeBytes: 256,
+  /** A namespace has about 100 episodes, and fewer than `lockStatsLimits.maxEpisodes`. */
+  namespaceBytes: 32_768,
+} as const;
+
 /** Largest response that is cached in full for an idempotency key. */
 export const maxIdempotentResponseBytes = 4_096;
 

@@ -15,7 +15,8 @@ import type { State } from './state.ts';
  * Turns a restored backup into the state of a new cluster. All sessions and leases end. The revision, and therefore
  * every new fence, jumps past anything that an earlier incarnation can have issued. Old history becomes compacted, so
  * that no watch resumes across the restore. Extended history stays readable, so that documents can be rolled back. The
- * level, the access rules, their mode, the namespaces, the quotas, the retention rules and the lost holds are kept.
+ * level, the access rules, their mode, the namespaces, the quotas, the retention rules, the lost holds and the episodes
+ * of contention are kept.
  */
 export function reincarnate(state: State, wallTimeMs: number, incarnation: number, revokeTokens: boolean): void {
   const { counters } = state;

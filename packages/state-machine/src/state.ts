@@ -8,6 +8,7 @@ import type { IncidentsRecord } from './incidents.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { Sweeper } from './keys/sweeper.ts';
 import { LevelRecord } from './level.ts';
+import type { EpisodesRecord } from './locks/episodes.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
 import { LostHolds } from './locks/lost-holds.ts';
 import { ClusterRecord, type MemberRecord } from './members.ts';
@@ -40,6 +41,8 @@ export interface State {
   /** Ended holds that are still in their lock delay, keyed by `requestName`. */
   readonly delayed: Map<string, LockRequest>;
   readonly lostHolds: LostHolds;
+  /** By namespace. */
+  readonly episodes: Map<string, EpisodesRecord>;
   /** By kind. */
   readonly incidents: Map<string, IncidentsRecord>;
   readonly idempotencyKeys: IdempotencyKeys;
@@ -79,6 +82,7 @@ export function emptyState(source: ValueSource): State {
     waiters: new Set(),
     delayed: new Map(),
     lostHolds: new LostHolds(),
+    episodes: new Map(),
     incidents: new Map(),
     idempotencyKeys: new IdempotencyKeys(shares.dataMemory),
     cluster: new ClusterRecord(),

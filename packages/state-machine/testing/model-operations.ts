@@ -112,6 +112,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'historyTrim':
     case 'lossExplain':
     case 'lostHolds':
+    case 'episodeSet':
     case 'incidentSet':
     case 'memberRepair':
     case 'memberRepairClose':

@@ -1,6 +1,7 @@
 // Operation builders with defaults, for tests.
 import {
   type Compact,
+  type ContentionEpisode,
   type Delete,
   encodeMetadata,
   type KeyRange,
@@ -141,4 +142,10 @@ interface SessionCommand {
 /** Creates a namespace, or deletes it if `rolePrefix` is `null`. */
 export function namespace(prefix: string, rolePrefix: string | null = prefix): NamespaceSet {
   return { type: 'namespaceSet', prefix: bytes(prefix), rolePrefix };
+}
+
+export function episode(id: number, name: string, isOngoing = false): ContentionEpisode {
+  const figures = { timeouts: 3, longWaits: 4, waiting: 5, maxWaitMs: 6 };
+  const holder = { owner: 'ann', process: null, mode: 'shared', heldMs: 7 } as const;
+  return { id, lock: lock(name), pattern: null, sinceMs: 1, untilMs: 2, isOngoing, ...figures, holder };
 }

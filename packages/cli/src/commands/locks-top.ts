@@ -1,4 +1,4 @@
-import { type LockFigures, lockStatsLimits, topLocks } from '@conclave/client/internal';
+import { type LockFigures, lockStatsLimits, type TopLocks, topLocks } from '@conclave/client/internal';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, integer, withDefault } from '../command-line/flag.ts';
@@ -22,46 +22,41 @@ const header = [
 export const top: Command = command({
   summary: 'Rank locks and semaphores by the time spent waiting for them.',
   details: [
-    'Names such as orders/42 also add up under their prefix. You see only what you may read.',
-    'Each member keeps these figures in its memory, so they begin anew when it restarts.',
+    'Names that differ only in an ID also add up under a pattern, such as tenant:*:import. You see only what you may read.',
+    'The figures come from the memory of the member that has run longest. conclave timeline says when requests suffered.',
   ],
   isJsonExperimental: true,
   json: [
-    '{since,locks:[{name,nameEncoding?,…}],prefixes:[{prefix,prefixEncoding?,…}]}',
+    '{since,locks:[{name,nameEncoding?,…}],patterns:[{name,nameEncoding?,…}]}',
     '  …:       kind,grants,waits,timeouts,losses,waitMs,maxWaitMs,holds,holdMs,maxHoldMs,holders',
     '  holders: [{owner,process,holds,holdMs,maxHoldMs}]',
   ].join('\n'),
   flags: {
     span: withDefault(choice('SPAN', 'how far to look back: 5m, 1h or 1d', ['5m', '1h', '1d']), '1h'),
-    limit: withDefault(integer('N', 'maximum number of locks, and of prefixes', 1, lockStatsLimits.maxRanked), 10),
+    limit: withDefault(integer('N', 'maximum number of locks, and of patterns', 1, lockStatsLimits.maxRanked), 10),
     namespace,
     ...clientFlags,
   },
   async run(flags) {
     const { limit, namespace: prefix = '', span } = flags;
-    const { locks, prefixes, since } = await withClient(flags, async ({ call, client }) => {
+    const { locks, patterns, since } = await withClient(flags, async ({ call, client }) => {
       const ranking = await topLocks(client, { span, prefix, limit, ...call });
       if (ranking.locks.length === 0) await checkNamespace(flags, { call, client });
       return ranking;
     });
     const relative = (name: Uint8Array): Uint8Array => name.subarray(Buffer.byteLength(prefix));
-    if (flags.json) {
-      return printJson({
-        since,
-        locks: locks.map(({ nameBytes, ...lock }) => ({ ...lock, ...jsonBytes('name', relative(nameBytes)) })),
-        prefixes: prefixes.map(({ prefixBytes, ...sum }) => ({
-          ...sum,
-          ...jsonBytes('prefix', relative(prefixBytes)),
-        })),
-      });
-    }
-    if (locks.length + prefixes.length === 0) return printLine(`no waits since ${since.toISOString()}`);
+    const toJson = (rows: TopLocks['locks']): object[] =>
+      rows.map(({ nameBytes, ...row }) => ({ ...row, ...jsonBytes('name', relative(nameBytes)) }));
+    const toCells = (rows: TopLocks['locks']): Cell[][] =>
+      rows.map((row) => [formatKey(relative(row.nameBytes)), row.kind, ...formatFigures(row)]);
+    if (flags.json) return printJson({ since, locks: toJson(locks), patterns: toJson(patterns) });
+    if (locks.length + patterns.length === 0) return printLine(`no waits since ${since.toISOString()}`);
     printLine(`since ${since.toISOString()}`);
     printTable([
       ['NAME', ...header],
-      ...locks.map((lock) => [formatKey(relative(lock.nameBytes)), lock.kind, ...formatFigures(lock)]),
-      ...(prefixes.length === 0 ? [] : [[], ['PREFIX', ...header]]),
-      ...prefixes.map((sum) => [`${formatKey(relative(sum.prefixBytes))}*`, sum.kind, ...formatFigures(sum)]),
+      ...toCells(locks),
+      ...(patterns.length === 0 ? [] : [[], ['PATTERN', ...header]]),
+      ...toCells(patterns),
     ]);
   },
 });

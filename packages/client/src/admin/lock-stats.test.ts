@@ -26,9 +26,9 @@ test("every member's figures agree with the application's own counts, also witho
   assert.ok(counts.timeouts > 10, `only ${counts.timeouts} timeouts`);
   const { client: operator } = await harness.client({ endpoints: endpoints.slice(0, 1) });
   for (const client of clients) {
-    const { locks, prefixes } = await topLocks(client, { span: '5m' });
-    assert.deepEqual([locks[0]?.name, prefixes[0]?.prefix], ['orders/42', 'orders/']);
-    for (const { grants, timeouts } of [...locks, ...prefixes]) assert.deepEqual({ grants, timeouts }, counts);
+    const { locks, patterns } = await topLocks(client, { span: '5m' });
+    assert.deepEqual([locks[0]?.name, patterns[0]?.name], ['orders/42', 'orders/*']);
+    for (const { grants, timeouts } of [...locks, ...patterns]) assert.deepEqual({ grants, timeouts }, counts);
     await client.close();
   }
   for (const id of [2, 3]) await harness.cluster.member(id)?.stop();

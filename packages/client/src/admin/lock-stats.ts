@@ -1,6 +1,13 @@
 // Every member keeps the lock statistics of the whole cluster in its memory, so these calls need no quorum. They take
 // whole names, and return only what the caller's grants cover.
-import type { LockFigures, LockKind, LockRequestEnd, LockSpan } from '@conclave/protocol';
+import type {
+  ContentionEpisode,
+  LockFigures,
+  LockKind,
+  LockRequestEnd,
+  LockSpan,
+  RankedLock,
+} from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
 import { toBytes, toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
@@ -17,11 +24,22 @@ interface TopLocksOptions extends CallOptions {
 type Ranked = LockFigures & { readonly kind: LockKind };
 
 export interface TopLocks {
-  /** Start of the figures: a little before the span's start, or later if the member has restarted. */
+  /** Start of the figures: a little before the span's start, or later if all members have restarted. */
   readonly since: Date;
   readonly locks: readonly (Ranked & { readonly name: string; readonly nameBytes: Uint8Array })[];
-  /** Totals of the names that are equal up to their last slash. */
-  readonly prefixes: readonly (Ranked & { readonly prefix: string; readonly prefixBytes: Uint8Array })[];
+  /** Totals of the names that differ only in their IDs, for which a pattern has `*`. */
+  readonly patterns: TopLocks['locks'];
+}
+
+/** A time in which requests timed out or waited for long. `name` is the lock whose requests suffered most. */
+export interface Episode extends Omit<ContentionEpisode, 'id' | 'lock' | 'pattern' | 'sinceMs' | 'untilMs'> {
+  readonly kind: LockKind;
+  readonly name: string;
+  /** `null` if no other lock suffered. */
+  readonly pattern: string | null;
+  readonly since: Date;
+  /** The end of the last wait so far. */
+  readonly until: Date;
 }
 
 export interface LockActivity {
@@ -40,27 +58,15 @@ export interface LockActivity {
     readonly endedAt: Date;
     readonly end: LockRequestEnd;
   }[];
+  /** The episodes of the lock and of its pattern, newest first. */
+  readonly episodes: readonly Episode[];
 }
 
 /** Ranks the locks and semaphores that had waiters by the total time waited, longest first. */
 export async function topLocks(client: Client, options: TopLocksOptions): Promise<TopLocks> {
   const { limit = 20, prefix = '', span, ...call } = options;
   const top = await queryStats(client, { about: 'topLocks', span, prefix: toBytes(prefix, 'prefix'), limit }, call);
-  return {
-    since: new Date(top.sinceMs),
-    locks: top.locks.map(({ figures, name: { kind, name } }) => ({
-      kind,
-      name: toText(name),
-      nameBytes: name.slice(),
-      ...figures,
-    })),
-    prefixes: top.prefixes.map(({ figures, name: { kind, name } }) => ({
-      kind,
-      prefix: toText(name),
-      prefixBytes: name.slice(),
-      ...figures,
-    })),
-  };
+  return { since: new Date(top.sinceMs), locks: top.locks.map(toRanked), patterns: top.patterns.map(toRanked) };
 }
 
 /** Returns a lock's recent requests, and its figures for `span`, by default an hour. */
@@ -71,7 +77,7 @@ export async function inspectLockActivity(
 ): Promise<LockActivity> {
   const { kind = 'lock', span = '1h', ...call } = options;
   const query = { about: 'lockActivity', span, name: { kind, name: toBytes(name, 'name') } } as const;
-  const { figures, requests, sinceMs } = await queryStats(client, query, call);
+  const { episodes, figures, requests, sinceMs } = await queryStats(client, query, call);
   return {
     since: new Date(sinceMs),
     figures,
@@ -81,5 +87,21 @@ export async function inspectLockActivity(
       grantedAt: grantedMs === null ? null : new Date(grantedMs),
       endedAt: new Date(endedMs),
     })),
+    episodes: episodes.map(toEpisode),
   };
+}
+
+/** Returns the recorded episodes of a namespace, newest first. An empty string selects the root. */
+export async function listEpisodes(client: Client, namespace: string, options: CallOptions = {}): Promise<Episode[]> {
+  const query = { about: 'episodes', namespace: toBytes(namespace, 'namespace') } as const;
+  return (await queryStats(client, query, options)).episodes.map(toEpisode);
+}
+
+function toRanked({ figures, name: { kind, name } }: RankedLock): TopLocks['locks'][number] {
+  return { kind, name: toText(name), nameBytes: name.slice(), ...figures };
+}
+
+function toEpisode({ id: _id, lock, pattern, sinceMs, untilMs, ...figures }: ContentionEpisode): Episode {
+  const names = { kind: lock.kind, name: toText(lock.name), pattern: pattern && toText(pattern) };
+  return { ...names, since: new Date(sinceMs), until: new Date(untilMs), ...figures };
 }

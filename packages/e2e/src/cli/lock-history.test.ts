@@ -33,8 +33,8 @@ test('locks top ranks a lock and its prefix, and names the process that held it'
     table,
     /^shop\/orders\/42 lock \S+s 1 1 1 0 .* web-1\n\nPREFIX .*\nshop\/orders\/\* lock \S+s 2 1 1 0 /m,
   );
-  const { locks, prefixes } = JSON.parse(await run('locks top --namespace shop/ --json'));
-  assert.deepEqual([locks[0].name, prefixes[0].prefix], ['orders/42', 'orders/']);
+  const { locks, patterns } = JSON.parse(await run('locks top --namespace shop/ --json'));
+  assert.deepEqual([locks[0].name, patterns[0].name], ['orders/42', 'orders/*']);
   assert.match(await run('locks inspect shop/orders/42'), /\nRECENT .*\nreleased .* web-1\ngave-up .* web-1$/);
 });
 

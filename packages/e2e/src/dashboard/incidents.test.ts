@@ -108,6 +108,7 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
         .getByRole('link'),
     );
     await page.getByRole('heading', { level: 1, name: `${orders}42` }).waitFor();
+    await expectText(region('Timeouts and long waits'), /\d+ timed out.* web-2/);
     await expectText(region('Held longest by').getByRole('listitem').first(), 'web-2');
     const { busy, grants, unavailable } = shop.production.books.orders.get(42)!;
     const timeouts = Array.from({ length: unavailable + 1 }, (_, i) => busy + i);
@@ -131,18 +132,18 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
     await Promise.all([slow, production.stopTraffic()]);
     await client.get(orders); // After a linearizable read, the member has applied every request.
 
-    const { locks, prefixes } = await topLocks(client, { span: '1h' });
+    const { locks, patterns } = await topLocks(client, { span: '1h' });
     const { books } = production;
     assert.deepEqual(
-      prefixes.map(({ prefix }) => prefix),
-      [orders],
+      patterns.map(({ name }) => name),
+      [`${orders}*`],
     );
     const totals = {
       grants: books.total('grants'),
       busy: books.total('busy'),
       unavailable: books.total('unavailable'),
     };
-    assertAgreement(prefixes[0]!, totals, orders);
+    assertAgreement(patterns[0]!, totals, orders);
     assert.deepEqual(
       locks.filter(({ name }) => !name.startsWith(orders)),
       [],

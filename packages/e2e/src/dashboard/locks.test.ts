@@ -102,7 +102,7 @@ test('Keys and Events hide the keys of jobs until asked', options, async () => {
   await page.getByRole('link', { name: 'invoices' }).waitFor();
 });
 
-test('ranks locks and prefixes by the time waited, in each span, and says since when it counts', options, async () => {
+test('ranks locks and patterns by the time waited, in each span, and says since when it counts', options, async () => {
   await contend(team.app, 'orders/42', 3, async () => contend(team.app, 'orders/7', 1));
   await contend(team.cluster.admin, 'bank/accounts/1', 1);
   await open('locks');
@@ -119,7 +119,7 @@ test('ranks locks and prefixes by the time waited, in each span, and says since 
   await button(ranking, 'Time waited').click();
   await expectText(ranking.locator('[aria-sort="ascending"]'), 'Time waited');
   assert.match(await cells(), /^shop\/orders\/7\|/);
-  await button(ranking, 'By prefix').click();
+  await button(ranking, 'By pattern').click();
   await expectText(ranking, 'shop/orders/*');
   assert.match(await cells(), /\|4\|4\|/);
   await button(ranking, 'By name').click();

@@ -256,6 +256,7 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
         query: encodeStatsQuery({ about: 'lockActivity', span: '5m', name: { kind: 'lock', name: bytes('a') } }),
       }),
     ],
+    [everyone, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'episodes', namespace: bytes('') }) })],
     [monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })],
   ],
   transferLeadership: [[operators, ({ id }) => ({ id, to: 9 })]],

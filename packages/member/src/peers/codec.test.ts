@@ -148,6 +148,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     capacityBytes: number,
     loweredCapacityBytes: fc.option(number),
     connections: number,
+    lockStatsSinceMs: number,
     isStopping: fc.boolean(),
     digests: fc.array(fc.record({ index: number, term: number, digest: fc.stringMatching(/^[0-9a-f]{24}$/) }), {
       maxLength: 8,
@@ -157,6 +158,13 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   fc.record({ type: fc.constant('stats' as const), update: bytes, servedAtMs: number, missed: fc.constant([]) }),
   fc.record({ type: fc.constant('inspect' as const), request: number }),
   fc.record({ type: fc.constant('inspectSnapshots' as const), request: number }),
+  fc.record({
+    type: fc.constant('inspectLocks' as const),
+    request: number,
+    query: bytes,
+    principal: fc.option(word),
+    grants: fc.constant([{ permission: 'admin' as const, range: null }]),
+  }),
   fc.record({ type: fc.constant('inspected' as const), request: number, result: bytes }),
   fc.record({ type: fc.constant('transferRequest' as const), request: number, to: fc.option(fc.constant(from)) }),
   fc.record({ type: fc.constant('transferCause' as const), cause: fc.constant('shutdown' as const) }),

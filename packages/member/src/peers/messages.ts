@@ -1,5 +1,5 @@
 import { EntryKind, type Index, type MemberId, type Message as RaftMessage, type Term } from '@conclave/core';
-import { errorCodes, limits, maxEntryCommands, wireLimits } from '@conclave/protocol';
+import { errorCodes, limits, maxEntryCommands, type Permission, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import {
   boolean,
@@ -46,6 +46,8 @@ const term = integer as Shape<Term>;
 const index = integer as Shape<Index>;
 const members = list(member);
 const position = object({ index, term });
+const range = object({ key: bytes, end: nullable(bytes) });
+const grant = object({ permission: string as Shape<Permission>, range: nullable(range) });
 
 const envelope = { from: member, to: member, term };
 const entry = object({
@@ -115,6 +117,8 @@ export const packedMessages = {
     loweredCapacityBytes: nullable(integer),
     /** Open connections of the client protocol. */
     connections: integer,
+    /** The sender's `LockStats.sinceMs`. */
+    lockStatsSinceMs: integer,
     /** The sender is about to stop. */
     isStopping: boolean,
     /** The latest digests of the sender's state, oldest first. */
@@ -150,7 +154,9 @@ export const packedMessages = {
   inspect: { request },
   /** Requests the progress of the snapshots that the leader is sending. */
   inspectSnapshots: { request },
-  /** The response to either inspection, with an encoded `StatsResult`. */
+  /** Requests lock statistics with an encoded `StatsQuery`, for a client that has these grants. */
+  inspectLocks: { request, query: bytes, principal: nullable(string), grants: list(grant) },
+  /** The response to any inspection, with an encoded `StatsResult`. */
   inspected: { request, result: bytes },
 
   /** Offers a snapshot to a member that needs entries the leader has compacted. Safe to repeat. */

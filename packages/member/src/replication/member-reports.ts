@@ -20,6 +20,8 @@ interface LastReport {
 export class MemberReports {
   /** This member's client connections. `Placement` keeps it up to date. */
   connections = 0;
+  /** `Stats` sets it. */
+  lockStatsSinceMs: () => number = () => 0;
   /** Called when any member, including this one, has reported. */
   onReport: (() => void) | null = null;
   readonly #context: MemberContext;
@@ -104,6 +106,7 @@ export class MemberReports {
       capacityBytes: configuredCapacity(settings),
       loweredCapacityBytes: this.#capacity.loweredBytes,
       connections: this.connections,
+      lockStatsSinceMs: this.lockStatsSinceMs(),
       isStopping: this.#isStopping,
       digests: this.#digests.recent,
     };

@@ -3,6 +3,7 @@ import {
   type BackupRead,
   type ClusterStatus,
   decodeStatsQuery,
+  type EpisodesQuery,
   encodeStatsResult,
   type IssuerCheck,
   type LockActivityQuery,
@@ -31,17 +32,14 @@ import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
 
-type LockStatsQuery = TopLocksQuery | LockActivityQuery;
+export type LockStatsQuery = TopLocksQuery | LockActivityQuery | EpisodesQuery;
 export type ClusterStatsQuery = Exclude<StatsQuery, LockStatsQuery>;
 
 /** The statistics that clients can read. */
 export interface StatsService {
   readonly status: ClusterStatus;
   readonly disk: { readonly stateBytes: number | null };
-  readonly locks: {
-    top(viewer: Viewer, query: TopLocksQuery): StatsResult;
-    activity(viewer: Viewer, query: LockActivityQuery): StatsResult;
-  };
+  queryLocks(viewer: Viewer, query: LockStatsQuery): StatsResult | Promise<StatsResult>;
   /** Rejects with `ProtocolError`. */
   query(query: ClusterStatsQuery): Promise<StatsResult>;
   subscribe(client: ServiceClient): void;
@@ -54,9 +52,10 @@ const shortReplyBytes = admissionLimits.requestOverheadBytes;
 /** About the encoded size of one sample, or of one client without its labels. */
 const statsRowBytes = 256;
 
-/** Upper bounds on one place of a ranking, with its lock and its prefix, and on the activity of one lock. */
+/** Upper bounds on one place of a ranking, with its lock and its pattern, and on the other lock statistics. */
 const rankBytes = Math.floor(wireLimits.maxStatsBytes / lockStatsLimits.maxRanked);
-const activityBytes = (lockStatsLimits.maxRequests + lockStatsLimits.maxHolders) * 1_024;
+const episodesBytes = lockStatsLimits.maxEpisodes * statsRowBytes;
+const activityBytes = (lockStatsLimits.maxRequests + lockStatsLimits.maxHolders) * 1_024 + episodesBytes;
 
 /** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
@@ -111,7 +110,8 @@ export class AdminRequests {
     const { client } = request;
     const call = copyViews(message);
     const query = decodeStatsQuery(call.query);
-    if (query.about === 'topLocks' || query.about === 'lockActivity') return this.#queryLocks(request, query);
+    if (query.about === 'topLocks' || query.about === 'lockActivity' || query.about === 'episodes')
+      return this.#queryLocks(request, query);
     const admitReply = (stats: StatsResult): void => {
       const bytes = estimateStatsBytes(stats);
       if (bytes > admissionLimits.smallBytes && !client.requests.hasRoom(bytes))
@@ -135,10 +135,11 @@ export class AdminRequests {
   /** Evaluates the query only once there is room to reply, so that the caller's latest grants decide what it sees. */
   #queryLocks(request: Request, query: LockStatsQuery): Job {
     const { client, id } = request;
-    return this.#job(request, query.about === 'topLocks' ? query.limit * rankBytes : activityBytes, () => {
-      const { locks } = this.#stats();
-      const stats = query.about === 'topLocks' ? locks.top(client.caller, query) : locks.activity(client.caller, query);
-      return { type: 'statsResponse', id, result: encodeStatsResult(stats) };
+    const reply = (stats: StatsResult): Reply => ({ type: 'statsResponse', id, result: encodeStatsResult(stats) });
+    const otherBytes = query.about === 'episodes' ? episodesBytes : activityBytes;
+    return this.#job(request, query.about === 'topLocks' ? query.limit * rankBytes : otherBytes, () => {
+      const stats = this.#stats().queryLocks(client.caller, query);
+      return stats instanceof Promise ? stats.then(reply) : reply(stats);
     });
   }
 

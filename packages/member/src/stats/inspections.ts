@@ -1,28 +1,37 @@
 import type { MemberId } from '@conclave/core';
 import {
   type ClientDetails,
+  decodeStatsQuery,
   decodeStatsResult,
+  encodeStatsQuery,
   encodeStatsResult,
   type MemberDetails,
+  Permissions,
   ProtocolError,
   type SnapshotDelivery,
   type StatsResult,
   statsLimits,
 } from '@conclave/protocol';
+import type { Viewer } from '../access/visibility.ts';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Packed, PeerRequestId } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
+import type { LockStatsQuery } from '../service/admin-requests.ts';
 import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import type { AlarmMonitor } from './alarm-monitor.ts';
+import type { LockStats } from './locks/lock-stats.ts';
 
 interface InspectionSources {
   readonly peers: Peers;
   readonly replication: Replication;
   readonly service: Pick<RequestService, 'clients'>;
+  readonly locks: LockStats;
 }
+
+type Inspection = Packed<'inspect' | 'inspectSnapshots' | 'inspectLocks'>;
 
 interface PendingInspection {
   readonly resolve: (result: StatsResult) => void;
@@ -37,9 +46,13 @@ export class Inspections {
   readonly #id: MemberId;
   readonly #alarmMonitor: Pick<AlarmMonitor, 'alarms'>;
   readonly #startedMs: number;
+  /** Monotonic time by which all peers that are up have reported. */
+  readonly #reportsDueMs: number;
   readonly #pending = new Map<PeerRequestId, PendingInspection>();
   /** Requests in flight, by type and member. Concurrent callers share one request. */
   readonly #shared = new Map<string, Promise<StatsResult>>();
+  /** Lock queries go to a peer one at a time, because its scheduler does not see them. Admission bounds the queue. */
+  #lockQueries: Promise<unknown> = Promise.resolve();
   /** Cached, because collecting details is slow with thousands of connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
@@ -49,6 +62,7 @@ export class Inspections {
     this.#id = context.settings.id;
     this.#alarmMonitor = alarmMonitor;
     this.#startedMs = context.clock.wallMs();
+    this.#reportsDueMs = context.clock.nowMs() + bounds.inspectionTimeoutMs;
     const { messenger } = sources.peers;
     messenger.on('inspect', (from, { request }) =>
       this.#respond(from, request, { about: 'member', details: this.#localDetails() }),
@@ -57,6 +71,10 @@ export class Inspections {
       void sources.replication.snapshotSender
         .deliveries()
         .then((deliveries) => this.#respond(from, request, { about: 'snapshots', deliveries }));
+    });
+    messenger.on('inspectLocks', (from, { grants, principal, query, request }) => {
+      const viewer = { principal, permissions: new Permissions(grants) };
+      this.#respond(from, request, this.#localLocks(viewer, decodeStatsQuery(query) as LockStatsQuery));
     });
     messenger.on('inspected', (_, message) => this.#handleResponse(message));
   }
@@ -80,14 +98,64 @@ export class Inspections {
     return result.about === 'snapshots' ? result.deliveries : throwUnexpected(leader, result);
   }
 
+  /**
+   * Answers from the member that has counted for the longest time, so that the answer does not depend on who is asked.
+   * Members that have counted since the same command have the same figures.
+   */
+  locks(viewer: Viewer, query: LockStatsQuery): StatsResult | Promise<StatsResult> {
+    const isLocal = query.about === 'episodes' || (!this.#awaitsReports && this.#longestCounting() === null);
+    if (isLocal) return this.#localLocks(viewer, query);
+    const forward = async (): Promise<StatsResult> => this.#forwardLocks(viewer, query);
+    // By the time that a peer has failed to respond, the choice may be another one.
+    const result = this.#lockQueries.then(async () => forward().catch(forward));
+    this.#lockQueries = result.catch(() => {});
+    return result;
+  }
+
+  async #forwardLocks(viewer: Viewer, query: LockStatsQuery): Promise<StatsResult> {
+    const { settings, timers } = this.#context;
+    while (this.#awaitsReports) await new Promise<void>((resolve) => timers.after(settings.heartbeatMs, resolve));
+    const member = this.#longestCounting();
+    if (member === null) return this.#localLocks(viewer, query);
+    const fields = { query: encodeStatsQuery(query), principal: viewer.principal, grants: viewer.permissions.grants };
+    return this.#send(member, (request) => ({ type: 'inspectLocks', request, ...fields }));
+  }
+
+  /** Whether this member has just restarted, and does not know yet how long each of its peers has counted. */
+  get #awaitsReports(): boolean {
+    const { locks, peers, replication } = this.#sources;
+    if (locks.sinceMs === 0 || this.#context.clock.nowMs() >= this.#reportsDueMs) return false;
+    return peers.membership.directory.participants.some(({ id }) => replication.reports.get(id) === null);
+  }
+
+  /** Returns `null` unless a peer that is up to date has counted for longer than this member. */
+  #longestCounting(): MemberId | null {
+    const { locks, peers, replication } = this.#sources;
+    let best: { readonly id: MemberId | null; readonly sinceMs: number } = { id: null, sinceMs: locks.sinceMs };
+    for (const { id } of peers.membership.directory.participants) {
+      const report = id === this.#id ? null : replication.reports.get(id);
+      if (report !== null && report.lockStatsSinceMs < best.sinceMs && replication.reports.isCaughtUp(report))
+        best = { id, sinceMs: report.lockStatsSinceMs };
+    }
+    return best.id;
+  }
+
+  #localLocks(viewer: Viewer, query: LockStatsQuery): StatsResult {
+    const { locks } = this.#sources;
+    if (query.about === 'episodes') return locks.episodes(viewer, query);
+    return query.about === 'topLocks' ? locks.top(viewer, query) : locks.activity(viewer, query);
+  }
+
   async #request(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
     const query = `${type} ${member}`;
-    const result = this.#shared.get(query) ?? this.#send(member, type).finally(() => this.#shared.delete(query));
+    const result =
+      this.#shared.get(query) ??
+      this.#send(member, (request) => ({ type, request })).finally(() => this.#shared.delete(query));
     this.#shared.set(query, result);
     return result;
   }
 
-  async #send(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
+  async #send(member: MemberId, build: (request: PeerRequestId) => Inspection): Promise<StatsResult> {
     const { messenger } = this.#sources.peers;
     const { timers } = this.#context;
     return new Promise((resolve, reject) => {
@@ -97,7 +165,7 @@ export class Inspections {
         this.#take(request)?.reject(new ProtocolError('UNAVAILABLE', message)),
       );
       this.#pending.set(request, { resolve, reject, cancelTimeout });
-      messenger.send(member, { type, request });
+      messenger.send(member, build(request));
     });
   }
 

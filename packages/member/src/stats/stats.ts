@@ -14,6 +14,7 @@ import {
   statsSpans,
 } from '@conclave/protocol';
 import { estimateMemory, type QuotaGauge } from '@conclave/state-machine';
+import type { Viewer } from '../access/visibility.ts';
 import type { Admission } from '../admission/admission.ts';
 import type { MemoryController } from '../admission/memory-controller.ts';
 import type { Task } from '../admission/scheduler.ts';
@@ -26,7 +27,7 @@ import type { Repairs } from '../repair/repairs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import { configuredCapacity, putShare } from '../replication/state-capacity.ts';
-import type { ClusterStatsQuery, StatsService } from '../service/admin-requests.ts';
+import type { ClusterStatsQuery, LockStatsQuery, StatsService } from '../service/admin-requests.ts';
 import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';
 import { AlarmMonitor } from './alarm-monitor.ts';
@@ -34,6 +35,7 @@ import { describeCluster } from './cluster-status.ts';
 import { IncidentRecorder } from './incident-recorder.ts';
 import { Inspections } from './inspections.ts';
 import { LeaderChanges } from './leader-changes.ts';
+import { EpisodeRecorder } from './locks/episode-recorder.ts';
 import { LockStats } from './locks/lock-stats.ts';
 import { type Gauges, Sampler } from './sampler.ts';
 
@@ -69,6 +71,7 @@ export class Stats implements Component, StatsService {
   readonly alarmMonitor: AlarmMonitor;
   readonly incidents: IncidentRecorder;
   readonly locks: LockStats;
+  readonly #episodes: EpisodeRecorder;
   readonly #inspections: Inspections;
   readonly #context: MemberContext;
   readonly #sources: StatsSources;
@@ -89,6 +92,9 @@ export class Stats implements Component, StatsService {
     this.#context = context;
     this.#sources = sources;
     this.locks = new LockStats(context);
+    this.#episodes = new EpisodeRecorder(context, { leaderRole: sources.leaderRole, proposer: sources.service.writes });
+    this.locks.onHarm = (harmful, all) => this.#episodes.count(harmful, all);
+    sources.replication.reports.lockStatsSinceMs = () => this.locks.sinceMs;
     this.alarmMonitor = new AlarmMonitor(context, sources);
     this.incidents = new IncidentRecorder(context, {
       leaderRole: sources.leaderRole,
@@ -96,7 +102,7 @@ export class Stats implements Component, StatsService {
       proposer: sources.service.writes,
       leaderChanges: this.leaderChanges,
     });
-    this.#inspections = new Inspections(context, sources, this.alarmMonitor);
+    this.#inspections = new Inspections(context, { ...sources, locks: this.locks }, this.alarmMonitor);
     this.#sender = sources.admission.scheduler.background(() => this.#sendNext());
     const nowMs = context.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, context.meters, nowMs)]));
@@ -199,6 +205,7 @@ export class Stats implements Component, StatsService {
     this.alarmMonitor.check(memberIds);
     this.#record(id, fresh, this.alarmMonitor.alarms);
     this.incidents.check(memberIds, this.alarms);
+    this.#episodes.check(this.locks.tracked);
     const { report } = this.incidents.outages;
     const memberStats = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
     const update = encodeStatsUpdate({ members: [memberStats] });
@@ -261,6 +268,10 @@ export class Stats implements Component, StatsService {
       case 'snapshots':
         return { about: 'snapshots', deliveries: await this.#inspections.snapshots() };
     }
+  }
+
+  queryLocks(viewer: Viewer, query: LockStatsQuery): StatsResult | Promise<StatsResult> {
+    return this.#inspections.locks(viewer, query);
   }
 
   unsubscribe(subscriber: ServiceClient): void {

@@ -9,7 +9,16 @@ type Target =
   | { readonly type: 'member'; readonly id: number };
 
 export interface TimelineEntry {
-  readonly kind: 'outage' | 'election' | 'member-down' | 'alarm' | 'repair' | 'lost-lock' | 'job' | 'release';
+  readonly kind:
+    | 'outage'
+    | 'election'
+    | 'member-down'
+    | 'alarm'
+    | 'repair'
+    | 'contention'
+    | 'lost-lock'
+    | 'job'
+    | 'release';
   readonly tone: 'bad' | 'warn' | '';
   readonly at: Date;
   /** `null` for a moment, and while it is ongoing. */

@@ -1,9 +1,17 @@
 // Answers "what happened?" for the command line and the dashboard, from the records that the cluster already keeps.
 import type { CallOptions, Client, KeyEntry } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { jobFolders, listIncidents, listLostLocks, listNamespaces, unwrap } from '@conclave/client/internal';
+import {
+  jobFolders,
+  listEpisodes,
+  listIncidents,
+  listLostLocks,
+  listNamespaces,
+  unwrap,
+} from '@conclave/client/internal';
 import { configKeys } from '@conclave/protocol';
 import type { Timeline } from './entry.ts';
+import { describeEpisode } from './episodes.ts';
 import { describeIncident } from './incidents.ts';
 import { readJobProblems } from './jobs.ts';
 import { describeLosses } from './lost-locks.ts';
@@ -57,13 +65,17 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     const found = await readReleases(root, records, namespaceOf, since, read);
     return { ...found, more: [found, ...lists].some(({ more }) => more) };
   };
+  const contention = namespaces.map(async (namespace): Promise<Timeline> => {
+    const recent = (await listEpisodes(root, namespace, call)).filter((each) => each.isOngoing || each.until >= since);
+    return { entries: recent.map((episode) => describeEpisode(episode, namespace)), more: false };
+  });
   const jobs = namespaces
     .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
     .filter(({ kind, namespace }) => mayRead(namespace + jobFolders[kind]))
     .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs))
     .map(async (place) => readJobProblems(root, place, since, read));
 
-  const parts = await Promise.all([incidents(), losses(), releases(), ...jobs]);
+  const parts = await Promise.all([incidents(), losses(), releases(), ...contention, ...jobs]);
   const entries = parts
     .flatMap((part) => part.entries)
     .filter(({ namespace }) => namespace === null || namespaces.includes(namespace))

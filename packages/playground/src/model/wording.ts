@@ -18,6 +18,7 @@ const operations: Partial<Record<Operation['type'], string>> = {
   retentionApply: 'housekeeping',
   lossExplain: 'explain lost lock',
   incidentSet: 'housekeeping',
+  episodeSet: 'housekeeping',
   historyTrim: 'housekeeping',
 };
 

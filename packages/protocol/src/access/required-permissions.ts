@@ -124,7 +124,9 @@ const messages: Table<ClientMessage> = {
   statsRequest: (sender, { query }) => {
     const { about } = decodeStatsQuery(query);
     // The member leaves out the locks that the sender may not read.
-    return about === 'topLocks' || about === 'lockActivity' ? null : all(sender, 'cluster read');
+    return about === 'topLocks' || about === 'lockActivity' || about === 'episodes'
+      ? null
+      : all(sender, 'cluster read');
   },
   statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
   transferLeadership: clusterOperate,

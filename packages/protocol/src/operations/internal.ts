@@ -2,6 +2,7 @@
 
 import { LeaseId, memberId, sequence, term, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
+import { ContentionEpisode } from '../lock-stats.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { bytes, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
@@ -114,3 +115,10 @@ export const MemberRepairClose = variant('memberRepairClose', 62, { successor: m
 /** Internal. Records an incident, or replaces the one with the same kind, member and start. */
 export interface IncidentSet extends Infer<typeof IncidentSet> {}
 export const IncidentSet = variant('incidentSet', 52, { incident: Incident });
+
+/** Internal. Records an episode, or replaces the one with the same ID. Ignored if the namespace no longer exists. */
+export interface EpisodeSet extends Infer<typeof EpisodeSet> {}
+export const EpisodeSet = variant('episodeSet', 55, {
+  namespace: bytes(0, limits.maxNamespaceBytes),
+  episode: ContentionEpisode,
+});

@@ -212,7 +212,7 @@ export const ProclaimResult = variant('proclaim', 10, {
 // Queries
 
 const process = nullable(string(4 * maxProcessCharacters));
-const claimMode = choice({ exclusive: 0, shared: 1, permits: 2 });
+export const claimMode = choice({ exclusive: 0, shared: 1, permits: 2 });
 
 export interface LockWaiter extends Infer<typeof LockWaiter> {}
 export const LockWaiter = struct({

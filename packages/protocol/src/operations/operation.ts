@@ -75,6 +75,7 @@ const internalMutations = [
   internal.MemberRepair,
   internal.MemberRepairClose,
   internal.IncidentSet,
+  internal.EpisodeSet,
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */

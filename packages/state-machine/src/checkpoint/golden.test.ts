@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MachineMember } from '../../testing/member.ts';
-import { acquire, election, lock, one, put, remove, session, sessionOpen } from '../../testing/operations.ts';
+import { acquire, election, episode, lock, one, put, remove, session, sessionOpen } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
 
 const golden: Readonly<Record<string, string>> = {
@@ -35,6 +35,7 @@ const golden: Readonly<Record<string, string>> = {
   '1000000000000000010000000000000004':
     '019401040094a56572726f72b0494e56414c49445f415247554d454e54ab6e6f742d6170706c696564c0f6ba3af0a42a89b4',
   '116f7574616765': '0192a66f75746167659196a66f7574616765a66f7574616765c00102a164cc8e70b9e6b62a7f',
+  '12': '0192c400919b0192a46c6f636bc4016cc00102c20304050694a3616e6ec0a67368617265640771c718e51053e5f1',
   f00000000000000000: '01919200010d7b5537a4de5f01',
   f10000000000000000:
     '01ff00001b02000001a0c4506c000100030061006e006e0100030077006800790000000700020100016b76ff00000b03000001a0c4506c00000001000011000301010300656563616e646964617465ff00000b05000001a0c4506c0000000200000601000000016bf610ea1d21cd2aba',
@@ -101,6 +102,7 @@ function populatedMember(): MachineMember {
   );
   const incident = { kind: 'outage', severity: 'outage', member: null, sinceMs: 1, untilMs: 2, detail: 'd' } as const;
   member.do({ type: 'incidentSet', incident }, at);
+  member.do({ type: 'episodeSet', namespace: bytes(''), episode: episode(1, 'l') }, at);
   member.do({ type: 'clusterLevel', level: 2 }, at);
   member.machine.sweep(100);
   member.checkpoint();

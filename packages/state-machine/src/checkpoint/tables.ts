@@ -3,6 +3,7 @@ import { countersTable } from '../counters.ts';
 import { incidentsTable } from '../incidents.ts';
 import { retentionTable } from '../keys/retention.ts';
 import { levelTable } from '../level.ts';
+import { episodesTable } from '../locks/episodes.ts';
 import { lostHoldsTable } from '../locks/lost-holds.ts';
 import { requestsTable } from '../locks/requests-table.ts';
 import { clusterTable, membersTable } from '../members.ts';
@@ -34,4 +35,5 @@ export const tables: readonly Table<State>[] = [
   repairTable,
   responsesTable,
   incidentsTable,
+  episodesTable,
 ];

@@ -1,5 +1,6 @@
+import type { ContentionEpisode } from '@conclave/protocol';
 import type { State } from '../state.ts';
-import { isStandby, type Lock } from './lock.ts';
+import { type Claim, isStandby, type Lock, type LockRequest } from './lock.ts';
 import { type LockTransition, transitionOf } from './transitions.ts';
 
 /** The requests that are waiting in one namespace. */
@@ -26,10 +27,16 @@ export class LockView {
     return prefixQuotas.isEmpty ? '' : prefixQuotas.namespaceOf(key.slice(1));
   }
 
+  /** Returns the episodes of a namespace, oldest first. */
+  episodes(namespace: string): readonly ContentionEpisode[] {
+    return this.#state.episodes.get(namespace)?.episodes ?? [];
+  }
+
   /** Yields the transitions by which the current waiters were queued. */
   *waits(): Generator<LockTransition> {
     for (const lock of this.#state.locks.values())
-      for (const request of lock.queue) yield transitionOf(request, lock, 'queued', request.sinceWallMs);
+      for (const request of lock.queue)
+        yield transitionOf(request, claimOn(lock, request), 'queued', request.sinceWallMs);
   }
 
   /**
@@ -57,7 +64,11 @@ export class LockView {
     if (lock === undefined) return [];
     const holds: LockTransition[] = [];
     for (const hold of lock.holders)
-      if (!hold.isDelayed && holds.push(transitionOf(hold, lock, 'released', atMs)) === max) break;
+      if (!hold.isDelayed && holds.push(transitionOf(hold, claimOn(lock, hold), 'released', atMs)) === max) break;
     return holds;
   }
+}
+
+function claimOn(lock: Lock, { claims }: LockRequest): Claim {
+  return claims.find((claim) => claim.lock === lock)!;
 }

@@ -1,5 +1,5 @@
 import type { Fence, LeaseId, LockRequestEnd } from '@conclave/protocol';
-import type { Lock, LockRequest } from './lock.ts';
+import type { Claim, LockRequest } from './lock.ts';
 
 /** One step of a request on one of its locks, for statistics. It refers to no part of the state, so it can be kept. */
 export interface LockTransition {
@@ -10,6 +10,7 @@ export interface LockTransition {
   readonly type: 'taken' | 'queued' | 'granted' | 'declined' | LockRequestEnd;
   /** See `lockKey`. */
   readonly key: string;
+  readonly mode: Claim['mode'];
   /** Log index of the acquire. */
   readonly request: number;
   readonly session: LeaseId;
@@ -26,12 +27,12 @@ export interface LockTransition {
 /** Describes the step that a request is about to take. The request must still have its session. */
 export function transitionOf(
   request: LockRequest,
-  { key }: Lock,
+  { lock: { key }, mode }: Claim,
   type: LockTransition['type'],
   atMs: number,
 ): LockTransition {
   const { fence, order, sinceWallMs } = request;
   const { id, owner, session } = request.session!;
   const sinceMs = Math.min(sinceWallMs, atMs);
-  return { type, key, request: order, session: id, owner, metadata: session.metadata, fence, sinceMs, atMs };
+  return { type, key, mode, request: order, session: id, owner, metadata: session.metadata, fence, sinceMs, atMs };
 }

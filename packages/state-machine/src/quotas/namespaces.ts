@@ -12,6 +12,7 @@ import { keysCountedPerQuotaSet } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import { assignHistory } from '../keys/retention.ts';
+import { deleteEpisodes } from '../locks/episodes.ts';
 import type { State } from '../state.ts';
 
 export function namespaceSet(state: State, operation: NamespaceSet): NamespaceSetResult {
@@ -21,8 +22,10 @@ export function namespaceSet(state: State, operation: NamespaceSet): NamespaceSe
   const existing = prefixQuotas.namespaces.find((namespace) => namespace.prefix === prefix);
   const changed = rolePrefix !== (existing?.rolePrefix ?? null);
   if (changed) {
-    if (rolePrefix === null) prefixQuotas.removeNamespace(prefix);
-    else {
+    if (rolePrefix === null) {
+      prefixQuotas.removeNamespace(prefix);
+      deleteEpisodes(state, prefix);
+    } else {
       checkNew(state, prefix, rolePrefix);
       prefixQuotas.addNamespace(prefix, rolePrefix);
     }

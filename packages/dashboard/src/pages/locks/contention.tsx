@@ -18,7 +18,7 @@ import { CountedSince, chosenSpan, SpanPicker } from './span.tsx';
 const maxRanked = 50;
 /** Leaves room for the lost locks on the first screen. */
 const firstRows = 6;
-const groupings = { locks: 'By name', prefixes: 'By prefix' } as const;
+const groupings = { locks: 'By name', patterns: 'By pattern' } as const;
 
 type Grouping = keyof typeof groupings;
 type Ranked = LockFigures & LockId;
@@ -34,14 +34,11 @@ function useRanking(span: LockSpan, grouping: Grouping): Ranking {
   const { error, value } = useQuery(`top locks ${span}`, (signal) =>
     topLocks(client, { span, prefix: chosenNamespace.peek(), limit: maxRanked, signal }),
   );
-  const rows: readonly Ranked[] | undefined =
-    grouping === 'locks'
-      ? value?.locks.map((lock) => ({ ...lock, name: formatKey(lock.nameBytes) }))
-      : value?.prefixes.map((total) => ({ ...total, name: `${formatKey(total.prefixBytes)}*` }));
+  const rows = value?.[grouping].map((row) => ({ ...row, name: formatKey(row.nameBytes) }));
   return { error, since: value?.since, rows: rows?.filter(isLockShown) };
 }
 
-/** Ranks locks, or their prefixes, by the time that requests have waited for them. */
+/** Ranks locks, or their patterns, by the time that requests have waited for them. */
 export function Contention(): JSX.Element {
   const [grouping, setGrouping] = useState<Grouping>('locks');
   const ranking = useRanking(chosenSpan.value, grouping);

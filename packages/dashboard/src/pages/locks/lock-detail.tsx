@@ -1,5 +1,6 @@
 import { inspectLock } from '@conclave/client/admin';
-import { inspectLockActivity, type LockFigures } from '@conclave/client/internal';
+import { type Episode, inspectLockActivity, type LockFigures } from '@conclave/client/internal';
+import { describeEpisode } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -11,6 +12,8 @@ import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
 import { parseKey } from '../keys/key-name.ts';
+import { Entries } from '../timeline/entries.tsx';
+import type { Fold } from '../timeline/folding.ts';
 import { formatAverage } from './contention.tsx';
 import { useFirstRows } from './first-rows.tsx';
 import { EndingBadge, isStandby, kinds, type LockId, Requester } from './labels.tsx';
@@ -21,6 +24,7 @@ import { CountedSince, chosenSpan, SpanPicker } from './span.tsx';
 import { type EndedRequest, toBars } from './timeline-layout.ts';
 
 const firstRows = 5;
+const firstEpisodes = 3;
 
 /** The page of one lock, election or semaphore. */
 export function LockDetail({ kind, name }: LockId): JSX.Element {
@@ -36,7 +40,7 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
   useEffect(() => {
     scrollTo(0, 0);
   }, []);
-  const { figures = null, requests = [], since } = activity.value ?? {};
+  const { episodes = [], figures = null, requests = [], since } = activity.value ?? {};
   const isElection = kind === 'election';
   return (
     <section class="lock-page" aria-labelledby="lock">
@@ -53,6 +57,7 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
       </div>
       <Failure error={activity.error} />
       {figures === null || isElection ? null : <Figures figures={figures} />}
+      <Episodes episodes={episodes} />
       <LossesOf kind={kind} name={name} />
       <LockTimeline
         bars={toBars(requests, current.value, current.value?.readMs ?? 0)}
@@ -96,6 +101,20 @@ function Figures({ figures }: { readonly figures: LockFigures }): JSX.Element {
         </div>
       ))}
     </dl>
+  );
+}
+
+function Episodes({ episodes }: { readonly episodes: readonly Episode[] }): JSX.Element | null {
+  const [shown, more] = useFirstRows(episodes, firstEpisodes);
+  if (episodes.length === 0) return null;
+  return (
+    <section class="panel lock-panel" aria-labelledby="episodes">
+      <header>
+        <h2 id="episodes">Timeouts and long waits</h2>
+      </header>
+      <Entries folds={shown.map((episode): Fold => [describeEpisode(episode, null)])} empty="" />
+      {more}
+    </section>
   );
 }
 

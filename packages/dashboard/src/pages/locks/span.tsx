@@ -26,12 +26,12 @@ interface CountedSinceProps {
   readonly since: Date | undefined;
 }
 
-/** Says so if the figures cover less than their span, because a member keeps them only in memory. */
+/** Says so if the figures cover less than their span, because members keep them only in memory. */
 export function CountedSince({ since, span }: CountedSinceProps): JSX.Element | null {
   if (since === undefined || nowMs.peek() - since.getTime() > lengthsMs[span] - toleranceMs) return null;
   return (
     <span class="muted counted-since">
-      Counted since this member started at <Clock timeMs={since.getTime()} />
+      Counted since <Clock timeMs={since.getTime()} />
     </span>
   );
 }

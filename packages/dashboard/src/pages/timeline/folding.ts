@@ -32,6 +32,7 @@ export function topicOf(entry: TimelineEntry): string {
 
 function subjectOf({ detail, kind, target, title }: TimelineEntry): unknown {
   if (kind === 'alarm') return withoutNumbers(title);
+  if (kind === 'contention') return title;
   // The losses of an outage must not hide those of a stalled process.
   if (target?.type === 'lock')
     return [target.kind, prefixOf(target.name), withoutNumbers(detail.split(' It also lost ')[0]!)];

@@ -37,7 +37,6 @@ export function TimelinePage(): JSX.Element {
           </footer>
         ) : null}
       </section>
-      <p class="muted">Waits and timeouts are not listed here. The Locks page ranks them.</p>
     </>
   );
 }

@@ -25,6 +25,12 @@ export function isTimeout({ type }: LockTransition): boolean {
   return type === 'gave-up' || type === 'declined';
 }
 
+/** Returns whether the transition ends a wait that belongs in an episode. */
+export function isHarmful(transition: LockTransition): boolean {
+  const { atMs, sinceMs } = transition;
+  return isTimeout(transition) || (endsWait(transition) && atMs - sinceMs >= lockStatsLimits.longWaitMs);
+}
+
 export function isLoss({ fence, type }: LockTransition): boolean {
   return fence !== 0 && (type === 'expired' || type === 'revoked' || type === 'sessionRevoked');
 }

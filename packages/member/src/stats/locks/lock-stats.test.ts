@@ -92,13 +92,13 @@ class Scene {
   }
 }
 
-test('locks rank by the time waited, and add up under their prefix', () => {
+test('locks rank by the time waited, and add up under their pattern', () => {
   const scene = new Scene();
   for (const [name, ms] of Object.entries({ 'a/1': 30, 'a/2': 40, 'b/1': 50, c: 10 })) scene.contend(lock(name), ms);
   scene.request(1, lock('a/3')).release();
-  const { locks, prefixes } = scene.top();
-  assert.deepEqual([...names(locks), ...names(prefixes)], ['b/1', 'a/2', 'a/1', 'a/', 'b/']);
-  assert.deepEqual([prefixes[0]?.figures.waitMs, prefixes[0]?.figures.grants], [70, 5]);
+  const { locks, patterns } = scene.top();
+  assert.deepEqual([...names(locks), ...names(patterns)], ['b/1', 'a/2', 'a/1', 'a/*', 'b/*']);
+  assert.deepEqual([patterns[0]?.figures.waitMs, patterns[0]?.figures.grants], [70, 5]);
   assert.deepEqual(names(scene.top('5m', admin, 'a/').locks), ['a/2', 'a/1']);
 });
 
@@ -156,12 +156,12 @@ test("the expiry of an idle job's lock pages nobody, and a similar name is an or
   assert.deepEqual(scene.metrics, { '': [1, 1, 0, 1], 'shop/': [0, 0, 0, 0] });
 });
 
-test('a request for several locks counts once in their prefix and namespace', () => {
+test('a request for several locks counts once in their pattern and namespace', () => {
   const scene = new Scene();
   scene.contend(acquireAll(['shop/1', 'shop/2'].map((name) => ({ mode: 'exclusive', name: lock(name) }))), 10);
-  const { locks, prefixes } = scene.top();
+  const { locks, patterns } = scene.top();
   assert.deepEqual(
-    [...locks, ...prefixes].map(({ figures }) => figures.waitMs),
+    [...locks, ...patterns].map(({ figures }) => figures.waitMs),
     [10, 10, 10],
   );
   assert.deepEqual(scene.metrics['shop/'], [2, 2, 0, 0]);
@@ -221,11 +221,11 @@ test('a stuck lock ranks and names its holder, also after a restart or a snapsho
     scene.member.checkpoint();
     scene.member.restart();
     scene.stats = scene.newStats();
-    assert.equal(scene.top().sinceMs, scene.nowMs);
+    assert.equal(scene.top('1h').sinceMs, startMs);
   };
   for (const step of [null, restart, () => scene.stats.snapshotInstalled(), holder?.release]) {
     step?.();
-    for (const [first] of [scene.top().locks, scene.top().prefixes]) {
+    for (const [first] of [scene.top().locks, scene.top().patterns]) {
       const { holdMs, holders, waitMs, waits } = first?.figures ?? assert.fail('nothing ranks');
       assert.deepEqual([waits, waitMs, holdMs, holders[0]?.process], [1, 600_000, 600_000, 'web-1']);
     }
@@ -251,7 +251,7 @@ test("standby candidates and cron instances are no contention, and leave an elec
   scene.nowMs += 1_000;
   scene.do(expire(1, 1));
   for (let i = 0; i < 100; i++) scene.request(4, election('shop/outbox')).cancel();
-  assert.deepEqual([scene.top().locks, scene.top().prefixes, scene.metrics['shop/']], [[], [], [0, 0, 0, 1]]);
+  assert.deepEqual([scene.top().locks, scene.top().patterns, scene.metrics['shop/']], [[], [], [0, 0, 0, 1]]);
   const { requests } = scene.activity(election('shop/outbox'));
   assert.deepEqual(
     requests.map(({ end, process }) => `${process} ${end}`),
@@ -264,15 +264,15 @@ test('a viewer gets only the locks, totals and processes that its grants cover',
   for (const name of ['bank/1', 'bank/2', 'bank/3']) scene.contend(lock(name), 99);
   scene.contend(order, 10);
   const seen = (...grants: Grant[]): string[] => {
-    const { locks, prefixes } = scene.top('5m', viewer(...grants));
-    return [...locks, ...prefixes].map(({ figures, name }) => `${toLatin1(name.name)} ${figures.holders[0]?.process}`);
+    const { locks, patterns } = scene.top('5m', viewer(...grants));
+    return [...locks, ...patterns].map(({ figures, name }) => `${toLatin1(name.name)} ${figures.holders[0]?.process}`);
   };
   const reader = grant('locks read', 'shop/');
   assert.deepEqual(seen(grant('cluster read'), grant('semaphores read')), []);
   assert.deepEqual(seen(grant('locks read', 'bank/1')), ['bank/1 null']);
   assert.deepEqual(seen(reader, grant('locks revoke', 'shop/orders/42')), [
     'shop/orders/42 web-1',
-    'shop/orders/ null',
+    'shop/orders/* null',
   ]);
   assert.deepEqual(scene.activity(lock('bank/1'), viewer(reader)), scene.activity(lock('unused')));
   assert.equal(scene.activity(order, viewer(reader)).requests[0]?.process, null);

@@ -1,5 +1,8 @@
 import type { Entry } from '@conclave/core';
 import {
+  type ContentionEpisode,
+  type EpisodesQuery,
+  type EpisodesResult,
   endOfPrefix,
   type LockActivityQuery,
   type LockActivityResult,
@@ -10,19 +13,35 @@ import {
   type TopLocksQuery,
   type TopLocksResult,
 } from '@conclave/protocol';
-import { type Applied, type Backlog, isStandby, lockKey, processIn, toLatin1 } from '@conclave/state-machine';
+import {
+  type Applied,
+  type Backlog,
+  isStandby,
+  type LockTransition,
+  lockKey,
+  processIn,
+  toLatin1,
+} from '@conclave/state-machine';
 import { seesLock, type Viewer, visibleRequester } from '../../access/visibility.ts';
 import type { Component, MemberContext } from '../../component.ts';
-import type { Figures } from './figures.ts';
+import { type Figures, isHarmful } from './figures.ts';
 import { LockMeters } from './lock-meters.ts';
+import { patternKeyOf } from './open-episode.ts';
+import { patternOf, prefixOfPattern, widestPattern } from './pattern.ts';
 import { startOf } from './periods.ts';
-import { prefixOf, Tracker } from './tracker.ts';
+import { Tracker } from './tracker.ts';
 import type { Usage } from './usage.ts';
 
-/** The figures of one name, or of the names from there up to `end`. */
+/** What a viewer must be allowed to read: one name, or the names from there up to `end`. */
+interface Scope {
+  readonly start: LockName;
+  readonly end: Uint8Array | null;
+}
+
+/** The figures of a lock or a pattern. */
 interface Summary {
   readonly name: LockName;
-  readonly end: Uint8Array | null;
+  readonly scope: Scope;
   readonly figures: Figures;
 }
 
@@ -31,13 +50,15 @@ interface Summary {
  * entries, so a member that replays its log or catches up counts each event when it happened.
  */
 export class LockStats implements Component {
+  /** Called with the transitions of a command that are `isHarmful`, if there are any, and with all of them. */
+  onHarm: ((harmful: readonly LockTransition[], all: readonly LockTransition[]) => void) | null = null;
   readonly #context: MemberContext;
   /** The previous process has counted the entries up to here in its metrics. */
   readonly #replayedIndex: number;
   #meters = new Map<string, LockMeters>();
   #tracker = new Tracker();
-  /** Wall-clock time since which no transition was missed. */
-  #sinceMs = 0;
+  /** Wall-clock time of the last command that this member has not counted, or 0 if it has counted all. */
+  sinceMs = 0;
 
   constructor(context: MemberContext) {
     this.#context = context;
@@ -46,14 +67,23 @@ export class LockStats implements Component {
   }
 
   applied({ index }: Pick<Entry, 'index'>, { transitions }: Pick<Applied, 'transitions'>): void {
+    let harmful: LockTransition[] | null = null;
     for (const transition of transitions) {
       const namespace = this.#context.machine.locks.namespaceOf(transition.key);
       const standby = isStandby(transition.key);
-      if (transition.atMs < this.#sinceMs) this.#sinceMs = transition.atMs;
+      if (!standby && isHarmful(transition)) {
+        harmful ??= [];
+        harmful.push(transition);
+      }
       this.#tracker.record(transition, namespace, standby);
       if (index <= this.#replayedIndex) continue;
       (this.#meters.get(namespace) ?? this.meters().get(namespace))?.count(transition, standby);
     }
+    if (harmful !== null) this.onHarm?.(harmful, transitions);
+  }
+
+  get tracked(): readonly Usage[] {
+    return this.#tracker.locks.all;
   }
 
   /** Starts over, because figures with a gap would mislead. */
@@ -63,8 +93,8 @@ export class LockStats implements Component {
   }
 
   #addCurrentWaits(): void {
-    const { locks } = this.#context.machine;
-    this.#sinceMs = this.#nowMs;
+    const { lastCommandWallMs, locks } = this.#context.machine;
+    this.sinceMs = lastCommandWallMs;
     for (const wait of [...locks.waits()].toSorted((a, b) => a.atMs - b.atMs))
       this.#tracker.record(wait, locks.namespaceOf(wait.key), isStandby(wait.key));
   }
@@ -86,43 +116,63 @@ export class LockStats implements Component {
     const nowMs = this.#nowMs;
     const fromMs = startOf(span, nowMs);
     const start = toLatin1(prefix);
-    const rank = (usages: readonly Usage[], endOf: (name: Uint8Array) => Summary['end']): Map<string, Summary> =>
+    const rank = (usages: readonly Usage[], isPattern: boolean): Map<string, Summary> =>
       new Map(
         usages
-          .filter(({ key, name }) => key.startsWith(start, 1) && seesLock(viewer, name, endOf(name.name)))
+          .filter(({ key, name }) => key.startsWith(start, 1) && sees(viewer, scopeOf(name, isPattern)))
           .map((usage) => ({ usage, figures: usage.figures(fromMs, nowMs) }))
           .filter(({ figures }) => figures.waits > 0)
           .toSorted((a, b) => b.figures.waitMs - a.figures.waitMs)
           .slice(0, limit)
-          .map(({ usage: { key, name }, figures }) => [key, { name, end: endOf(name.name), figures }]),
+          .map(({ usage: { key, name }, figures }) => [key, { name, scope: scopeOf(name, isPattern), figures }]),
       );
-    const tracked = this.#tracker.locks.all;
-    const locks = rank(tracked, () => null);
-    const prefixes = rank(this.#tracker.prefixes.all, endOfPrefix);
+    const { tracked } = this;
+    const locks = rank(tracked, false);
+    const patterns = rank(this.#tracker.patterns.all, true);
     for (const usage of tracked) {
-      for (const summary of [locks.get(usage.key), prefixes.get(prefixOf(usage.key))])
+      const pattern = patternOf(usage.key, this.#context.machine.locks.namespaceOf(usage.key));
+      for (const summary of [locks.get(usage.key), patterns.get(pattern)])
         if (summary !== undefined) this.#addBlockingHolds(summary.figures, usage, nowMs);
     }
     const list = (summaries: Map<string, Summary>): RankedLock[] =>
       Array.from(summaries.values(), (summary) => ({ name: summary.name, figures: describe(viewer, summary) }));
     return {
       about: 'topLocks',
-      sinceMs: Math.max(fromMs, this.#sinceMs),
+      sinceMs: this.#startFrom(fromMs),
       locks: list(locks),
-      prefixes: list(prefixes),
+      patterns: list(patterns),
     };
   }
 
   activity(viewer: Viewer, { name, span }: LockActivityQuery): LockActivityResult {
     const nowMs = this.#nowMs;
     const fromMs = startOf(span, nowMs);
-    const sinceMs = Math.max(fromMs, this.#sinceMs);
-    const usage = seesLock(viewer, name) ? this.#tracker.find(lockKey(name)) : null;
-    if (usage === null) return { about: 'lockActivity', sinceMs, figures: null, requests: [] };
+    const sinceMs = this.#startFrom(fromMs);
+    const isVisible = seesLock(viewer, name);
+    const episodes = isVisible ? visibleEpisodes(viewer, this.#episodesOf(lockKey(name))) : [];
+    const usage = isVisible ? this.#tracker.find(lockKey(name)) : null;
+    if (usage === null) return { about: 'lockActivity', sinceMs, figures: null, requests: [], episodes };
     const figures = usage.figures(fromMs, nowMs);
     this.#addBlockingHolds(figures, usage, nowMs);
     const requests = usage.requests.map((request) => visibleRequester(viewer, name, request));
-    return { about: 'lockActivity', sinceMs, figures: describe(viewer, { name, end: null, figures }), requests };
+    const summary = { name, scope: scopeOf(name, false), figures };
+    return { about: 'lockActivity', sinceMs, figures: describe(viewer, summary), requests, episodes };
+  }
+
+  episodes(viewer: Viewer, { namespace }: EpisodesQuery): EpisodesResult {
+    const recorded = this.#context.machine.locks.episodes(toLatin1(namespace));
+    return { about: 'episodes', episodes: visibleEpisodes(viewer, recorded) };
+  }
+
+  #episodesOf(key: string): ContentionEpisode[] {
+    const { locks } = this.#context.machine;
+    const namespace = locks.namespaceOf(key);
+    const subjects = [key, patternOf(key, namespace), widestPattern(key, namespace)];
+    return locks.episodes(namespace).filter((each) => subjects.includes(patternKeyOf(each) ?? lockKey(each.lock)));
+  }
+
+  #startFrom(fromMs: number): number {
+    return Math.max(fromMs, this.sinceMs, this.#context.machine.foundedAtMs ?? 0);
   }
 
   /** Without the holds that others are waiting for, a stuck lock would not name its holder. */
@@ -137,10 +187,29 @@ export class LockStats implements Component {
   }
 }
 
-function describe(viewer: Viewer, { end, figures, name }: Summary): LockFigures {
+function scopeOf({ kind, name }: LockName, isPattern: boolean): Scope {
+  const start = isPattern ? prefixOfPattern(name) : name;
+  return { start: { kind, name: start }, end: isPattern ? endOfPrefix(start) : null };
+}
+
+function sees(viewer: Viewer, { end, start }: Scope): boolean {
+  return seesLock(viewer, start, end);
+}
+
+function visibleEpisodes(viewer: Viewer, oldestFirst: readonly ContentionEpisode[]): ContentionEpisode[] {
+  return oldestFirst.toReversed().flatMap((episode) => {
+    const { holder, lock, pattern } = episode;
+    if (!sees(viewer, scopeOf({ kind: lock.kind, name: pattern ?? lock.name }, pattern !== null))) return [];
+    return { ...episode, holder: holder && visibleRequester(viewer, lock, holder) };
+  });
+}
+
+function describe(viewer: Viewer, { figures, scope: { end, start } }: Summary): LockFigures {
   const { grants, holders, ...totals } = figures;
   const longest = holders
     .toSorted((a, b) => b.maxHoldMs - a.maxHoldMs)
-    .map(({ metadata, ...holder }) => visibleRequester(viewer, name, { ...holder, process: processIn(metadata) }, end));
+    .map(({ metadata, ...holder }) =>
+      visibleRequester(viewer, start, { ...holder, process: processIn(metadata) }, end),
+    );
   return { grants: Math.max(0, grants), ...totals, holders: longest };
 }

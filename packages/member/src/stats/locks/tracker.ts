@@ -1,23 +1,19 @@
 import { fromLatin1, isElection, type LockTransition, toLatin1 } from '@conclave/state-machine';
 import { BoundedTable } from './bounded-table.ts';
+import { patternOf } from './pattern.ts';
 import { hourMs, startOf } from './periods.ts';
 import { LockUsage, Usage } from './usage.ts';
 
-const maxTableBytes = { locks: 3 * 2 ** 20, prefixes: 2 ** 20, elections: 2 ** 20 };
+const maxTableBytes = { locks: 3 * 2 ** 20, patterns: 2 ** 20, elections: 2 ** 20 };
 const maxUntracked = 1_024;
 
-/** Returns the key up to its last slash, or an empty string. */
-export function prefixOf(key: string): string {
-  return key.slice(0, key.lastIndexOf('/') + 1);
-}
-
 /**
- * Decides which locks and prefixes are tracked. A name gets a row while there is spare room, and otherwise with its
+ * Decides which locks and patterns are tracked. A name gets a row while there is spare room, and otherwise with its
  * first waiter. A flood of uncontended names therefore only passes through a ring buffer.
  */
 export class Tracker {
   readonly locks: BoundedTable<LockUsage> = new BoundedTable(maxTableBytes.locks);
-  readonly prefixes: BoundedTable<Usage> = new BoundedTable(maxTableBytes.prefixes);
+  readonly patterns: BoundedTable<Usage> = new BoundedTable(maxTableBytes.patterns);
   readonly #elections = new BoundedTable<LockUsage>(maxTableBytes.elections);
   /** The last transitions of locks that have no row. A new row starts with its own. */
   readonly #untracked: LockTransition[] = [];
@@ -36,11 +32,11 @@ export class Tracker {
         table.add(this.#recall(key) ?? new LockUsage(key), namespace, transition);
       else this.#keepUntracked(transition);
     }
-    const prefix = isStandby ? '' : prefixOf(key);
-    if (prefix === '' || this.prefixes.record(prefix, transition)) return;
-    // The prefix is copied, because a slice would keep the whole name alive.
-    if (isContended || this.prefixes.hasSpareRoom(namespace))
-      this.prefixes.add(new Usage(toLatin1(fromLatin1(prefix))), namespace, transition);
+    const pattern = isStandby ? '' : patternOf(key, namespace);
+    if (pattern === '' || this.patterns.record(pattern, transition)) return;
+    // The pattern is copied, because its slices would keep the whole name alive.
+    if (isContended || this.patterns.hasSpareRoom(namespace))
+      this.patterns.add(new Usage(toLatin1(fromLatin1(pattern))), namespace, transition);
   }
 
   /** Returns `null` if nothing is known about the lock. */
@@ -75,6 +71,6 @@ export class Tracker {
   /** Elections stay, because one leader may last for weeks. */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs;
-    for (const table of [this.locks, this.prefixes]) table.dropIdle(startOf('1d', nowMs));
+    for (const table of [this.locks, this.patterns]) table.dropIdle(startOf('1d', nowMs));
   }
 }

@@ -3,9 +3,9 @@ import { isStandby, type LockTransition, parseLockKey, processIn } from '@concla
 import { bytesWith, endsHold, endsWait, type Figures, isSameStep, objectBytes } from './figures.ts';
 import { Periods } from './periods.ts';
 
-/** The recent use of a lock, or of all locks under a prefix. */
+/** The recent use of a lock, or of all locks that match a pattern. */
 export class Usage {
-  /** The `lockKey` of the name or prefix. */
+  /** The `lockKey` of the name or pattern. */
   readonly key: string;
   readonly name: LockName;
   readonly isStandby: boolean;

@@ -1,0 +1,41 @@
+import type { Episode } from '@conclave/client/internal';
+import { lockStatsLimits } from '@conclave/protocol';
+import { formatDuration } from '../durations.ts';
+import { sentences, type TimelineEntry } from './entry.ts';
+
+const holdings = { exclusive: 'held it exclusively', shared: 'held it in shared mode', permits: 'held permits' };
+
+/** `namespace` is `null` where the reader already knows it. */
+export function describeEpisode(episode: Episode, namespace: string | null): TimelineEntry {
+  const { isOngoing, kind, name, pattern, since, timeouts, until } = episode;
+  const verb = timeouts > 0 ? 'timed out' : 'waited long';
+  return {
+    kind: 'contention',
+    tone: timeouts > 0 ? 'bad' : 'warn',
+    at: since,
+    until: isOngoing ? null : until,
+    isOngoing,
+    namespace,
+    title: `Requests ${verb} for the ${pattern === null ? `${kind} ${name}` : `${kind}s ${pattern}`}`,
+    detail: sentences(describeWaits(episode), describeHolder(episode)),
+    target: { type: 'lock', kind, name },
+  };
+}
+
+function describeWaits({ longWaits, maxWaitMs, timeouts, waiting }: Episode): string {
+  const long = `${formatDuration(lockStatsLimits.longWaitMs)} or more`;
+  const parts = [
+    timeouts === 0 ? '' : `${timeouts} timed out`,
+    longWaits === 0 ? '' : `${longWaits} waited ${long}`,
+    waiting === 0 ? '' : `${waiting} ${waiting === 1 ? 'is' : 'are'} still waiting`,
+  ];
+  return sentences(parts.filter((part) => part !== '').join(', '), `the longest wait was ${formatDuration(maxWaitMs)}`);
+}
+
+function describeHolder({ holder, name, pattern }: Episode): string {
+  const worst = pattern === null ? '' : `the worst was ${name}`;
+  if (holder === null) return sentences(worst);
+  const { heldMs, mode, owner, process } = holder;
+  const who = process ?? owner ?? 'an unnamed client';
+  return sentences(worst, `the longest holder, ${who}, ${holdings[mode]} for at least ${formatDuration(heldMs)}`);
+}
