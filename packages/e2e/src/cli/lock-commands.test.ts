@@ -269,7 +269,7 @@ test('control characters in names and metadata are escaped in the output', { tim
     assert.doesNotMatch(text, /^9? ?forged/m);
   }
   assert.match(shown[5]?.stderr ?? '', /evil\\u001b\[31m\\nforged is not held with fence 1000000$/);
-  assert.match(shown[0]?.stdout ?? '', /^evil\\u001b\[31m\\nforged +\d/m);
+  assert.match(shown[0]?.stdout ?? '', /^evil\\u001b\[31m\\nforged +lock +\d/m);
   assert.equal(shown[4]?.stdout, 'evil\\u001b[31m\ta\\nb');
   await session.close();
 });

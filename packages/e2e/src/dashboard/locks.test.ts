@@ -187,8 +187,8 @@ test('an editor sees no hosts, and a chosen namespace limits the ranking and the
 
 test('a shortened pod name keeps its end, in the ranking, the list and the lanes', options, async () => {
   const pod = await onHost('import-service-worker-7d9f8b6c5d-x2k4p');
-  await using held = await team.app.lock('imports/1', pod);
-  await assert.rejects(team.app.lock(held.name, { ...(await onHost('web-2')), timeoutMs: 200 }), { code: 'LOCK_BUSY' });
+  await using _held = await team.app.lock('imports/1', pod);
+  await assert.rejects(team.app.lock('imports/1', { timeoutMs: 200 }), { code: 'LOCK_BUSY' });
   const expectEnd = async (name: string): Promise<void> => {
     const shown = region(name).locator('bdi', { hasText: 'x2k4p' }).first();
     const cell = await shown.locator('xpath=ancestor::*[self::td or self::p][1]').boundingBox();
