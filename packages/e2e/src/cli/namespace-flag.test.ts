@@ -48,7 +48,7 @@ test('documents and jobs in a namespace are those of the application', { timeout
   assert.equal((await shop.get('config/limits'))?.text(), '2');
   assert.ok(stdout.endsWith(`conclave config rollback limits --to ${revision} --namespace shop/`), stdout);
   await once(shop, 'migrate', async () => null);
-  assert.match((await run('once migrate -- false', 'shop/')).stderr, /^migrate already ran/);
+  assert.match((await run('once migrate -- false', 'shop/')).stderr, /^migrate already succeeded/);
 });
 
 test('locks in a namespace are those of the application, also for a nested command', { timeout }, async () => {

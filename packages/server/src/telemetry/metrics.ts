@@ -301,7 +301,7 @@ const metrics: Readonly<Record<string, Definition>> = {
   },
   conclave_jobs_overdue: {
     type: 'gauge',
-    help: 'Jobs that are late, hung, skipped, paused or without an instance, by namespace.',
+    help: 'Jobs that are late, hung, interrupted or have skipped a firing, by namespace.',
     read: readJobs('overdue'),
   },
   conclave_jobs_unchecked: {
