@@ -22,7 +22,7 @@ async function run(line: string, expectedCode = 0): Promise<string> {
   return stdout.replaceAll(/ +/g, ' ');
 }
 
-test('locks top ranks a lock and its prefix, and names the process that held it', async () => {
+test('locks top ranks a lock and its pattern, and names the process that held it', async () => {
   assert.match(await run('locks top'), /^no waits since /);
   await client.withLock('shop/orders/1', async () => {});
   await client.withLock('shop/orders/42', async () => {
@@ -31,7 +31,7 @@ test('locks top ranks a lock and its prefix, and names the process that held it'
   const table = await run('locks top --span 5m');
   assert.match(
     table,
-    /^shop\/orders\/42 lock \S+s 1 1 1 0 .* web-1\n\nPREFIX .*\nshop\/orders\/\* lock \S+s 2 1 1 0 /m,
+    /^shop\/orders\/42 lock \S+s 1 1 1 0 .* web-1\n\nPATTERN .*\nshop\/orders\/\* lock \S+s 2 1 1 0 /m,
   );
   const { locks, patterns } = JSON.parse(await run('locks top --namespace shop/ --json'));
   assert.deepEqual([locks[0].name, patterns[0].name], ['orders/42', 'orders/*']);
