@@ -290,7 +290,8 @@ class CronInstance implements CronHandle {
       if (lock !== null) await this.#takeTurn(lock).finally(async () => lock[Symbol.asyncDispose]());
       return lock !== null;
     });
-    if (!hadTurn) await this.#sleep(this.#pollMs);
+    // The winner normally changes the record at once, which ends this sleep. It does not if it is shutting down.
+    if (!hadTurn) await this.#sleep(retryMs);
   }
 
   /** Brings the record up to date, and makes at most one run. */

@@ -81,3 +81,13 @@ test('an interrupted run is taken over within about its TTL, long before the nex
   await until(async () => startedMs.length === 2 && (await inspectCron(observer, 'job'))?.running === null);
   assert.ok(startedMs[1]! - startedMs[0]! < 10_000, `${startedMs}`);
 });
+
+test('no firing is skipped if the instance that won the lock shuts down before it starts the run', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const [{ client, network }, { client: leaving }] = [await harness.client(), await harness.client()];
+  await using _job = cron(client, 'job', '*/4 * * * * *', () => {});
+  await harness.sleep(6_000 - (now(client).getTime() % 4_000));
+  await leaving.withLock('jobs/cron/job', async () => harness.sleep(2_500));
+  await harness.sleep(10_000);
+  assert.deepEqual(network.warnings, []);
+});
