@@ -16,4 +16,4 @@ export { type ReleasedDocument, undoRelease } from './releases.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
-export { endingOf, type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';
+export { endingOf, type ReleaseChange, rolledBack, toReason, transition, verifiedEndingOf } from './transition.ts';

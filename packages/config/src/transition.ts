@@ -57,6 +57,12 @@ export function endingOf({ outcome }: Pick<Release, 'outcome'>): Ending | null {
   );
 }
 
+/** Like `endingOf`, but any editor can write an outcome, so only a write by the leader counts as a failure. */
+export function verifiedEndingOf(release: Pick<Release, 'outcome'>, writer: string | null): Ending | null {
+  const ending = endingOf(release);
+  return ending === 'failed' && writer?.startsWith('host/') !== true ? 'rolled back' : ending;
+}
+
 /** Shortens a text to the size of a write's `reason`. */
 export function toReason(text: string): string {
   return truncateUtf8(text, limits.maxReasonBytes);

@@ -1,7 +1,7 @@
 export { formatAge, formatDuration } from './durations.ts';
 export { createNamespace, namespaceRoles } from './namespaces.ts';
 export { type Attempt, beginSignIn, finishSignIn, type Login, type Provider, refreshLogin } from './sign-in.ts';
-export type { TimelineEntry } from './timeline/entry.ts';
+export { keepFairShares, type TimelineEntry } from './timeline/entry.ts';
 export { describeEpisode } from './timeline/episodes.ts';
 export { describeIncident } from './timeline/incidents.ts';
 export { readTimeline } from './timeline/timeline.ts';

@@ -35,6 +35,7 @@ export { maxEntryCommands, noConnection } from './command.ts';
 export { canBeNamespace, configKeys, findNamespaceProblem, namespaceOfDocument } from './config-keys.ts';
 export { isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
+export { inFairOrder } from './fair-order.ts';
 export * from './fair-share.ts';
 export type { Emergency } from './fields.ts';
 export { type Fence, initialRevision, type LeaseId, type Revision } from './fields.ts';

@@ -3,7 +3,7 @@
 // docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 8954b2615aad4022 Initial version.
+// 1 b0d51c176b869185 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -1,7 +1,7 @@
 // Statistics and alarms. They are not replicated state: each member measures itself and broadcasts to its peers.
 
 import { author, count, LeaseId, memberId, shortString, wallTimeMs } from './fields.ts';
-import { wireLimits } from './limits.ts';
+import { limits, wireLimits } from './limits.ts';
 import {
   EpisodesQuery,
   EpisodesResult,
@@ -11,7 +11,7 @@ import {
   TopLocksResult,
 } from './lock-stats.ts';
 import { list, nullable, struct, union, variantBy } from './schema/composites.ts';
-import { boolean, choice, integer, string } from './schema/primitives.ts';
+import { boolean, bytes, choice, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
 
 /** A time range of samples: 5 `minutes` at one per second, 6 `hours` at 15 seconds, or a `day` at 2 minutes. */
@@ -120,11 +120,13 @@ export const Alarm = struct({
 /** An event in the life of the cluster. Unlike the rest of the statistics, incidents are replicated. */
 export interface Incident extends Infer<typeof Incident> {}
 export const Incident = struct({
-  /** `outage`, `restart` (of all members), `election`, `failover`, `repair`, or the kind of an alarm. */
+  /** `outage`, `restart` (of all members), `election`, `failover`, `repair`, or the kind of an action or an alarm. */
   kind: shortString,
   severity: AlarmSeverity,
   /** `null` if it concerns the whole cluster. */
   member: nullable(memberId),
+  /** The document whose approval was bypassed. Only a client that may read it gets the incident. */
+  document: nullable(bytes(1, limits.maxKeyBytes)),
   sinceMs: wallTimeMs,
   /** `null` while it lasts. */
   untilMs: nullable(wallTimeMs),

@@ -395,7 +395,7 @@ function compareLock(found: Result | ErrorResponse, model: Model, name: LockName
 }
 
 function compareLosses(machine: MachineMember['machine'], model: Model, name: LockName): void {
-  const lost = machine.query({ type: 'lostHolds', prefix: new Uint8Array(), name, limit: 0 });
+  const lost = machine.query({ type: 'lostHolds', prefix: new Uint8Array(), name, sinceWallMs: 0, limit: 0 });
   assert.ok(lost.type === 'lostHolds', lost.type);
   assert.deepEqual(
     plain(lost.holds.map(({ cause, fence, locks, session }) => ({ cause, fence, locks, session }))),

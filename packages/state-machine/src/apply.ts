@@ -43,6 +43,7 @@ import {
   leaseGrant,
   restoreFullTtl,
   sessionAttach,
+  sessionCutOff,
   sessionExtend,
   sessionOpen,
 } from './sessions/operations.ts';
@@ -279,6 +280,13 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return null;
     case 'incidentSet':
       incidentSet(state, operation);
+      return null;
+    case 'leaderTransfer':
+      // The audit record is the only effect.
+      context.principal = operation.principal;
+      return null;
+    case 'sessionCutOff':
+      sessionCutOff(state, operation);
       return null;
     case 'leaseExpire':
       leaseExpire(state, context, operation);

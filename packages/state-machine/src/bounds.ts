@@ -64,8 +64,10 @@ export const lostHoldBounds = {
   lockBytes: 256,
   /** A record counts as more than 1 KiB, so a namespace has fewer than 512. */
   namespaceBytes: 524_288,
-  /** A full namespace first evicts the records of sessions that have more than this. */
+  /** The principal that must give way first loses the records of its sessions that have more than this. */
   sessionBytes: 32_768,
+  /** A record that is larger than this takes several turns when namespaces share a list. */
+  turnBytes: 4_096,
   /** Beyond this, the largest namespace gives way. It is small enough for `estimateMemory` to leave it out. */
   totalBytes: 4_194_304,
   /** A session that loses more holds at once gets records for its oldest ones. */

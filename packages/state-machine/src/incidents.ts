@@ -1,10 +1,12 @@
-// The outages, elections, repairs and alarms that leaders have recorded. Each kind has its own bound, so an alarm that
-// keeps returning pushes out only its own past.
+// The outages, elections, repairs, alarms and administrative actions that the timeline shows. Each kind has its own
+// bound, so an alarm that keeps returning pushes out only its own past.
 
-import { type Incident, type IncidentSet, limits } from '@conclave/protocol';
+import { type Incident, type IncidentSet, inFairOrder, limits } from '@conclave/protocol';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
-import { list, nullable, oneOf, struct, text, uint } from './encoding/fields.ts';
+import { bytes, list, nullable, oneOf, struct, text, uint } from './encoding/fields.ts';
+import { toLatin1 } from './encoding/key-bytes.ts';
+import type { PrefixQuotas } from './quotas/prefix-quotas.ts';
 
 /** The incidents of one kind, in the order in which they were first recorded. */
 export interface IncidentsRecord extends StoredRecord {
@@ -15,6 +17,7 @@ export interface IncidentsRecord extends StoredRecord {
 
 interface IncidentState {
   readonly incidents: Map<string, IncidentsRecord>;
+  readonly prefixQuotas: PrefixQuotas;
   readonly tracker: ChangeTracker;
 }
 
@@ -22,6 +25,7 @@ const incidentFields = struct<Incident>({
   kind: text,
   severity: oneOf('outage', 'critical', 'warning', 'note'),
   member: nullable(uint),
+  document: nullable(bytes),
   sinceMs: uint,
   untilMs: nullable(uint),
   detail: text,
@@ -40,10 +44,21 @@ export function incidentSet(state: IncidentState, { incident }: IncidentSet): vo
   const at = record.incidents.findIndex(
     ({ member, sinceMs }) => member === incident.member && sinceMs === incident.sinceMs,
   );
-  const incidents = at < 0 ? [...record.incidents, incident] : record.incidents.with(at, incident);
+  if (at < 0) return addIncident(state, incident);
+  record.incidents = record.incidents.with(at, incident);
+  state.tracker.markDirty(record);
+}
+
+/** If the incident's kind is full, evicts the oldest ended one of the namespace that has the most. */
+export function addIncident(state: IncidentState, incident: Incident): void {
+  const record = recordOf(state, incident.kind);
+  const incidents = [...record.incidents, incident];
   if (incidents.length > limits.maxIncidentsPerKind) {
-    const oldestEnded = incidents.findIndex(({ untilMs }) => untilMs !== null);
-    incidents.splice(Math.max(0, oldestEnded), 1);
+    const ended = incidents.filter(({ untilMs }) => untilMs !== null).toReversed();
+    const victim = inFairOrder(ended, ({ document }) => [
+      document && state.prefixQuotas.namespaceOf(toLatin1(document)),
+    ]).at(-1);
+    incidents.splice(victim === undefined ? 0 : incidents.indexOf(victim), 1);
   }
   record.incidents = incidents;
   state.tracker.markDirty(record);

@@ -106,7 +106,11 @@ export function endRequests(model: Model, { id, ttlMs }: ModelLease, cause: 'clo
   const held = model.requests.filter((request) => request.session === id && request.delayMs === 0);
   for (const hold of held.toSorted((a, b) => a.fence - b.fence || a.order - b.order)) {
     const delays = { closed: 0, expired: hold.lockDelayMs, revoked: Math.max(hold.lockDelayMs, ttlMs) };
+    const isElection = hold.claims[0]!.name.kind === 'election';
+    const hasNeverLed =
+      cause === 'expired' && isElection && Math.abs(model.header!.wallTimeMs - hold.sinceWallMs) < ttlMs / 2;
     endHold(model, hold, delays[cause], 'lease', cause === 'revoked' ? 'sessionRevoked' : cause, null);
+    if (hasNeverLed) model.lost.shift();
   }
 }
 

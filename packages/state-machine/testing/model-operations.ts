@@ -114,6 +114,8 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'lostHolds':
     case 'episodeSet':
     case 'incidentSet':
+    case 'leaderTransfer':
+    case 'sessionCutOff':
     case 'memberRepair':
     case 'memberRepairClose':
       throw new Error(`${operation.type} is not modeled, and has its own tests`);

@@ -9,7 +9,7 @@ const maxEntries = 1_000;
 const hourMs = 3_600_000;
 
 export const timeline: Command = command({
-  summary: 'List outages, changes of leader, alarms, contention, lost locks, failed or hung jobs and releases.',
+  summary: 'List outages, elections, alarms, admin actions, contention, lost locks, job problems and releases.',
   details: [
     'Shows what you may see, newest first. The entries about the cluster itself need the permission cluster read.',
   ],

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import type { Incident } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { revokeLock, setRole } from '../admin.ts';
+import { revokeLock, revokeToken, setRole } from '../admin.ts';
 import { listIncidents, listLostLocks } from './incidents.ts';
 
 const ttlMs = 3_000;
@@ -46,6 +46,47 @@ test('a principal sees only the losses of its locks, and who was involved if it 
   assert.deepEqual(await seenWith('locks read shop/'), ['shop/a', 'ana', null, null, null]);
   assert.deepEqual(await seenWith('locks read,revoke shop/'), ['shop/a', 'ana', 'web-17', 'ana', 'stuck']);
   await assert.rejects(listIncidents(client), { code: 'PERMISSION_DENIED' });
+});
+
+test('a waiter whose session ends in an outage has lost nothing, although it was granted the lock', async (context) => {
+  const harness = await Harness.start(context);
+  const [holder, waiter] = [await harness.client(), await harness.client()];
+  const { fence } = await holder.client.lock('a', { ttlMs });
+  const waiting = waiter.client.lock('a', { ttlMs }).catch(() => {});
+  await harness.sleep(500);
+  for (const id of [1, 2]) harness.cluster.isolate(id);
+  await harness.sleep(10_000);
+  waiter.network.cutOff();
+  for (const id of [1, 2]) harness.cluster.rejoin(id);
+  while ((await listLostLocks(holder.client)).length === 0) await harness.sleep(50);
+  waiter.network.down.clear();
+  await harness.sleep(20_000);
+  await waiter.client.close();
+  await waiting;
+  assert.deepEqual(
+    (await listLostLocks(holder.client)).map((loss) => loss.fence),
+    [fence],
+  );
+});
+
+test('a lost lock names the revoked token of its own client, whichever member served it', async (context) => {
+  const { admin, harness, issue } = await startSecured(context);
+  const expected = new Map<string, string | null>([['crashed', null]]);
+  const crashed = await harness.client({ credentials: (await issue()).token });
+  await crashed.client.lock('crashed', { ttlMs });
+  crashed.network.cutOff();
+  for (const member of [1, 2, 3]) {
+    const { id, token } = await issue();
+    const options = { endpoints: [`wss://m${member}:1`], preferLeader: false, credentials: token };
+    await (await harness.client(options)).client.lock(`${member}`, { ttlMs });
+    await revokeToken(admin, id);
+    expected.set(`${member}`, `access token ${id} of app was revoked`);
+  }
+  await harness.sleep(10_000);
+  assert.deepEqual(
+    new Map((await listLostLocks(admin)).map(({ locks, reason }) => [locks[0]!.name, reason])),
+    expected,
+  );
 });
 
 async function startIdle(context: TestContext) {
@@ -124,6 +165,14 @@ test("a follower's alarm is recorded with its start and end", async (context) =>
   await harness.sleep(10_000);
   const endMs = await setLow(false);
   assertSpan(await recorded(/./), startMs, endMs - startMs);
+});
+
+test('reports that arrive late and together are no clock skew', async (context) => {
+  const { cluster, follower, leader, startMs } = await startIdle(context);
+  const { alarmMonitor } = cluster.member(leader)!.stats;
+  for (let second = 15; second > 5; second--) alarmMonitor.observeClock(follower, startMs - second * 1_000, startMs);
+  alarmMonitor.check(cluster.ids);
+  assert.deepEqual(alarmMonitor.alarms, []);
 });
 
 test('a rolling restart leaves only notes', async (context) => {

@@ -23,15 +23,17 @@ export interface LostLock extends Omit<LostHold, 'locks' | 'sinceWallMs' | 'lost
 interface ListLostLocksOptions extends CallOptions, Pick<ReadOptions, 'consistency'> {
   readonly prefix?: Key;
   readonly lock?: { readonly kind: LockKind; readonly name: Key };
-  /** At most 1,000. Default: 100. */
+  readonly since?: Date;
+  /** At most 1,000. Namespaces and their principals get equal shares of it. Default: 100. */
   readonly limit?: number;
 }
 
 /** Returns the last week's losses of the locks that the client may read, newest first. */
 export async function listLostLocks(client: Client, options: ListLostLocksOptions = {}): Promise<LostLock[]> {
-  const { limit = 100, lock, prefix = '', ...read } = options;
+  const { limit = 100, lock, prefix = '', since, ...read } = options;
   const name = lock === undefined ? null : { kind: lock.kind, name: toBytes(lock.name, 'name') };
-  const { holds } = await perform(client, { type: 'lostHolds', prefix: toBytes(prefix, 'prefix'), name, limit }, read);
+  const filter = { prefix: toBytes(prefix, 'prefix'), name, sinceWallMs: Math.max(0, since?.getTime() ?? 0) };
+  const { holds } = await perform(client, { type: 'lostHolds', ...filter, limit }, read);
   return holds.map(({ locks, lostWallMs, sinceWallMs, ...hold }) => ({
     locks: locks.map((each) => toNameFields(each, new KeySpace())),
     ...hold,
@@ -46,5 +48,5 @@ export async function listIncidents(
   { since, ...call }: CallOptions & { readonly since?: Date } = {},
 ): Promise<Incident[]> {
   const { incidents } = await queryStats(client, { about: 'incidents', sinceMs: since?.getTime() ?? 0 }, call);
-  return incidents.toSorted((a, b) => b.sinceMs - a.sinceMs);
+  return incidents.toReversed().toSorted((a, b) => b.sinceMs - a.sinceMs);
 }

@@ -4,6 +4,7 @@ import {
   limits,
   type SessionClaim,
   type SessionEndCause,
+  type SessionLoss,
   unnumbered,
   wireLimits,
 } from '@conclave/protocol';
@@ -80,7 +81,7 @@ export class SessionIdentity implements MutationSession {
   #disconnects = 0;
   #pendingMutations = 0;
   /** Why the session passed its local deadline, if the cluster may have had holds for it then. */
-  #loss: string | null = null;
+  #loss: SessionLoss | null = null;
 
   constructor(environment: Environment, exchange: Exchange, { metadata, ttlMs }: SessionOptions, owner: SessionOwner) {
     this.#environment = environment;
@@ -92,7 +93,8 @@ export class SessionIdentity implements MutationSession {
       leaseStarted: (lease) => owner.leaseStarted(lease),
       explainExpiry: (lease) => {
         const loss = owner.explainExpiry(lease);
-        if (lease === this.liveness.lease && !this.isIdle) this.#loss = loss.reason;
+        if (lease === this.liveness.lease && !this.isIdle)
+          this.#loss ??= { explanation: loss.reason, waiting: this.#listWaiting() };
         return loss;
       },
       expired: () => this.#handleLocalExpiry(),
@@ -117,6 +119,12 @@ export class SessionIdentity implements MutationSession {
 
   get isIdle(): boolean {
     return this.#pendingMutations === 0 && this.grantWaiters.size === 0 && this.liveness.holds.size === 0;
+  }
+
+  /** Returns the acquires whose grants have not arrived. A hold that waits for an upgrade is not one of them. */
+  #listWaiting(): number[] {
+    const held = new Set([...this.liveness.holds].map(({ guard }) => guard.holder?.sequence));
+    return [...this.grantWaiters.keys()].filter((sequence) => !held.has(sequence)).slice(0, limits.maxSessionWindow);
   }
 
   get #mayExistInCluster(): boolean {
@@ -340,7 +348,7 @@ export class SessionIdentity implements MutationSession {
     this.#dispose();
     if (cause !== 'expired' || this.#loss === null) return;
     // The cluster expired the session before the close could explain it. Nothing waits for this request.
-    const mutation = encode({ type: 'lossExplain', session: this.#id, explanation: this.#loss });
+    const mutation = encode({ type: 'lossExplain', session: this.#id, explanation: this.#loss.explanation });
     this.#exchange.mutate(mutation, { label: 'session.explain', deadline: noDeadline }).catch(() => {});
   }
 

@@ -2,7 +2,7 @@
 import type { Revision } from '@conclave/client';
 import { describeAlarm, type Problem } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
-import { type Change, endingOf, type ReleaseRecord, requiresRelease } from '@conclave/config/internal';
+import { type Change, type ReleaseRecord, requiresRelease, verifiedEndingOf } from '@conclave/config/internal';
 import { truncateUtf8 } from '@conclave/protocol';
 
 export type EventType =
@@ -61,16 +61,15 @@ export function releaseEvent(
     return event('release.proposed', `${nameOf(author)} proposed a ${subject}.${waits}`, { approval });
   }
   const step = release.step === undefined ? null : release.step.index + 1;
-  const cause = endingOf(release);
+  const cause = verifiedEndingOf(release, change.author);
   // The leader's reason repeats the outcome, in which an instance may quote a value.
-  if (cause === 'failed' && change.author?.startsWith('host/') === true) {
+  if (cause === 'failed') {
     const summary = `${whose} failed${step === null ? '' : ` in step ${step} of its rollout`}, and was rolled back.`;
     return event('release.rolled-back', summary, { cause, step, by: null, comment: null });
   }
   const [by, comment] = [change.author, change.reason || null];
-  const ending = cause === 'failed' ? 'rolled back' : cause;
-  const summary = `${whose} was ${ending} by ${nameOf(by)}${comment === null ? '.' : `: ${comment}`}`;
-  return event('release.rolled-back', summary, { cause: ending, step, by, comment });
+  const summary = `${whose} was ${cause} by ${nameOf(by)}${comment === null ? '.' : `: ${comment}`}`;
+  return event('release.rolled-back', summary, { cause, step, by, comment });
 }
 
 /**

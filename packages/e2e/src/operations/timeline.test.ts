@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { revokeSession } from '@conclave/client/admin';
+import { compact, listAuditEntries, revokeSession, setAccessMode, transferLeadership } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
-import { setConfigs } from '@conclave/config';
+import {
+  approveRelease,
+  deleteConfig,
+  inspectRelease,
+  rollbackConfig,
+  setConfigs,
+  updatePolicy,
+} from '@conclave/config';
 import { anything, ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
 import { manage } from '@conclave/config-server/testing/documents.ts';
 import { createNamespace, readTimeline } from '@conclave/operator';
@@ -12,7 +19,9 @@ const since = new Date(0);
 
 async function linesOf(client: Client, namespace?: string): Promise<string[]> {
   const { entries } = await readTimeline(client, { since, namespace });
-  return entries.map((entry) => `${entry.namespace}|${entry.tone}|${entry.title}|${entry.detail}`);
+  return entries
+    .filter(({ namespace }) => namespace !== null)
+    .map((entry) => `${entry.namespace}|${entry.tone}|${entry.title}|${entry.detail}`);
 }
 
 function fail(): never {
@@ -85,4 +94,110 @@ test('a run that holds up a firing is in the timeline while it hangs, and afterw
   assert.deepEqual(await linesOf(client), [
     '|warn|A run of the job rollup held up the next one|On web, where it took 12 s.',
   ]);
+});
+
+test('the timeline names the principal who ended a release, whatever the record claims', async () => {
+  await using cluster = await ConfigCluster.start();
+  const connect = await cluster.secure();
+  const mallory = await connect('mallory', 'editor', ['keys read,write *']);
+  await manage(cluster.admin, 'limits', { approval: 'editor' });
+  const record = 'conclave/release/config/limits';
+  for (const outcome of ['rejected by root', 'web-3 failed its health check']) {
+    await setConfigs(cluster.admin, [{ name: 'limits', text: '2' }]);
+    const release = (await mallory.get(record))!.json() as object;
+    await mallory.put(record, JSON.stringify({ ...release, state: 'rolled-back', outcome }));
+    await cluster.sleep(1_000);
+  }
+  assert.deepEqual(await linesOf(mallory), [
+    '|warn|A release of config/limits was rolled back|Rolled back by mallory. Proposed by root.',
+    '||A release of config/limits was rejected|Rejected by mallory. Proposed by root.',
+  ]);
+});
+
+test('whatever goes around an approval is in the timeline and the audit trail, and an approved release is not', async () => {
+  await using cluster = await ConfigCluster.start();
+  const connect = await cluster.secure();
+  const { admin } = cluster;
+  const reviewer = await connect('bo', 'reviewer', ['keys read,write *']);
+  await manage(admin, 'limits', { approval: 'reviewer' });
+  await setConfigs(admin, [{ name: 'limits', text: '2' }]);
+  await approveRelease(reviewer, 'limits', { ifRevision: (await inspectRelease(reviewer, 'limits'))!.revision });
+  await cluster.ended(admin);
+  await rollbackConfig(admin, 'limits');
+  await setConfigs(admin, [{ name: 'limits', text: '3' }], { force: true });
+  await updatePolicy(admin, 'limits', () => ({ approval: 'admin' }));
+  await updatePolicy(admin, 'limits', () => null, { reason: 'in a hurry' });
+  await updatePolicy(admin, 'limits', () => ({ approval: 'reviewer' }));
+  await deleteConfig(admin, 'limits');
+  const expected = [
+    'remove the approval of config/limits, delete config/limits without approval',
+    'remove the approval of config/limits. Reason: in a hurry',
+    'change approval in the policy of config/limits',
+    'write config/limits without approval',
+    'roll back config/limits without approval',
+  ];
+  const trail = await listAuditEntries(admin, { subject: 'approvals' });
+  assert.deepEqual(
+    trail.map(({ details, reason }) => details.join(', ') + (reason ? `. Reason: ${reason}` : '')),
+    expected,
+  );
+  assert.deepEqual(
+    (await linesOf(await connect('cy', 'cy', ['cluster read', 'keys read config/limits']))).map(
+      (line) => line.split('|')[3],
+    ),
+    expected.map((text) => `By root: ${text}.`),
+  );
+  assert.deepEqual(await linesOf(await connect('di', 'di', ['cluster read', 'keys read other/'])), []);
+});
+
+test("an operator's actions are in the audit trail, and in the timeline of those who are on call", async () => {
+  await using cluster = await ConfigCluster.start({ members: 3 });
+  const connect = await cluster.secure();
+  const { admin } = cluster;
+  const onCall = await connect('cy', 'on-call', ['cluster read', 'keys read hidden/']);
+  await transferLeadership(admin);
+  await cluster.sleep(1_000);
+  await compact(admin, 2);
+  await setAccessMode(admin, 'observe', { reason: 'a test' });
+  await cluster.sleep(1_000);
+  const { entries } = await readTimeline(onCall, { since });
+  const text = entries.map(({ detail }) => detail).join('\n');
+  assert.match(
+    text,
+    /By root: set the mode to observe. Reason: a test.*By root: compact.*By root: transfer leadership/s,
+  );
+  assert.doesNotMatch(text, /hidden/);
+  const trail = await listAuditEntries(admin, { limit: 3 });
+  assert.deepEqual(
+    trail.map(({ action, principal }) => `${principal} ${action}`),
+    ['root rulesSet', 'root compact', 'root leaderTransfer'],
+  );
+});
+
+test("no application crowds out another's entries, and none can date its own in the future", async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await (await cluster.secure())('al', 'all', ['admin']);
+  for (const namespace of ['shop/', 'bank/']) await createNamespace(client, namespace);
+  const [shop, bank] = [client.namespace('shop/'), client.namespace('bank/')];
+  const release = async (namespace: Client, name: string): Promise<void> => {
+    await manage(namespace, name, { approval: 'admin' });
+    await setConfigs(namespace, [{ name, text: '2' }]);
+    await rollbackConfig(namespace, name);
+  };
+  await release(bank, 'limits');
+  await updatePolicy(bank, 'limits', () => ({}));
+  await once(bank, 'a/b', fail).catch(() => {});
+  await cluster.sleep(1_000);
+  for (let i = 0; i < 101; i++) {
+    await release(shop, `${i}`);
+    await updatePolicy(shop, `${i}`, () => ({}));
+    await once(shop, `a/${i}`, fail).catch(() => {});
+  }
+  const time = '9999-01-01T00:00:00.000Z';
+  const run = { state: 'failed', error: 'x', by: 'x', fence: 1, attempt: 1, startedAt: time, endedAt: time };
+  await shop.put('jobs/once/a%2Fx', JSON.stringify(run));
+  const { entries, more } = await readTimeline(client, { since, limit: 12 });
+  const kinds = entries.filter(({ namespace }) => namespace === 'bank/').map(({ kind }) => kind);
+  assert.deepEqual([kinds.toSorted(), more], [['action', 'job', 'release'], true]);
+  assert.notEqual(entries[0]!.at.toISOString(), time);
 });

@@ -142,7 +142,7 @@ const operations: Cases<ClientOperation> = {
   sessionExtend: [[everyone, () => ({ ttlMs: 1_000 })]],
   lockCancel: [[everyone, () => ({ sequence: 1, loss: null })]],
   lossExplain: [[everyone, () => ({ session: 1, explanation: 'blocked' })]],
-  lostHolds: [[everyone, () => ({ prefix: bytes(''), name: null, limit: 0 })]],
+  lostHolds: [[everyone, () => ({ prefix: bytes(''), name: null, sinceWallMs: 0, limit: 0 })]],
   // An upgrade needs a hold, so revocation.test.ts covers it.
   lockConvert: [[everyone, () => ({ sequence: 1, mode: 'shared', wait: false, heldLocks: [] })]],
   lockRevoke: [

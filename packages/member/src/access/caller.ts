@@ -135,6 +135,13 @@ export class Caller {
     return this.accept(this.#credential);
   }
 
+  /** Explains an error of `refresh` to operators. Unlike the error, it names a token that the rules no longer have. */
+  describeRefusal({ message }: ProtocolError): string {
+    const { principal, tokenId } = this.#subject;
+    const isRevoked = this.#credential.kind === 'token' && !this.#machine.rules.findToken(this.#credential.hash);
+    return isRevoked ? `access token ${tokenId} of ${principal} was revoked` : message;
+  }
+
   #requester(permissions: Permissions): Requester {
     return { permissions, owns: (lease) => this.#owns(lease), lockOf: (sequence) => this.#lockOf(sequence) };
   }

@@ -9,6 +9,7 @@ import {
   type Permission,
   type Permissions,
   type Query,
+  type StatsResult,
   type Txn,
 } from '@conclave/protocol';
 import type { Response, RestrictedLostHoldList } from '@conclave/state-machine';
@@ -49,6 +50,17 @@ export function visiblePart(viewer: Viewer, response: Response): Response {
   }));
   const queue = lock.queue.map((waiter) => visibleRequester(viewer, lock.name, waiter));
   return { ...response, lock: { ...lock, holders, queue } };
+}
+
+/** Removes the names and addresses of other clients, and the incidents of documents, unless the viewer may see them. */
+export function visibleStats({ permissions }: Viewer, stats: StatsResult): StatsResult {
+  if (stats.about === 'member' && !permissions.allows('sessions read'))
+    return { ...stats, details: { ...stats.details, clients: [] } };
+  if (stats.about !== 'incidents') return stats;
+  const incidents = stats.incidents.filter(
+    ({ document }) => document === null || permissions.covers('keys read', document, null),
+  );
+  return { ...stats, incidents };
 }
 
 function visibleNamespace({ permissions }: Viewer, namespace: NamespaceDescription): NamespaceDescription[] {

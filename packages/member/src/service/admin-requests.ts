@@ -19,7 +19,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import type { AccessControl } from '../access/access-control.ts';
-import type { Viewer } from '../access/visibility.ts';
+import { type Viewer, visibleStats } from '../access/visibility.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import { asError, type Leadership, type MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
@@ -31,6 +31,7 @@ import type { Reply } from './calls.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
+import type { WritePipeline } from './writes/write-pipeline.ts';
 
 export type LockStatsQuery = TopLocksQuery | LockActivityQuery | EpisodesQuery;
 export type ClusterStatsQuery = Exclude<StatsQuery, LockStatsQuery>;
@@ -64,16 +65,24 @@ export class AdminRequests {
   readonly #barrier: Replication['barrier'];
   readonly #divergence: Replication['divergence'];
   readonly #access: AccessControl;
+  readonly #writes: Pick<WritePipeline, 'proposeNote'>;
   readonly #stats: () => StatsService;
   readonly #backups: Backups;
   #hasLeader = false;
 
-  constructor(context: MemberContext, replication: Replication, access: AccessControl, stats: () => StatsService) {
+  constructor(
+    context: MemberContext,
+    replication: Replication,
+    access: AccessControl,
+    writes: Pick<WritePipeline, 'proposeNote'>,
+    stats: () => StatsService,
+  ) {
     this.#context = context;
     this.#transfers = replication.transfers;
     this.#barrier = replication.barrier;
     this.#divergence = replication.divergence;
     this.#access = access;
+    this.#writes = writes;
     this.#stats = stats;
     this.#backups = new Backups(context, replication.barrier, replication.checkpointer, replication.exporter);
   }
@@ -118,9 +127,7 @@ export class AdminRequests {
         throw new ProtocolError('OVERLOADED', 'too many statistics wait for this client to read them');
       request.keep(bytes);
       const reply = (): Reply => {
-        // The names and addresses of other clients require `sessions read`.
-        const mustRedact = stats.about === 'member' && !client.caller.permissions.allows('sessions read');
-        const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
+        const result = encodeStatsResult(visibleStats(client.caller, stats));
         return { type: 'statsResponse', id: call.id, result };
       };
       client.admit(this.#job(request, bytes, reply));
@@ -165,6 +172,7 @@ export class AdminRequests {
         throw new ProtocolError(isInvalid ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message, outcome);
       });
       audit(`transfer leadership to member ${leaderId}`);
+      this.#writes.proposeNote({ type: 'leaderTransfer', principal: request.client.caller.principal, to: leaderId });
       return { type: 'transferred', id, leaderId };
     });
   }
@@ -206,7 +214,11 @@ export class AdminRequests {
 }
 
 function estimateStatsBytes(stats: StatsResult): number {
-  if (stats.about === 'incidents') return shortReplyBytes + stats.incidents.length * 2 * statsRowBytes;
+  if (stats.about === 'incidents')
+    return stats.incidents.reduce<number>(
+      (sum, { document }) => sum + 2 * statsRowBytes + (document?.length ?? 0),
+      shortReplyBytes,
+    );
   if (stats.about === 'samples') return shortReplyBytes + stats.samples.length * statsRowBytes;
   const clients = stats.about === 'member' ? stats.details.clients : [];
   return shortReplyBytes + clients.reduce((sum, { labels }) => sum + statsRowBytes + labels.length, 0);

@@ -112,8 +112,8 @@ export class RequestService implements Component {
     this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication.reports, hasQuorum);
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
-    this.#admin = new AdminRequests(context, replication, this.access, stats);
-    this.#clients = new ServiceClients(this.access, admission.scheduler, unready, (present) => {
+    this.#admin = new AdminRequests(context, replication, this.access, this.writes, stats);
+    this.#clients = new ServiceClients(this.access, this.writes, admission.scheduler, unready, (present) => {
       // Only a member with clients needs prompt entries, commit notices and a recent staleness bound.
       driver.push({ type: 'waiters', present });
       if (present) staleness.start();

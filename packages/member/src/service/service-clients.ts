@@ -1,4 +1,4 @@
-import { type Authenticate, originalClusterId, ProtocolError } from '@conclave/protocol';
+import { type Authenticate, limits, originalClusterId, ProtocolError, truncateUtf8 } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
@@ -6,6 +6,7 @@ import { bounds } from '../settings.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
+import type { WritePipeline } from './writes/write-pipeline.ts';
 
 /** The identity that a client presents when it connects. */
 export interface Credentials {
@@ -31,6 +32,7 @@ const notReady = 'this member is not ready';
 export class ServiceClients {
   readonly all: Set<ServiceClient> = new Set();
   readonly #access: AccessControl;
+  readonly #writes: Pick<WritePipeline, 'proposeNote'>;
   readonly #unready: () => string | null;
   readonly #onPresence: (hasClients: boolean) => void;
   readonly #renewing = new WeakSet<ServiceClient>();
@@ -44,6 +46,7 @@ export class ServiceClients {
 
   constructor(
     access: AccessControl,
+    writes: Pick<WritePipeline, 'proposeNote'>,
     scheduler: Pick<Scheduler, 'background'>,
     unready: () => string | null,
     onPresence: (hasClients: boolean) => void,
@@ -54,6 +57,7 @@ export class ServiceClients {
       return this.#expired.size > 0;
     });
     this.#access = access;
+    this.#writes = writes;
     this.#unready = unready;
     this.#onPresence = onPresence;
     this.#rules = access.context.machine.rules;
@@ -169,8 +173,19 @@ export class ServiceClients {
     const refusal = client.caller.refresh();
     if (refusal !== null) {
       client.caller.auditRefusal(refusal, 'connection');
+      if (refusal.code === 'UNAUTHENTICATED') this.#noteCutOff(client, refusal);
       client.end(refusal, null);
     } else if (mayForbidWatches) client.watches.recheck(client.caller);
+  }
+
+  /** Only this member knows why the client's sessions are about to expire. Their lost holds will name the cause. */
+  #noteCutOff({ caller, sessions }: ServiceClient, refusal: ProtocolError): void {
+    const { machine } = this.#access.context;
+    const cause = truncateUtf8(caller.describeRefusal(refusal), limits.maxExplanationBytes);
+    for (const id of sessions.ids) {
+      const session = machine.session(id);
+      if (session !== null) this.#writes.proposeNote({ type: 'sessionCutOff', ...session, cause });
+    }
   }
 
   redirect(reason: string): void {

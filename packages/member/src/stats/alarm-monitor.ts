@@ -26,8 +26,12 @@ const logStallElections = 5;
 const backgroundStallMs = 60_000;
 /** Wall-clock skew affects timestamps and schedules, but never safety. */
 const maxSkewMs = 1_000;
-/** Consecutive skewed reports needed for the alarm, because a single delayed report looks like a slow clock. */
+/**
+ * The alarm needs this many consecutive reports that agree on the skew, because a delayed report looks like a slow
+ * clock. Reports that have waited in a socket arrive together, so their delays differ by a second each.
+ */
 const skewedReports = 5;
+const skewToleranceMs = 500;
 const expiryAlarmLifeMs = 300_000;
 const repairAlarmLifeMs = 86_400_000;
 /** Grace period before a new leader reports other members as down. */
@@ -88,8 +92,11 @@ export class AlarmMonitor {
   /** Compares the wall-clock time in a peer's sample with the local time of its arrival. */
   observeClock(member: number, peerWallMs: number, localWallMs: number): void {
     const skewMs = peerWallMs - localWallMs;
-    const reports = Math.abs(skewMs) < maxSkewMs ? 0 : (this.#skews.get(member)?.reports ?? 0) + 1;
-    this.#skews.set(member, { skewMs, reports });
+    const run = this.#skews.get(member);
+    if (Math.abs(skewMs) < maxSkewMs) this.#skews.delete(member);
+    else if (run !== undefined && run.reports >= skewedReports) run.skewMs = skewMs;
+    else if (run !== undefined && Math.abs(skewMs - run.skewMs) <= skewToleranceMs) run.reports++;
+    else this.#skews.set(member, { skewMs, reports: 1 });
   }
 
   /** Checks sync latency and rejections. The sample should span several seconds, so that a few raise no alarm. */

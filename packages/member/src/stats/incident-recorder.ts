@@ -103,7 +103,7 @@ export class IncidentRecorder implements Component {
         : explain(previous === null ? 'the previous leader' : `the previous leader, member ${previous},`);
     const atMs = Math.floor(clock.wallMs());
     const kind = cause === 'disconnected' || cause === 'silent' ? 'failover' : 'election';
-    return { kind, severity, member: settings.id, sinceMs: atMs, untilMs: atMs, detail };
+    return { kind, severity, member: settings.id, document: null, sinceMs: atMs, untilMs: atMs, detail };
   }
 
   #describeRepair(): Incident | null {
@@ -115,6 +115,7 @@ export class IncidentRecorder implements Component {
       kind: 'repair',
       severity: 'warning',
       member: successor,
+      document: null,
       sinceMs: startedAtMs,
       untilMs: startedAtMs,
       detail,
@@ -125,7 +126,7 @@ export class IncidentRecorder implements Component {
   #describeAlarm(alarm: Alarm): Incident {
     const last = alarm.kind === 'memberDown' ? this.#sources.reports.lastHeard(alarm.member as MemberId) : null;
     const sinceMs = Math.floor(Math.min(alarm.sinceMs, last?.wallMs ?? alarm.sinceMs));
-    const incident = { ...alarm, sinceMs, untilMs: null };
+    const incident = { ...alarm, document: null, sinceMs, untilMs: null };
     return last?.isStopping === true ? { ...incident, severity: 'note', detail: 'it was shut down cleanly' } : incident;
   }
 }

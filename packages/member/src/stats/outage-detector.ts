@@ -120,7 +120,7 @@ export class OutageDetector {
       .toSorted(([a], [b]) => a - b)
       .map(([reporter, missed]) => `Member ${reporter} could not reach member ${missed.join(' or ')}`);
     const detail = sentences.join('. ') || 'No leader was in contact with a majority of the members';
-    return { kind: 'outage', severity: 'outage', member: null, sinceMs, untilMs, detail };
+    return { kind: 'outage', severity: 'outage', member: null, document: null, sinceMs, untilMs, detail };
   }
 
   get #wallMs(): number {
@@ -133,5 +133,5 @@ function restartOf(members: readonly MemberId[], sinceMs: number, untilMs: numbe
   // A single member cannot be restarted in any other way.
   const severity = members.length === 1 ? 'warning' : 'outage';
   const detail = 'The time counts from the last write before the restart';
-  return { kind: 'restart', severity, member: null, sinceMs, untilMs, detail };
+  return { kind: 'restart', severity, member: null, document: null, sinceMs, untilMs, detail };
 }

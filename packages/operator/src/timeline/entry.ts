@@ -1,5 +1,5 @@
 import type { JobName } from '@conclave/client/internal';
-import type { LockKind } from '@conclave/protocol';
+import { inFairOrder, type LockKind } from '@conclave/protocol';
 
 /** The thing whose page says more. Locks and documents have whole names. */
 type Target =
@@ -16,6 +16,8 @@ export interface TimelineEntry {
     | 'alarm'
     | 'repair'
     | 'contention'
+    | 'action'
+    | 'setup'
     | 'lost-lock'
     | 'job'
     | 'release';
@@ -39,6 +41,15 @@ export interface Timeline {
 
 /** Returns the namespace that a whole name is in. */
 export type NamespaceOf = (name: string) => string;
+
+/**
+ * Returns the first `limit` items, in their order. If some must go, the namespaces get equal shares, and so do the
+ * kinds of entries within a namespace. The cluster counts as one namespace.
+ */
+export function keepFairShares<T>(items: readonly T[], limit: number, entryOf: (item: T) => TimelineEntry): T[] {
+  const kept = new Set(inFairOrder(items, (item) => [entryOf(item).namespace, entryOf(item).kind]).slice(0, limit));
+  return items.filter((item) => kept.has(item));
+}
 
 export function moment(at: Date): Pick<TimelineEntry, 'at' | 'until' | 'isOngoing'> {
   return { at, until: null, isOngoing: false };

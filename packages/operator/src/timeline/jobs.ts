@@ -16,6 +16,8 @@ const maxJobs = 10_000;
 const maxHistories = 100;
 /** The default history, with its older failures. */
 const maxRuns = 120;
+/** Applications date their own runs. One that lies further in the future is ignored, or it would stay on top. */
+const maxClockErrorMs = 600_000;
 
 type Run = Exclude<Job['runs'][number], { readonly state: 'skipped' }>;
 type Description = Omit<TimelineEntry, 'kind' | 'namespace' | 'target'>;
@@ -49,7 +51,9 @@ export async function readJobProblems(
     const target = { type: 'job', namespace, kind, name } as const;
     return descriptions.map((description): TimelineEntry => ({ kind: 'job', ...description, namespace, target }));
   });
-  return { entries, more: more || troubled.length > maxHistories };
+  const isPlausible = ({ at, until }: TimelineEntry): boolean =>
+    Math.max(at.getTime(), until?.getTime() ?? 0) <= Date.now() + maxClockErrorMs;
+  return { entries: entries.filter(isPlausible), more: more || troubled.length > maxHistories };
 }
 
 /** Any application can write these keys, so an invalid record must not spoil the timeline. */

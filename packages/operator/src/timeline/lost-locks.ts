@@ -34,7 +34,7 @@ function describeGroup(group: readonly LostLock[], namespaceOf: NamespaceOf): Ti
   return {
     kind: 'lost-lock',
     // Without an explanation, the process has probably just ended without a release, as in many deployments.
-    tone: loss.explanation === null ? 'warn' : 'bad',
+    tone: loss.explanation === null && !wasCutOff(loss) ? 'warn' : 'bad',
     ...moment(loss.lostAt),
     namespace: namespaceOf(name),
     title: `${holder} lost the ${kind === 'election' ? 'leadership of' : kind} ${name}`,
@@ -43,7 +43,13 @@ function describeGroup(group: readonly LostLock[], namespaceOf: NamespaceOf): Ti
   };
 }
 
-function describeCause({ by, cause, explanation, reason }: LostLock): string {
+function wasCutOff({ cause, reason }: LostLock): boolean {
+  return cause === 'expired' && reason !== null;
+}
+
+function describeCause(loss: LostLock): string {
+  const { by, cause, explanation, reason } = loss;
+  if (wasCutOff(loss)) return `Its session expired, because the cluster had cut the client off: ${reason}`;
   if (cause !== 'expired')
     return `${cause === 'revoked' ? 'The hold' : 'Its session'} was revoked${attribution(by, reason)}`;
   if (explanation !== null) return `The hold expired. The client reports: ${explanation}`;

@@ -1,10 +1,10 @@
 import type { Client, KeyEntry, ReadOptions } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
-import { endingOf, type ReleaseRecord } from '@conclave/config/internal';
-import { configKeys, type KeyChange } from '@conclave/protocol';
+import { type ReleaseRecord, verifiedEndingOf } from '@conclave/config/internal';
+import { configKeys, inFairOrder, type KeyChange } from '@conclave/protocol';
 import { attribution, moment, type NamespaceOf, sentences, type Timeline, type TimelineEntry } from './entry.ts';
 
-/** The most recently released documents get one request each, for this many versions of their record. */
+/** The most recently released documents of all namespaces get one request each, for this many versions of a record. */
 const maxDocuments = 100;
 const maxVersions = 200;
 
@@ -18,11 +18,17 @@ export async function readReleases(
 ): Promise<Timeline> {
   const entries: TimelineEntry[] = [];
   let more = false;
-  for (const record of records.toSorted((a, b) => b.modRevision - a.modRevision).slice(0, maxDocuments)) {
-    const key = record.key.slice(configKeys.release.length);
+  let requests = 0;
+  /** Records that last changed at or before this revision are older than `since`. */
+  let oldRevision = 0;
+  const keyOf = (record: KeyEntry): string => record.key.slice(configKeys.release.length);
+  const newestFirst = records.toSorted((a, b) => b.modRevision - a.modRevision);
+  for (const record of inFairOrder(newestFirst, (each) => [namespaceOf(keyOf(each))])) {
+    if (record.modRevision <= oldRevision) continue;
+    if (++requests > maxDocuments) return { entries, more: true };
+    const key = keyOf(record);
     const page = await perform(root, { type: 'history', key: record.keyBytes, before: null, limit: maxVersions }, read);
-    // The remaining records have last changed even earlier.
-    if ((page.changes[0]?.wallTimeMs ?? Number.POSITIVE_INFINITY) < since.getTime()) return { entries, more };
+    if ((page.changes[0]?.wallTimeMs ?? Number.POSITIVE_INFINITY) < since.getTime()) oldRevision = record.modRevision;
     const recent = page.changes.filter(({ wallTimeMs }) => wallTimeMs !== null && wallTimeMs >= since.getTime());
     more ||= page.more && recent.length === page.changes.length;
     for (const change of recent) {
@@ -32,7 +38,7 @@ export async function readReleases(
         entries.push({ kind: 'release', ...words, ...moment(new Date(change.wallTimeMs!)), ...place });
     }
   }
-  return { entries, more: more || records.length > maxDocuments };
+  return { entries, more };
 }
 
 function describeChange(key: string, change: KeyChange): Pick<TimelineEntry, 'tone' | 'title' | 'detail'> | null {
@@ -47,9 +53,12 @@ function describeChange(key: string, change: KeyChange): Pick<TimelineEntry, 'to
     const detail = sentences(proposal, approver === undefined ? '' : `Approved by ${approver}`);
     return { tone: '', title: `A release of ${key} completed`, detail };
   }
-  const ending = endingOf(release);
+  const ending = verifiedEndingOf(release, change.author);
   if (ending === null) return null;
-  const detail = sentences(ending === 'failed' ? `Cause: ${outcome}` : outcome, proposal);
-  if (ending === 'failed') return { tone: 'bad', title: `A release of ${key} failed and was rolled back`, detail };
+  if (ending === 'failed') {
+    const detail = sentences(`Cause: ${outcome}`, proposal);
+    return { tone: 'bad', title: `A release of ${key} failed and was rolled back`, detail };
+  }
+  const detail = sentences(ending + attribution(change.author, change.reason), proposal);
   return { tone: ending === 'rolled back' ? 'warn' : '', title: `A release of ${key} was ${ending}`, detail };
 }

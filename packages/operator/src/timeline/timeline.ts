@@ -10,7 +10,7 @@ import {
   unwrap,
 } from '@conclave/client/internal';
 import { configKeys } from '@conclave/protocol';
-import type { Timeline } from './entry.ts';
+import { keepFairShares, type Timeline } from './entry.ts';
 import { describeEpisode } from './episodes.ts';
 import { describeIncident } from './incidents.ts';
 import { readJobProblems } from './jobs.ts';
@@ -44,24 +44,24 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
 
   const incidents = async (): Promise<Timeline> => {
     const found = allows('cluster read') ? await listIncidents(root, { ...call, since }) : [];
-    return { entries: found.map(describeIncident), more: false };
+    return { entries: found.map((incident) => describeIncident(incident, namespaceOf)), more: false };
   };
   const losses = async (): Promise<Timeline> => {
     const prefix = chosen ?? '';
-    const recent = (await listLostLocks(root, { ...read, prefix, limit: maxLosses }))
-      .filter(({ lostAt }) => lostAt >= since)
-      .map((loss) => ({ ...loss, locks: loss.locks.filter(({ name }) => name.startsWith(prefix)) }));
+    const recent = (await listLostLocks(root, { ...read, prefix, since, limit: maxLosses })).map((loss) => ({
+      ...loss,
+      locks: loss.locks.filter(({ name }) => name.startsWith(prefix)),
+    }));
     return { entries: describeLosses(recent, namespaceOf), more: recent.length === maxLosses };
   };
   const releases = async (): Promise<Timeline> => {
     const whole = configKeys.release + (chosen ?? '');
     const folders = namespaces.map((namespace) => configKeys.release + namespace + configKeys.document);
-    const lists = await Promise.all(
-      (mayRead(whole) ? [whole] : folders.filter(mayRead)).map(async (prefix) =>
-        root.list({ prefix }, { ...read, keysOnly: true, limit: maxReleaseRecords }),
-      ),
-    );
-    const records = lists.flatMap((list): readonly KeyEntry[] => list.entries);
+    const list = async (prefix: string) => root.list({ prefix }, { ...read, keysOnly: true, limit: maxReleaseRecords });
+    const all = mayRead(whole) ? await list(whole) : null;
+    // A list that is cut off would leave out the namespaces that sort last.
+    const lists = all?.more === false ? [all] : await Promise.all(folders.filter(mayRead).map(list));
+    const records = lists.flatMap(({ entries }): readonly KeyEntry[] => entries);
     const found = await readReleases(root, records, namespaceOf, since, read);
     return { ...found, more: [found, ...lists].some(({ more }) => more) };
   };
@@ -80,5 +80,8 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     .flatMap((part) => part.entries)
     .filter(({ namespace }) => namespace === null || namespaces.includes(namespace))
     .toSorted((a, b) => b.at.getTime() - a.at.getTime());
-  return { entries: entries.slice(0, limit), more: entries.length > limit || parts.some(({ more }) => more) };
+  return {
+    entries: keepFairShares(entries, limit, (entry) => entry),
+    more: entries.length > limit || parts.some(({ more }) => more),
+  };
 }

@@ -19,6 +19,7 @@ const operations: Partial<Record<Operation['type'], string>> = {
   lossExplain: 'explain lost lock',
   incidentSet: 'housekeeping',
   episodeSet: 'housekeeping',
+  leaderTransfer: 'housekeeping',
   historyTrim: 'housekeeping',
 };
 

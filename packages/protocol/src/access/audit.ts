@@ -8,7 +8,7 @@ import type { Issuer } from '../operations/rules.ts';
 import { describeGrant, printable } from './permissions.ts';
 
 /** The subjects of audit records. Each has one key, so the records take no space once they are compacted. */
-export const auditSubjects = ['rules', 'members', 'settings', 'locks', 'sessions'] as const;
+export const auditSubjects = ['rules', 'members', 'settings', 'locks', 'sessions', 'approvals'] as const;
 
 /** The kind of thing that an audited action changed. */
 export type AuditSubject = (typeof auditSubjects)[number];
@@ -56,6 +56,7 @@ const describers: Describers = {
     'members',
     ({ member, problem, successor }) => [`replace the damaged member ${member} with member ${successor}: ${problem}`],
   ],
+  leaderTransfer: ['members', ({ to }) => [`transfer leadership to member ${to}`]],
   clusterSet: ['settings', ({ leaseReads }) => assignments({ leaseReads })],
   clusterLevel: ['settings', ({ level }) => [`finalize the upgrade to level ${level}`]],
   retentionSet: [

@@ -1,6 +1,6 @@
 // The operations that only members propose.
 
-import { LeaseId, memberId, sequence, term, ttlMs } from '../fields.ts';
+import { author, count, explanation, LeaseId, memberId, sequence, term, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { ContentionEpisode } from '../lock-stats.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
@@ -27,6 +27,13 @@ export interface SessionAttach extends Infer<typeof SessionAttach> {}
 export const SessionAttach = variant('sessionAttach', 53, {
   sessions: list(SessionProof, limits.maxSessionsPerAttach),
 });
+
+/**
+ * Internal. Notes that a member has closed a session's connection, because its credentials are no longer valid. Ignored
+ * if the session has been resumed since `epoch`.
+ */
+export interface SessionCutOff extends Infer<typeof SessionCutOff> {}
+export const SessionCutOff = variant('sessionCutOff', 56, { session: LeaseId, epoch: count, cause: explanation });
 
 /** Internal. Expires a lease. Ignored if the term has changed since the leader decided. */
 export interface LeaseExpire extends Infer<typeof LeaseExpire> {}
@@ -111,6 +118,10 @@ export const MemberRepair = variant('memberRepair', 61, {
 /** Internal. Closes the repair once its successor has caught up. */
 export interface MemberRepairClose extends Infer<typeof MemberRepairClose> {}
 export const MemberRepairClose = variant('memberRepairClose', 62, { successor: memberId });
+
+/** Internal. Records who has transferred the leadership, after the transfer. */
+export interface LeaderTransfer extends Infer<typeof LeaderTransfer> {}
+export const LeaderTransfer = variant('leaderTransfer', 57, { principal: author, to: memberId });
 
 /** Internal. Records an incident, or replaces the one with the same kind, member and start. */
 export interface IncidentSet extends Infer<typeof IncidentSet> {}

@@ -1,6 +1,6 @@
 // Leases and sessions. A session is a lease that also has a secret, metadata, locks and a response cache.
 
-import { author, count, explanation, LeaseId, leaseTtlMs, pageLimit, Revision, ttlMs } from '../fields.ts';
+import { author, count, explanation, LeaseId, leaseTtlMs, pageLimit, Revision, sequence, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, integer } from '../schema/primitives.ts';
@@ -22,6 +22,14 @@ export const LeaseGrantResult = variant('leaseGrant', 4, { lease: LeaseId, ttlMs
 export interface LeaseRevoke extends Infer<typeof LeaseRevoke> {}
 export const LeaseRevoke = variant('leaseRevoke', 5, { lease: LeaseId });
 
+/** A client's account of a session that has passed its deadline. */
+export interface SessionLoss extends Infer<typeof SessionLoss> {}
+export const SessionLoss = struct({
+  explanation,
+  /** The acquires that the client was still waiting for. It never saw their grants, so it has not lost them. */
+  waiting: list(sequence, limits.maxSessionWindow),
+});
+
 /**
  * Releases a session's locks, cancels its waiters and deletes its keys, at one revision. If the sender is not that
  * session, this acts like `leaseRevoke`.
@@ -30,7 +38,7 @@ export interface SessionClose extends Infer<typeof SessionClose> {}
 export const SessionClose = variant('sessionClose', 6, {
   session: LeaseId,
   /** Set if the session has passed the client's own deadline. Its holds are then recorded as lost. */
-  loss: nullable(explanation),
+  loss: nullable(SessionLoss),
 });
 
 /** Result of both `leaseRevoke` and `sessionClose`. */

@@ -23,17 +23,22 @@ export const LostHold = struct({
   cause: choice({ expired: 0, revoked: 1, sessionRevoked: 2 }),
   /** The author of a revocation. */
   by: author,
+  /** The reason for a revocation. After an expiry, why a member had cut the client off, if one had. */
   reason,
   /** The client's own account of an expiry. The cluster does not verify it. */
   explanation: nullable(explanation),
 });
 
-/** Lists the lost holds of the locks that the sender may read, newest first. */
+/**
+ * Lists the lost holds of the locks that the sender may read, newest first. If they do not all fit, the namespaces and
+ * their principals get equal shares.
+ */
 export interface LostHoldList extends Infer<typeof LostHoldList> {}
 export const LostHoldList = variant('lostHolds', 44, {
   prefix: bytes(0, limits.maxLockNameBytes),
   /** Selects a single lock. */
   name: nullable(LockName),
+  sinceWallMs: wallTimeMs,
   limit: pageLimit,
 });
 

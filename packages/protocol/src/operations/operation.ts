@@ -65,6 +65,7 @@ const queries = [
 const internalMutations = [
   internal.SessionOpen,
   internal.SessionAttach,
+  internal.SessionCutOff,
   internal.LeaseExpire,
   internal.LeaseCheckpoint,
   internal.LockDelayEnd,
@@ -74,6 +75,7 @@ const internalMutations = [
   internal.MemberEnroll,
   internal.MemberRepair,
   internal.MemberRepairClose,
+  internal.LeaderTransfer,
   internal.IncidentSet,
   internal.EpisodeSet,
 ];

@@ -56,6 +56,11 @@ export function reviewSubject(state: State, operation: Operation): ReviewSubject
   return { basis: scope.basis, writes: scope.writes, stored: scope.versions.map((item) => state.keys.entry(item)) };
 }
 
+/** Returns the writes that an operation would make, or none if it needs no review. */
+export function reviewedWrites(state: State, operation: Operation): ReviewSubject['writes'] {
+  return scopeOf(state, operation)?.writes ?? [];
+}
+
 function scopeOf(state: State, operation: Operation): Scope | null {
   if (operation.type !== 'txn') return mayNeedReview(operation) ? scopeOfWrites(state.keys, 0, [operation]) : null;
   if (!operation.then.some(mayNeedReview) && !operation.else.some(mayNeedReview)) return null;

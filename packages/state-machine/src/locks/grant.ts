@@ -120,6 +120,8 @@ export interface EndHoldOptions {
   /** If positive, the hold keeps occupying its locks until the leader proposes `lockDelayEnd`. */
   readonly delayMs: number;
   readonly successor: LockRequest | null;
+  /** Whether the client never began to use the hold, which then does not count as lost. */
+  readonly wasUnused?: boolean;
 }
 
 /**
@@ -131,7 +133,7 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
   invariant(lock.holders.has(request) && !request.isDelayed, 'request is not an active hold');
   const { isUpgrading } = request;
   if (isUpgrading) stopUpgrading(state, request);
-  if (options.end !== 'released' && options.end !== 'closed')
+  if (options.end !== 'released' && options.end !== 'closed' && options.wasUnused !== true)
     recordLostHold(state, context, request, sessionOf(request), options.end);
   context.report(request, options.end);
   // A retried acquire must report that the hold has ended.

@@ -131,7 +131,7 @@ export interface Requester {
   readonly ttlMs: number;
   readonly flow: Flow;
   readonly owner: string | null;
-  readonly session: SessionLocks & { readonly metadata: string };
+  readonly session: SessionLocks & { readonly metadata: string; readonly cutOff: string | null };
 }
 
 /** Returns the name of the process that a session says it belongs to, or `null`. */

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LostHold } from '@conclave/protocol';
 import { type Header, MachineMember } from '../../testing/member.ts';
-import { acquire, expire, lock, namespace, release, session, sessionOpen } from '../../testing/operations.ts';
+import { acquire, election, expire, lock, namespace, release, session, sessionOpen } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
 import { lostHoldBounds } from '../bounds.ts';
 
-function listLost({ machine }: MachineMember, prefix = ''): readonly LostHold[] {
-  const result = machine.query({ type: 'lostHolds', prefix: bytes(prefix), name: null, limit: 0 });
+function listLost({ machine }: MachineMember, prefix = '', limit = 0): readonly LostHold[] {
+  const result = machine.query({ type: 'lostHolds', prefix: bytes(prefix), name: null, sinceWallMs: 0, limit });
   assert.ok(result.type === 'lostHolds', result.type);
   return result.holds;
 }
@@ -49,6 +49,35 @@ test('sessions that lose hundreds of locks give way first, and a namespace evict
   assert.deepEqual(
     ['root', 'shop/first', 'shop/'].map((prefix) => listLost(member, prefix).length),
     [1, 0, 506],
+  );
+});
+
+test('the sessions of one principal do not evict the records of another', () => {
+  const member = new MachineMember();
+  lose(member, 'quiet', 1, { author: 'ann', rulesIndex: 0 });
+  for (let i = 0; i < 20; i++) lose(member, `noisy/${i}/`, 30, { author: 'bo', rulesIndex: 0 });
+  assert.deepEqual([listLost(member, 'quiet').length, listLost(member, 'noisy/0/').length], [1, 0]);
+});
+
+test('namespaces and their principals share a list that is too short, which stays newest first', () => {
+  const member = new MachineMember();
+  for (const prefix of ['bank/', 'shop/']) member.do(namespace(prefix));
+  lose(member, 'bank/', 2);
+  for (const author of ['ann', 'bo']) lose(member, `shop/${author}`, 9, { author, rulesIndex: 0 });
+  const names = listLost(member, '', 4).map(({ locks }) => Buffer.from(locks[0]!.name).toString());
+  assert.deepEqual(names, ['shop/bo9', 'shop/ann9', 'bank/2', 'bank/1']);
+});
+
+test('a standby that expires right after its leader has lost no leadership', () => {
+  const member = new MachineMember();
+  for (const id of [1, 2]) {
+    member.do(sessionOpen(id));
+    member.do(acquire(election('e'), { wait: true }), session(id, 1));
+  }
+  for (const id of [1, 2]) member.do(expire(id, member.term), { wallTimeMs: 60_000 + id });
+  assert.deepEqual(
+    listLost(member).map((hold) => hold.session),
+    [1],
   );
 });
 

@@ -2,6 +2,7 @@
 
 import {
   compareBytes,
+  inFairOrder,
   type LeaseId,
   type LockName,
   type LossExplain,
@@ -36,21 +37,32 @@ interface LostHoldRecord extends StoredRecord {
 class Group {
   /** Oldest first. */
   readonly records: LostHoldRecord[] = [];
+  readonly bytesByOwner = new Map<string | null, number>();
   readonly bytesBySession = new Map<LeaseId, number>();
   bytes = 0;
 
-  /** The next record to evict: the oldest of any session that exceeds its share, or else the oldest of all. */
+  /**
+   * The next record to evict, which belongs to a principal that has the most. It is the oldest of any session that
+   * exceeds its share, or else the oldest of all.
+   */
   get victim(): LostHoldRecord {
-    const { bytesBySession, records } = this;
+    const { bytesByOwner, bytesBySession } = this;
+    const most = Math.max(...bytesByOwner.values());
+    const records = this.records.filter(({ hold }) => bytesByOwner.get(hold.owner) === most);
     return records.find(({ hold }) => bytesBySession.get(hold.session)! > lostHoldBounds.sessionBytes) ?? records[0]!;
   }
 
-  charge(session: LeaseId, added: number): void {
-    const total = (this.bytesBySession.get(session) ?? 0) + added;
-    if (total === 0) this.bytesBySession.delete(session);
-    else this.bytesBySession.set(session, total);
+  charge({ owner, session }: LostHold, added: number): void {
+    addTo(this.bytesByOwner, owner, added);
+    addTo(this.bytesBySession, session, added);
     this.bytes += added;
   }
+}
+
+function addTo<Key>(totals: Map<Key, number>, key: Key, added: number): void {
+  const total = (totals.get(key) ?? 0) + added;
+  if (total === 0) totals.delete(key);
+  else totals.set(key, total);
 }
 
 export class LostHolds {
@@ -63,7 +75,7 @@ export class LostHolds {
     const group = this.#groups.get(record.namespace) ?? new Group();
     this.#groups.set(record.namespace, group);
     for (const { records } of [this, group]) records.push(record);
-    group.charge(record.hold.session, sizeOf(record));
+    group.charge(record.hold, sizeOf(record));
     this.bytes += sizeOf(record);
     return record;
   }
@@ -74,7 +86,7 @@ export class LostHolds {
     if (record === null) return null;
     const group = this.#groups.get(record.namespace)!;
     for (const { records } of [this, group]) records.splice(records.indexOf(record), 1);
-    group.charge(record.hold.session, -sizeOf(record));
+    group.charge(record.hold, -sizeOf(record));
     this.bytes -= sizeOf(record);
     if (group.bytes === 0) this.#groups.delete(record.namespace);
     return record;
@@ -148,7 +160,7 @@ export function recordLostHold(
     lostWallMs: context.wallTimeMs,
     cause,
     by: cause === 'expired' ? null : context.author,
-    reason: cause === 'expired' ? null : context.reason,
+    reason: cause === 'expired' ? holder.session.cutOff : context.reason,
     explanation: context.loss,
   };
   const firstName = toLatin1(request.lock.name.name);
@@ -186,21 +198,29 @@ export interface RestrictedLostHoldList extends LostHoldList {
 
 export function listLostHolds(
   { counters, lostHolds }: LostHoldState,
-  { limit, mayRead = () => true, name: only, prefix }: RestrictedLostHoldList,
+  { limit, mayRead = () => true, name: only, prefix, sinceWallMs }: RestrictedLostHoldList,
 ): LostHoldListResult {
   const isSelected = ({ kind, name }: LockName): boolean =>
     compareBytes(name.subarray(0, prefix.length), prefix) === 0 &&
     (only === null || (only.kind === kind && compareBytes(only.name, name) === 0));
-  const holds: LostHold[] = [];
+  const found = lostHolds.records.toReversed().flatMap(({ expiresAtMs, hold, namespace }) => {
+    if (expiresAtMs <= counters.clusterTimeMs || hold.lostWallMs < sinceWallMs || !hold.locks.some(isSelected))
+      return [];
+    const locks = hold.locks.filter(mayRead);
+    return locks.some(isSelected) ? [{ namespace, hold: { ...hold, locks } }] : [];
+  });
+  const candidates = inFairOrder(
+    found,
+    // The history of a single lock must have no gaps.
+    ({ hold, namespace }) => (only === null ? [namespace, hold.owner] : []),
+    (record) => Math.ceil(sizeOf(record) / lostHoldBounds.turnBytes),
+  );
+  const kept = new Set<(typeof found)[number]>();
   let size = 0;
-  for (const record of lostHolds.records.toReversed()) {
-    if (record.expiresAtMs <= counters.clusterTimeMs || holds.length === (limit || limits.maxListEntries)) break;
-    const locks = record.hold.locks.filter(mayRead);
-    if (!locks.some(isSelected)) continue;
-    const hold = { ...record.hold, locks };
-    size += sizeOf({ hold });
+  for (const record of candidates.slice(0, limit || limits.maxListEntries)) {
+    size += sizeOf(record);
     if (size > limits.maxRangeBytes) break;
-    holds.push(hold);
+    kept.add(record);
   }
-  return { type: 'lostHolds', holds };
+  return { type: 'lostHolds', holds: found.filter((record) => kept.has(record)).map(({ hold }) => hold) };
 }

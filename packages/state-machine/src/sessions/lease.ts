@@ -44,7 +44,7 @@ interface LeaseFields extends Omit<Lease, keyof StoredRecord | 'session' | 'keys
   readonly session: SessionFields | null;
 }
 
-export type SessionFields = Pick<Session, 'secretHash' | 'metadata' | 'epoch'>;
+export type SessionFields = Pick<Session, 'secretHash' | 'metadata' | 'epoch' | 'cutOff'>;
 
 export class Session extends SessionLocks {
   readonly secretHash: Uint8Array;
@@ -52,15 +52,18 @@ export class Session extends SessionLocks {
   readonly metadata: string;
   /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
   epoch: number;
+  /** Why a member has cut the client off. `null` if none has since the last resumption. */
+  cutOff: string | null;
   readonly responses: ResponseRing;
   cachedBytes = 0;
 
-  constructor(id: LeaseId, { epoch, metadata, secretHash }: SessionFields) {
+  constructor(id: LeaseId, { cutOff, epoch, metadata, secretHash }: SessionFields) {
     super();
     this.secretHash = secretHash;
     this.metadata = metadata;
     this.responses = new ResponseRing(id);
     this.epoch = epoch;
+    this.cutOff = cutOff;
   }
 
   /** The client will not retry lower sequence numbers, so their responses are no longer cached. */

@@ -14,6 +14,7 @@ import {
   limits,
   type SessionAttach,
   type SessionAttachResult,
+  type SessionCutOff,
   type SessionExtend,
   type SessionExtendResult,
   type SessionOpen,
@@ -56,6 +57,7 @@ function createSession(state: State, context: ApplyContext, operation: SessionOp
     secretHash: operation.secretHash.slice(),
     metadata: toLatin1(operation.metadata),
     epoch: firstEpoch,
+    cutOff: null,
   };
   return createLease(state, context, operation.ttlMs, session);
 }
@@ -81,9 +83,17 @@ function attach(state: State, context: ApplyContext, { epoch, secretHash, sessio
   if (isForeign(lease, context.principal)) return { session: id, ttlMs: null };
   adopt(state, lease, context.principal);
   lease.session.epoch = epoch;
+  lease.session.cutOff = null;
   state.tracker.markDirty(lease);
   context.notify({ type: 'sessionMoved', session: id, epoch });
   return { session: id, ttlMs: lease.ttlMs };
+}
+
+export function sessionCutOff({ leases, tracker }: State, { cause, epoch, session }: SessionCutOff): void {
+  const lease = leases.get(session);
+  if (lease?.session?.epoch !== epoch) return;
+  lease.session.cutOff = cause;
+  tracker.markDirty(lease);
 }
 
 /** Gives a session that was opened without credentials to the first principal that presents its secret. */

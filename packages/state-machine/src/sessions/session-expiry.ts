@@ -26,8 +26,8 @@ export function sessionClose(state: State, context: ApplyContext, operation: Ses
   const existed = isSession(lease);
   // A close from outside the session counts as a revocation, because the holder does not know about it.
   if (existed && lease === context.session) {
-    context.loss = operation.loss;
-    endLease(state, context, lease, 'closed');
+    context.loss = operation.loss?.explanation ?? null;
+    endLease(state, context, lease, 'closed', new Set(operation.loss?.waiting));
   } else if (existed) revoke(state, context, lease);
   return { type: 'leaseRevoke', revision: context.currentRevision, existed };
 }
@@ -49,10 +49,17 @@ function revoke(state: State, context: ApplyContext, lease: Lease): void {
 
 /**
  * Releases the lease's locks, deletes its keys, and removes it. Holds and keys are sorted first, because their order in
- * memory differs between a member that replayed the log and one that loaded a checkpoint.
+ * memory differs between a member that replayed the log and one that loaded a checkpoint. `unseen` has the sequence
+ * numbers of the acquires whose grants the client says it never saw.
  */
-export function endLease(state: State, context: ApplyContext, lease: Lease, end: SessionEnd): void {
-  if (isSession(lease)) releaseLocks(state, context, lease, end);
+export function endLease(
+  state: State,
+  context: ApplyContext,
+  lease: Lease,
+  end: SessionEnd,
+  unseen?: ReadonlySet<number>,
+): void {
+  if (isSession(lease)) releaseLocks(state, context, lease, end, unseen);
   const versions = [...lease.keys].toSorted((a, b) => (state.keys.key(a) < state.keys.key(b) ? -1 : 1));
   for (const version of versions) deleteKey(state, context, version, 'lease');
   removeLease(state, lease);
@@ -64,7 +71,13 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
 }
 
 /** Cancels the session's waiting requests before ending its holds, so that it cannot be granted its own locks. */
-function releaseLocks(state: State, context: ApplyContext, { session, ttlMs }: SessionLease, end: SessionEnd): void {
+function releaseLocks(
+  state: State,
+  context: ApplyContext,
+  { session, ttlMs }: SessionLease,
+  end: SessionEnd,
+  unseen?: ReadonlySet<number>,
+): void {
   const requests = [...session.requests.values()];
   const waiting = requests.filter(({ isWaiting }) => isWaiting);
   const cause = context.loss === null ? end : 'expired';
@@ -82,8 +95,17 @@ function releaseLocks(state: State, context: ApplyContext, { session, ttlMs }: S
       cause: 'lease',
       delayMs: chooseLockDelayMs(hold, ttlMs, end),
       successor: null,
+      wasUnused: unseen?.has(hold.sequence) === true || (end === 'expired' && wasElectedTooLate(context, hold, ttlMs)),
     });
   }
+}
+
+/**
+ * Returns whether an expiring session had already been silent for half of its TTL when it won an election. A client
+ * renews its session before it uses such a grant, so this one never led.
+ */
+function wasElectedTooLate({ wallTimeMs }: ApplyContext, { lock, sinceWallMs }: LockRequest, ttlMs: number): boolean {
+  return lock.name.kind === 'election' && Math.abs(wallTimeMs - sinceWallMs) < ttlMs / 2;
 }
 
 /**

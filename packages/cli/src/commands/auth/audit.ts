@@ -5,12 +5,12 @@ import { choice, given, integer, withDefault } from '../../command-line/flag.ts'
 import { report } from '../../output.ts';
 import { formatTime } from './tables.ts';
 
-const subjects = ['rules', 'members', 'settings', 'locks', 'sessions'] as const;
+const subjects = ['rules', 'members', 'settings', 'locks', 'sessions', 'approvals'] as const;
 
 const list = command({
-  summary: 'List who changed rules, members or settings, or revoked locks or sessions.',
+  summary: 'List who changed the cluster, revoked locks or sessions, or bypassed approvals.',
   flags: {
-    subject: choice('SUBJECT', 'rules, members, settings, locks or sessions', subjects),
+    subject: choice('SUBJECT', 'rules, members, settings, locks, sessions or approvals', subjects),
     limit: withDefault(integer('N', 'maximum number of entries', 1, 1_000), 100),
     before: integer('N', 'list only entries before revision N', 1),
     ...clientFlags,

@@ -49,7 +49,7 @@ function LossPanel({ error, isCut, losses }: LossPanelProps): JSX.Element {
     <section class="panel lock-panel" aria-labelledby="lost">
       <header>
         <h2 id="lost">Recently lost</h2>
-        {isCut ? <span class="muted">The latest {maxLosses}</span> : null}
+        {isCut ? <span class="muted">Limited to {maxLosses}</span> : null}
       </header>
       <Failure error={error} />
       {losses === undefined ? (
@@ -102,6 +102,7 @@ function Loss({ loss }: { readonly loss: LostLock }): JSX.Element {
 
 function explain({ by, cause, explanation, reason }: LostLock): string {
   if (cause !== 'expired') return `by ${by ?? 'an unnamed client'}${reason === null ? '' : `: ${reason}`}`;
+  if (reason !== null) return `The cluster had cut the client off: ${reason}`;
   if (explanation !== null) return `The client reports: ${explanation}`;
   return 'The client has not said why. It may have crashed, or may still be cut off.';
 }

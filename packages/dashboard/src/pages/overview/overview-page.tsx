@@ -1,6 +1,7 @@
 import { listAuditEntries } from '@conclave/client/admin';
 import { initialRevision } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
+import { keepFairShares } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
 import { client, firstEndpoint } from '../../cluster/connection.ts';
@@ -93,7 +94,10 @@ function RecentIncidents(): JSX.Element {
         </a>
       </header>
       <Failure error={error} />
-      <Entries folds={folds?.slice(0, maxIncidents)} empty="No incidents in the last day" />
+      <Entries
+        folds={folds && keepFairShares(folds, maxIncidents, ([newest]) => newest)}
+        empty="No incidents in the last day"
+      />
       {value?.more ? <footer class="list-footer muted">There are too many records to check them all.</footer> : null}
     </section>
   );

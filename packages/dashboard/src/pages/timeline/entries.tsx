@@ -53,9 +53,9 @@ function FoldedEntries({ fold: [newest, ...older] }: { readonly fold: Fold }): J
 }
 
 function Entry({ entry }: { readonly entry: TimelineEntry }): JSX.Element {
-  const { at, detail, isOngoing, namespace, title, tone, until } = entry;
-  // Red asks for action, so an incident that is over is never red.
-  const dot = tone === '' ? 'routine' : isOngoing ? tone : 'warn';
+  const { at, detail, isOngoing, kind, namespace, title, tone, until } = entry;
+  // Red asks for action, so an incident that is over is not red, unless it stopped every application.
+  const dot = tone === '' ? 'routine' : isOngoing || kind === 'outage' ? tone : 'warn';
   return (
     <div class="entry">
       <span class={`status-dot ${dot}`} />

@@ -25,3 +25,20 @@ test('incidents leave out routine entries, and start with those that still last'
   ];
   assert.deepEqual(titles(foldIncidents(entries)), ['disk', 'a/1 a/2']);
 });
+
+test('entries fold only if they have the same cause', () => {
+  const causes = {
+    'lost-lock': ['It may have crashed', 'Access token ab of app was revoked'],
+    outage: ['Member 1 could not reach member 2', 'The time counts from the last write'],
+    job: ['On web-a: no database', 'On web-a: out of memory'],
+    action: ['By ann: set the mode to off', 'By ann: revoke token ab'],
+  };
+  for (const [kind, [first, second]] of Object.entries(causes)) {
+    const entries = [first!, second!, first!].map((detail, i) => ({
+      ...lost(`${i}`, 9 - i),
+      kind: kind as keyof typeof causes,
+      detail,
+    }));
+    assert.deepEqual(titles(foldSimilar(entries, 10)), ['0 2', '1'], kind);
+  }
+});

@@ -27,16 +27,25 @@ export function foldIncidents(newestFirst: readonly TimelineEntry[]): Fold[] {
 
 /** Returns a text that is equal for similar entries. */
 export function topicOf(entry: TimelineEntry): string {
-  return JSON.stringify([entry.kind, entry.tone, entry.isOngoing, entry.namespace, subjectOf(entry)]);
+  return JSON.stringify([entry.kind, entry.tone, entry.isOngoing, entry.namespace, subjectOf(entry), causeOf(entry)]);
 }
 
-function subjectOf({ detail, kind, target, title }: TimelineEntry): unknown {
+function subjectOf({ kind, target, title }: TimelineEntry): unknown {
   if (kind === 'alarm') return withoutNumbers(title);
   if (kind === 'contention') return title;
-  // The losses of an outage must not hide those of a stalled process.
-  if (target?.type === 'lock')
-    return [target.kind, prefixOf(target.name), withoutNumbers(detail.split(' It also lost ')[0]!)];
+  if (target?.type === 'lock') return [target.kind, prefixOf(target.name)];
   return target?.type === 'job' && target.kind === 'once' ? prefixOf(target.name) : target;
+}
+
+/** Returns the part of an entry's text that says why it happened. A fold must not hide another cause. */
+function causeOf({ detail, kind, title, tone }: TimelineEntry): string {
+  if (kind === 'action') return detail;
+  if (kind === 'contention') return title;
+  // The title of an alarm names its cause, and the rest are routine.
+  if (kind === 'alarm' || kind === 'setup' || (kind === 'release' && tone === '')) return withoutNumbers(title);
+  // The error of a job follows the name of the instance that ran it.
+  if (kind === 'job') return withoutNumbers(/: (.*)/s.exec(detail)?.[1] ?? '');
+  return withoutNumbers(detail.split(/ (?:It also lost|Proposed by) /)[0]!);
 }
 
 function withoutNumbers(text: string): string {

@@ -28,7 +28,8 @@ const clusterIdleMs = 2_000;
 export function useClusterTimeline(): LiveTimeline {
   const read = async (signal: AbortSignal): ReturnType<typeof readTimeline> => {
     const incidents = await listIncidents(client, { since: new Date(Date.now() - spansMs.week), signal });
-    return { entries: incidents.map(describeIncident), more: false };
+    const entries = incidents.map((incident) => describeIncident(incident, () => ''));
+    return { entries: entries.filter(({ kind, namespace }) => kind !== 'setup' && namespace === null), more: false };
   };
   return useQuery('cluster', read, clusterIdleMs);
 }

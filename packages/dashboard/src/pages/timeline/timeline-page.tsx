@@ -1,3 +1,4 @@
+import { keepFairShares } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { Segments } from '../../design/controls.tsx';
 import { Failure } from '../../design/feedback.tsx';
@@ -30,7 +31,10 @@ export function TimelinePage(): JSX.Element {
       </div>
       <section class="panel" aria-label="Entries">
         <Failure error={error} />
-        <Entries folds={folds?.slice(0, maxRows)} empty={`No entries in the last ${span}`} />
+        <Entries
+          folds={folds && keepFairShares(folds, maxRows, ([newest]) => newest)}
+          empty={`No entries in the last ${span}`}
+        />
         {value?.more || (folds?.length ?? 0) > maxRows ? (
           <footer class="list-footer muted">
             There are too many entries to show them all. Choose a namespace or a shorter time.

@@ -3,14 +3,17 @@ import {
   assertMutationEnabled,
   decodeCommand,
   type ErrorCode,
+  encodeCommand,
   encodeEntryPayload,
   encodeOperation,
   IdMap,
   isLeaderOperation,
+  type LeaderTransfer,
   type Operation,
   ProtocolError,
   type Review,
   requestedLevel,
+  type SessionCutOff,
   supportedLevels,
 } from '@conclave/protocol';
 import type { Admission } from '../../admission/admission.ts';
@@ -137,6 +140,14 @@ export class WritePipeline implements ProposalSource, CommitListener {
    */
   proposeInternal(build: () => Operation | null): void {
     this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
+  }
+
+  /** Asks the leader, which may be another member, to log a note. It is lost if that leader fails or is overloaded. */
+  proposeNote(operation: LeaderTransfer | SessionCutOff): void {
+    if (this.#localLeader !== null) return this.proposeInternal(() => operation);
+    if (this.#leaderId === null) return;
+    const command = encodeCommand({ ...internalIntent, operation: encodeOperation(operation) });
+    this.#messenger.send(this.#leaderId, { type: 'forward', request: this.#messenger.nextRequestId(), command });
   }
 
   handleForward(peer: MemberId, { command, request }: Packed<'forward'>): void {
