@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { setRole } from '../admin.ts';
+import { createToken, setRole } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { type Episode, inspectLockActivity, listEpisodes, topLocks } from './lock-stats.ts';
 import { setNamespace } from './namespaces.ts';
@@ -129,4 +129,23 @@ test('every member gives a principal the same answer after a restart, about only
     [first.shop?.map(summarize), first.bank],
     [[['shop/orders/1', null, 3, 0, 0, null, 'exclusive']], []],
   );
+});
+
+test("a flood of queries that a restarted member forwards does not hold up another principal's", async (context) => {
+  const { admin, harness, issue } = await startSecured(context);
+  const tokens = [(await issue()).token, (await createToken(admin, 'bo', { roles: ['viewer'] })).token];
+  await harness.sleep(quietMs);
+  await harness.cluster.kill(3);
+  await harness.cluster.restart(3);
+  const [flooder, other] = await Promise.all(
+    tokens.map(async (credentials) => harness.client({ endpoints: ['wss://m3:1'], preferLeader: false, credentials })),
+  );
+  const query = { span: '1h', limit: 1 } as const;
+  await Promise.all([flooder!, other!].map(async ({ client }) => topLocks(client, query)));
+  let answered = 0;
+  const flood = Array.from({ length: 100 }, async () => topLocks(flooder!.client, query).then(() => answered++));
+  await flood[0];
+  await topLocks(other!.client, query);
+  assert.ok(answered < 25, `${answered} queries of the flood came first`);
+  await Promise.all(flood);
 });

@@ -3,8 +3,9 @@ import { type TestContext, test } from 'node:test';
 import type { Incident } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { revokeLock, revokeToken, setRole } from '../admin.ts';
+import { compact, revokeLock, revokeToken, setAccessMode, setRole } from '../admin.ts';
 import { listIncidents, listLostLocks } from './incidents.ts';
+import { perform } from './perform.ts';
 
 const ttlMs = 3_000;
 
@@ -197,4 +198,20 @@ test('a repair is recorded with the damage', async (context) => {
   cluster.member(leader)!.service.writes.proposeInternal(() => ({ type: 'memberRepair', ...repair }));
   const details = (await recorded(/repair/i)).map(({ detail }) => detail);
   assert.deepEqual(details, [`it replaces the damaged member ${follower}: bad log`]);
+});
+
+test('an action names an author without credentials as unverified', async (context) => {
+  const { admin, harness } = await startSecured(context);
+  await setAccessMode(admin, 'observe');
+  await harness.settled();
+  const { client } = await harness.client({ author: 'ana' });
+  await compact(client, 2);
+  assert.match((await listIncidents(client))[0]!.detail, /^by ana \(unverified\): compact/);
+});
+
+test('a compaction through the etcd API, as Kubernetes makes every five minutes, is no incident', async (context) => {
+  const { admin } = await startSecured(context);
+  const before = await listIncidents(admin);
+  await perform(admin, { type: 'compact', revision: 2, keepExtended: true }, {});
+  assert.deepEqual(await listIncidents(admin), before);
 });

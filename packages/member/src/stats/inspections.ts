@@ -51,8 +51,10 @@ export class Inspections {
   readonly #pending = new Map<PeerRequestId, PendingInspection>();
   /** Requests in flight, by type and member. Concurrent callers share one request. */
   readonly #shared = new Map<string, Promise<StatsResult>>();
-  /** Lock queries go to a peer one at a time, because its scheduler does not see them. Admission bounds the queue. */
+  /** Lock queries go to a peer one at a time, because its admission does not limit them. Ours bounds the queue. */
   #lockQueries: Promise<unknown> = Promise.resolve();
+  /** Each principal's last lock query. Only its oldest is in `#lockQueries`, so that principals take turns. */
+  readonly #lastLockQueries = new Map<string | null, Promise<StatsResult>>();
   /** Cached, because collecting details is slow with thousands of connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
@@ -106,10 +108,18 @@ export class Inspections {
     const isLocal = query.about === 'episodes' || (!this.#awaitsReports && this.#longestCounting() === null);
     if (isLocal) return this.#localLocks(viewer, query);
     const forward = async (): Promise<StatsResult> => this.#forwardLocks(viewer, query);
-    // By the time that a peer has failed to respond, the choice may be another one.
-    const result = this.#lockQueries.then(async () => forward().catch(forward));
-    this.#lockQueries = result.catch(() => {});
-    return result;
+    const enqueue = async (): Promise<StatsResult> => {
+      // By the time that a peer has failed to respond, the choice may be another one.
+      const answer = this.#lockQueries.then(async () => forward().catch(forward));
+      this.#lockQueries = answer.catch(() => {});
+      return answer;
+    };
+    const { principal } = viewer;
+    const result = this.#lastLockQueries.get(principal)?.then(enqueue, enqueue) ?? enqueue();
+    this.#lastLockQueries.set(principal, result);
+    return result.finally(() => {
+      if (this.#lastLockQueries.get(principal) === result) this.#lastLockQueries.delete(principal);
+    });
   }
 
   async #forwardLocks(viewer: Viewer, query: LockStatsQuery): Promise<StatsResult> {

@@ -25,7 +25,7 @@ export function describeEpisode(episode: Episode, namespace: string | null): Tim
 function describeWaits({ longWaits, maxWaitMs, timeouts, waiting }: Episode): string {
   const long = `${formatDuration(lockStatsLimits.longWaitMs)} or more`;
   const parts = [
-    timeouts === 0 ? '' : `${timeouts} timed out`,
+    timeouts === 0 ? '' : `${timeouts} timed out or ${timeouts === 1 ? 'was' : 'were'} aborted`,
     longWaits === 0 ? '' : `${longWaits} waited ${long}`,
     waiting === 0 ? '' : `${waiting} ${waiting === 1 ? 'is' : 'are'} still waiting`,
   ];

@@ -63,9 +63,11 @@ export function auditedAction(state: State, context: ApplyContext, operation: Op
   return { ...action, incidents: kind === null ? [] : [{ kind, document: null, details }] };
 }
 
-/** Returns `null` if the timeline shows the action in another way, as a lost lock or a repair. */
+/** Returns `null` if the action is routine, or the timeline shows it in another way, as a lost lock or a repair. */
 function incidentKindOf({ subject }: AuditedAction, operation: Operation): string | null {
   if (subject === 'locks' || subject === 'sessions' || operation.type === 'memberRepair') return null;
+  // Kubernetes compacts through the etcd API every five minutes.
+  if (operation.type === 'compact' && operation.keepExtended) return null;
   const isGrant = operation.type === 'rulesSet' && operation.changes.every(({ type }) => grants.has(type));
   return isGrant ? 'grants' : operation.type === 'namespaceSet' ? 'namespaces' : subject;
 }
@@ -80,7 +82,8 @@ export function recordAction(
   // The members' own commands have no result.
   if (!(result === null ? context.membersChanged || action.action === 'leaderTransfer' : hadEffect(result))) return;
   const { principal, reason, wallTimeMs } = context;
-  const author = principal ?? context.author;
+  // A client without credentials chooses its own name.
+  const author = principal ?? (context.author === null ? null : `${context.author} (unverified)`);
   for (const { details, document, kind } of incidents) {
     const text = `${author === null ? '' : `by ${author}: `}${details.join(', ')}${reason ? `. Reason: ${reason}` : ''}`;
     const severity = kind === 'bypass' || kind === 'restore' ? 'warning' : 'note';
