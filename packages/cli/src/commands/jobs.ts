@@ -85,7 +85,7 @@ const check = command({
 
 interface Change extends Pick<Command, 'summary' | 'details'> {
   /** Returns false if there was nothing to change. */
-  apply(job: ScopedJob, write: WriteConnection['write']): Promise<boolean>;
+  readonly apply: (job: ScopedJob, write: WriteConnection['write']) => Promise<boolean>;
   /** Each follows the job's name. */
   readonly messages: { readonly changed: string; readonly unchanged: string };
 }
@@ -111,7 +111,7 @@ function control(action: CronAction): Change['apply'] {
   return async ({ client, name }, write) => controlCron(client, name, action, write);
 }
 
-const run = changeCommand({
+const runNow = changeCommand({
   summary: 'Ask the application to run a scheduled job now.',
   details: [
     'One instance runs the job as soon as no other run is in progress or due, even if the job is paused.',
@@ -148,7 +148,7 @@ export const jobs: Command = {
     'Without --namespace, these commands cover the root and every namespace that you may see.',
     'Exits with 1 if there is no such job. See docs/guides/jobs.md.',
   ],
-  subcommands: { list, inspect, check, run, pause, resume, delete: remove },
+  subcommands: { list, inspect, check, run: runNow, pause, resume, delete: remove },
 };
 
 async function findScheduledJob(flags: NamespaceFlags, connection: Connection, name: string): Promise<ScopedJob> {

@@ -61,12 +61,13 @@ async function inspectKinds({ call, client }: Connection, name: Uint8Array): Pro
 
 /** Returns each kind and prefix that the caller may list. With none, locks get the cluster's refusal. */
 async function listableParts(flags: NamespaceFlags, connection: Connection): Promise<{ kind: Kind; prefix: string }[]> {
-  const { allows, ranges } = await whoami(unwrap(connection.client).root, connection.call);
+  const access = await whoami(unwrap(connection.client).root, connection.call);
+  const { allows } = access;
   const parts: { kind: Kind; prefix: string }[] = [];
   const omitted: Kind[] = [];
   for (const kind of kinds) {
     const permission = `${kind}s read` as const;
-    const scopes = ranges(permission).length === 0 ? [] : await listScopes(flags, connection, permission);
+    const scopes = access.ranges(permission).length === 0 ? [] : await listScopes(flags, connection, permission);
     const prefixes = scopes
       .map((scope) => scope.namespace)
       .filter((prefix) => (prefix === '' ? allows(permission) : allows(permission, { prefix })));

@@ -1,4 +1,4 @@
-import { readTimeline, type TimelineEntry } from '@conclave/operator';
+import { formatDuration, readTimeline, type TimelineEntry } from '@conclave/operator';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, withDefault } from '../command-line/flag.ts';
@@ -33,11 +33,6 @@ export const timeline: Command = command({
 
 function toRow(entry: TimelineEntry): Cell[] {
   const { at, detail, isOngoing, title, until } = entry;
-  const lasted = until && formatLength(Math.ceil((until.getTime() - at.getTime()) / 1_000));
+  const lasted = until && formatDuration(until.getTime() - at.getTime());
   return [at.toISOString(), isOngoing ? 'ongoing' : lasted, entry.namespace || null, `${title}. ${detail}`];
-}
-
-function formatLength(seconds: number): string {
-  if (seconds < 120) return `${seconds}s`;
-  return seconds < 7_200 ? `${Math.round(seconds / 60)}m` : `${Math.round(seconds / 3_600)}h`;
 }

@@ -67,6 +67,18 @@ test('a holder that hangs makes one episode while it lasts, also across a change
   assert.equal(episodes[0]?.isOngoing, false);
 });
 
+test('a timeout right after a change of leader starts no episode', async (context) => {
+  const { client, harness, holder } = await start(context, 3);
+  await holder.lock('catalog');
+  await harness.cluster.member(harness.cluster.leader!)?.transferLeadership(null);
+  for (const expected of [0, 1]) {
+    await harness.sleep(200);
+    await timeOut(client, 'catalog');
+    await harness.sleep(5_000);
+    assert.equal((await listEpisodes(client, '')).length, expected);
+  }
+});
+
 test('short waits, single attempts and standby candidates write no episode', async (context) => {
   const { client, harness, holder } = await start(context);
   await holder.election('outbox').campaign('a');

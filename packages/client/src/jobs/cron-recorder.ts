@@ -69,7 +69,7 @@ export class CronRecorder {
         // An earlier try has recorded the run, or an operator has deleted the job.
         if (stored?.info.running?.fence !== run.fence) return;
         const { info } = stored;
-        run = { ...run, heldUp: findHeldUp(info, run.endedAt.getTime()) };
+        run = { ...ended, heldUp: findHeldUp(info, ended.endedAt.getTime()) };
         const troubledAt = run.state === 'failed' || run.heldUp !== null ? run.endedAt : info.troubledAt;
         const changed = { ...info, last: startedUntil(info), running: null, troubledAt };
         if (await this.#addToHistory(stored, changed, run)) return;

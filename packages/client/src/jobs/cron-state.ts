@@ -10,7 +10,7 @@ import { RecordFields, type RunStart } from './records.ts';
 import { now } from './turn.ts';
 
 export const maxScheduleBytes = 1_024;
-/** The record is padded to this size. It then does not grow when a run starts, so a full quota does not stop the job. */
+/** The record is padded to this size, so that it does not grow when a run starts and a full quota stops no job. */
 const recordBytes = 640;
 /** A run may end this long after the next firing without counting as having held it up. */
 const overrunToleranceMs = 3_000;

@@ -53,7 +53,10 @@ export interface CronOptions extends WorkOptions {
   readonly catchUp?: 'none' | 'latest' | 'all';
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
-  /** How many milliseconds late a firing may still start. Default: 25,000 with `catchUp: 'none'`, or else no limit. */
+  /**
+   * How many milliseconds late a firing may still start, 0 to `Infinity`. Default: 25,000 with `catchUp: 'none'`, and
+   * otherwise `Infinity`.
+   */
   readonly graceMs?: number;
   /**
    * Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000.
@@ -287,8 +290,13 @@ class CronInstance implements CronHandle {
       const { ttlMs } = this.#options;
       const options = { signal: this.#stopping.signal, ...(ttlMs !== undefined && { ttlMs }) };
       const lock = await this.#client.tryLock(jobKey(this.#job), options);
-      if (lock !== null) await this.#takeTurn(lock).finally(async () => lock[Symbol.asyncDispose]());
-      return lock !== null;
+      if (lock === null) return false;
+      try {
+        await this.#takeTurn(lock);
+        return true;
+      } finally {
+        await lock[Symbol.asyncDispose]();
+      }
     });
     // The winner normally changes the record at once, which ends this sleep. It does not if it is shutting down.
     if (!hadTurn) await this.#sleep(retryMs);

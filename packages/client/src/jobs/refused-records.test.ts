@@ -69,7 +69,7 @@ test('at a full byte quota, once records its outcome without a long result or er
     assert.equal(settled, await Promise.resolve<unknown>(end()).catch(String));
     const record = await inspectOnce(client, name);
     assert.equal(
-      record?.state === 'done' ? `done ${record.result}` : record?.state === 'failed' && record.error,
+      record?.state === 'done' ? `done ${String(record.result)}` : record?.state === 'failed' && record.error,
       expected,
     );
   }

@@ -12,7 +12,7 @@ test(`three instances run ${schedules} daily schedules once each, while config()
   const harness = await Harness.start(context, 1);
   const instances = [await harness.client(), await harness.client(), await harness.client()];
   const minute = now(instances[0]!.client).getUTCMinutes() + 2;
-  const runs = new Array<number>(schedules).fill(0);
+  const runs = Array.from({ length: schedules }, () => 0);
   const shares = instances.map(() => 0);
   for (const [index, { client }] of instances.entries()) {
     for (const tenant of runs.keys()) {

@@ -42,7 +42,7 @@ test('jobs that are due together spread over the instances', async (context) => 
   await until(() => runs.reduce((sum, count) => sum + count) === 12);
   assert.ok(
     runs.every((count) => count >= 2),
-    `the instances ran ${runs}`,
+    `the instances ran ${runs.join()}`,
   );
 });
 
@@ -63,7 +63,7 @@ test('the writes for a firing hardly grow with the instances', async (context) =
     writes.push((applied() - before.entries) / firings);
   }
   context.diagnostic(`log entries for each firing with 1, 10 and 100 instances: ${writes.join(', ')}`);
-  assert.ok(writes[2]! <= 3 * writes[0]!, `${writes}`);
+  assert.ok(writes[2]! <= 3 * writes[0]!, writes.join());
 });
 
 test('an interrupted run is taken over within about its TTL, long before the next firing', async (context) => {
@@ -79,7 +79,7 @@ test('an interrupted run is taken over within about its TTL, long before the nex
     cron(client, 'job', `${minute} * * * *`, work, { ttlMs: 6_000, onError: () => {} });
   }
   await until(async () => startedMs.length === 2 && (await inspectCron(observer, 'job'))?.running === null);
-  assert.ok(startedMs[1]! - startedMs[0]! < 10_000, `${startedMs}`);
+  assert.ok(startedMs[1]! - startedMs[0]! < 10_000, startedMs.join());
 });
 
 test('no firing is skipped if the instance that won the lock shuts down before it starts the run', async (context) => {

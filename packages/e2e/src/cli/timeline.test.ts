@@ -52,7 +52,7 @@ test('the timeline shows a lost quorum and the lock that it cost, also after a r
   await waitForEntry(/All members were down/);
   const line = ['timeline', '--since', '12h', '--endpoints', cluster.endpoint(survivor)];
   const { stdout } = await runConclave(line);
-  assert.match(stdout, /All members were down.*lost the lock orders\/42.*\ds .* had no quorum/s);
+  assert.match(stdout, /All members were down.*lost the lock orders\/42.*\d s .* had no quorum/s);
   const scoped = await runConclave([...line, '--namespace', 'shop/', '--json']);
   const kinds = new Set((JSON.parse(scoped.stdout) as { entries: TimelineEntry[] }).entries.map(({ kind }) => kind));
   assert.deepEqual([kinds.has('outage'), kinds.has('lost-lock')], [true, false]);

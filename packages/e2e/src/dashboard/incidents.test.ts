@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { inspectLockActivity, listLostLocks, topLocks } from '@conclave/client/internal';
+import { inspectLockActivity, listEpisodes, listLostLocks, topLocks } from '@conclave/client/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -95,6 +95,7 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
       }
     }
     assert.deepEqual(await listLostLocks(shop.onCall.client, {}), []);
+    assert.deepEqual(await listEpisodes(shop.onCall.client, 'prod/shop/'), []);
     assert.deepEqual([...shop.errors, ...pageErrors], []);
   });
 

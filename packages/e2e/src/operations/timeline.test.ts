@@ -20,7 +20,7 @@ const since = new Date(0);
 async function linesOf(client: Client, namespace?: string): Promise<string[]> {
   const { entries } = await readTimeline(client, { since, namespace });
   return entries
-    .filter(({ namespace }) => namespace !== null)
+    .filter((entry) => entry.namespace !== null)
     .map((entry) => `${entry.namespace}|${entry.tone}|${entry.title}|${entry.detail}`);
 }
 

@@ -25,7 +25,7 @@ const elections: Readonly<Record<ElectionCause, readonly [AlarmSeverity, (previo
   shutdown: ['note', (previous) => `${previous} handed over before it shut down`],
   leaving: ['note', (previous) => `${previous} handed over before it left the voters`],
   disconnected: ['warning', (previous) => `${previous} disconnected: it crashed, was killed or lost its network`],
-  silent: ['warning', (previous) => `${previous} fell silent: it was frozen, overloaded or cut off from the majority`],
+  silent: ['warning', (previous) => `${previous} fell silent: it crashed, or was frozen, overloaded or cut off`],
   diskLow: ['warning', (previous) => `${previous} handed over because its disk was nearly full`],
   diskStalled: ['warning', (previous) => `${previous} handed over because its disk had stalled`],
 };

@@ -35,7 +35,7 @@ export async function readJobProblems(
   const troubledMs = ({ job }: (typeof jobs)[number]): number => job.cron?.troubledAt?.getTime() ?? -1;
   const troubled = jobs
     .filter((each) => troubledMs(each) >= since.getTime())
-    .sort((a, b) => troubledMs(b) - troubledMs(a));
+    .toSorted((a, b) => troubledMs(b) - troubledMs(a));
   await Promise.all(
     troubled.slice(0, maxHistories).map(async (each) => {
       const history = await root.list(namespace + runsPrefix(each.name), { ...read, reverse: true, limit: maxRuns });

@@ -48,8 +48,8 @@ function describeBypass({ keys }: State, key: string, written: ReadonlyMap<strin
 }
 
 /**
- * Leaves the UTF-8 of strings undecoded, which is enough to compare them. The review accepts only valid records, but the
- * state machine must not stop if it has missed one.
+ * Leaves the UTF-8 of strings undecoded, which is enough to compare them. The review accepts only valid records, but
+ * the state machine must not stop if it has missed one.
  */
 function parseRecord(value: Uint8Array | null): Readonly<Record<string, unknown>> {
   try {

@@ -19,7 +19,7 @@ const actions = {
 
 type Action = keyof typeof actions;
 
-/** Offers what on call can do to a scheduled job. A job with an invalid record has no `cron`, and can only be deleted. */
+/** Offers what on call can do to a scheduled job. One with an invalid record has no `cron`, and can only be deleted. */
 export function JobActions({ cron, id }: { readonly id: JobId } & Pick<Job, 'cron'>): JSX.Element | null {
   const [chosen, choose] = useState<Action | null>(null);
   if (!may.value.writeKey(jobKey(id))) return null;

@@ -40,7 +40,7 @@ function subjectOf({ kind, target, title }: TimelineEntry): unknown {
 /** Returns the part of an entry's text that says why it happened. A fold must not hide another cause. */
 function causeOf({ detail, kind, title, tone }: TimelineEntry): string {
   if (kind === 'action') return detail;
-  if (kind === 'contention') return title;
+  if (kind === 'contention') return withoutNumbers(detail.split('The longest holder')[1] ?? '');
   // The title of an alarm names its cause, and the rest are routine.
   if (kind === 'alarm' || kind === 'setup' || (kind === 'release' && tone === '')) return withoutNumbers(title);
   // The error of a job follows the name of the instance that ran it.

@@ -11,6 +11,8 @@ import type { Usage } from './usage.ts';
 const quietMs = 30_000;
 /** Time between two records of an episode that goes on. */
 const refreshMs = 5_000;
+/** The requests that have waited for a new leader reach it together, and many have little of their time left. */
+const backlogMs = 2_000;
 /** Open episodes of one namespace. Further patterns share one episode for locks, and one for semaphores. */
 const maxOpenEpisodes = 6;
 
@@ -35,6 +37,8 @@ export class EpisodeRecorder {
   /** The term that `#open` belongs to. */
   #term: number | null = null;
   #nextId = 1;
+  /** Monotonic time until which a timeout says more about the change of leader than about the lock. */
+  #backlogEndMs = 0;
 
   constructor(context: MemberContext, sources: EpisodeSources) {
     this.#context = context;
@@ -46,9 +50,11 @@ export class EpisodeRecorder {
     if (!this.#followLeadership()) return;
     // The hold that a granted request has waited for is no longer in the state.
     const ended = new Map(transitions.filter(endsHold).map((hold) => [hold.key, hold]));
+    const isBacklog = this.#context.clock.nowMs() < this.#backlogEndMs;
     for (const [wait, holder] of this.#blame(harmful, ended)) {
-      // A declined request may never have waited, so it joins an episode but starts none.
-      if (wait.type === 'declined' && !this.#hasEpisode(wait.key)) continue;
+      // Such a request may hardly have waited for the lock, so it joins an episode but starts none.
+      const isDoubtful = wait.type === 'declined' || (isTimeout(wait) && isBacklog);
+      if (isDoubtful && !this.#hasEpisode(wait.key)) continue;
       const episode = this.#addWait(wait, holder);
       if (isTimeout(wait)) episode.timeouts++;
       else episode.longWaits++;
@@ -99,6 +105,7 @@ export class EpisodeRecorder {
       this.#term = term;
       this.#open.clear();
       if (term !== null) this.#resume();
+      if (term !== null && term > 1) this.#backlogEndMs = this.#context.clock.nowMs() + backlogMs;
     }
     return term !== null;
   }

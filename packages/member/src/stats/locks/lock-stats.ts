@@ -167,8 +167,8 @@ export class LockStats implements Component {
   #episodesOf(key: string): ContentionEpisode[] {
     const { locks } = this.#context.machine;
     const namespace = locks.namespaceOf(key);
-    const subjects = [key, patternOf(key, namespace), widestPattern(key, namespace)];
-    return locks.episodes(namespace).filter((each) => subjects.includes(patternKeyOf(each) ?? lockKey(each.lock)));
+    const subjects = new Set([key, patternOf(key, namespace), widestPattern(key, namespace)]);
+    return locks.episodes(namespace).filter((each) => subjects.has(patternKeyOf(each) ?? lockKey(each.lock)));
   }
 
   #startFrom(fromMs: number): number {
