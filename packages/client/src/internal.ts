@@ -6,12 +6,14 @@ export {
   alarmDescriptions,
   alarmSeverities,
   type ClientDetails,
+  configKeys,
   describeAlarm,
   electionKey,
   findRepeatedField,
   foldSubject,
   initialRevision,
   isJobLock,
+  jobFolders,
   type LockFigures,
   type LockSpan,
   limits,
@@ -94,7 +96,7 @@ export { describeSkipped, skipCauses } from './jobs/cron-history.ts';
 export { type CronAction, controlCron, findHeldUp } from './jobs/cron-state.ts';
 export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-reader.ts';
 export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
-export { type JobName, jobFolders, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
+export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
 export { rangeOperation } from './keys/read.ts';
 export { isConfidential } from './link/credentials.ts';

@@ -2,8 +2,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, ConclaveError } from '@conclave/client';
-import { createToken, inspectLock, listMembers, listRoles, revokeLock, setRole } from '@conclave/client/admin';
-import { controlCron, listNamespaces, setNamespace } from '@conclave/client/internal';
+import {
+  createToken,
+  deletePrincipal,
+  inspectLock,
+  listMembers,
+  listRoles,
+  revokeLock,
+  setRole,
+} from '@conclave/client/admin';
+import {
+  controlCron,
+  listEpisodes,
+  listLostLocks,
+  listNamespaces,
+  perform,
+  setNamespace,
+} from '@conclave/client/internal';
 import { deleteCron, inspectOnce, once } from '@conclave/client/jobs';
 import {
   approveRelease,
@@ -117,16 +132,68 @@ for (const job of everyone) {
   });
 }
 
-test('creating a namespace is repeatable, also if only its roles remain, but takes over no other role', async () => {
+test('creating a namespace is repeatable, and its roles are listed as built in', async () => {
   await using cluster = await ConfigCluster.start();
   await cluster.secure();
   const { admin } = cluster;
   const create = async (): Promise<boolean> => (await createNamespace(admin, 'prod/shop/')).changed;
   assert.deepEqual([await create(), await create()], [true, false]);
-  const roles = await listRoles(admin);
-  await setNamespace(admin, 'prod/shop/', null);
-  await assert.rejects(createNamespace(admin, 'prod-shop/'), /exists with other grants/);
-  assert.deepEqual([await create(), await listRoles(admin)], [true, roles]);
-  await setRole(admin, 'prod-shop-app', ['keys read prod/shop/']);
-  assert.equal(await create(), false);
+  await assert.rejects(setRole(admin, 'prod-shop-app', ['keys read shared/']), /belongs to the namespace prod\/shop\//);
+  assert.equal((await listRoles(admin)).find(({ name }) => name === 'prod-shop-app')?.builtIn, true);
+});
+
+test('a namespace that is created again inherits nothing', async () => {
+  await using cluster = await ConfigCluster.start();
+  await cluster.secure();
+  const { admin } = cluster;
+  const old = admin.namespace('shop/');
+  await createNamespace(admin, 'shop/');
+  const { revision } = await old.put('key', 'old');
+  await manage(old, 'sale', { approval: 'shop-reviewer' }, initialText);
+  await propose(old, 'sale');
+  const { fence } = await old.lock('checkout', { session: await old.session() });
+  await assert.rejects(old.lock('checkout', { timeoutMs: 2_000 }));
+  await revokeLock(old, 'checkout', { fence });
+  await cluster.sleep(2_000);
+  await rollbackConfig(old, 'sale');
+  await deleteConfig(old, 'sale');
+  await old.delete('key');
+
+  const findTraces = async (): Promise<string[]> => {
+    const { token } = await createToken(admin, 'ana', { roles: ['shop-oncall'] });
+    await using user = await cluster.connect({ credentials: token });
+    const changes = async (key: string): Promise<unknown[]> => {
+      const query = { type: 'history', key: new TextEncoder().encode(key), before: null, limit: 0 } as const;
+      return [...(await perform(user, query)).changes];
+    };
+    const replay = async (): Promise<unknown> => {
+      await using watcher = await user.watch({ prefix: 'shop/' }, { from: revision });
+      for await (const batch of watcher) return batch;
+      return null;
+    };
+    const unlessCompacted = async (read: Promise<unknown>): Promise<unknown[]> =>
+      read.then(
+        (result) => [result],
+        (error: unknown) => (ConclaveError.is(error, 'COMPACTED') ? [] : Promise.reject(error)),
+      );
+    const traces = {
+      values: await changes('shop/config/sale'),
+      policies: await changes('conclave/policy/shop/config/sale'),
+      proposals: await changes('conclave/release/shop/config/sale'),
+      keys: await changes('shop/key'),
+      reads: await unlessCompacted(user.get('shop/key', { revision })),
+      watches: await unlessCompacted(replay()),
+      losses: await listLostLocks(user),
+      episodes: await listEpisodes(user, 'shop/'),
+      statistics: cluster.hosts.member(1)!.stats.locks.tracked,
+    };
+    await deletePrincipal(admin, 'ana');
+    return Object.entries(traces).flatMap(([name, found]) => (found.length > 0 ? name : []));
+  };
+  assert.equal((await findTraces()).length, 9);
+  await setNamespace(admin, 'shop/', null);
+  await createNamespace(admin, 'shop/');
+  // An episode that was still open would be recorded again when it ends.
+  await cluster.sleep(40_000);
+  assert.deepEqual(await findTraces(), []);
 });

@@ -1,5 +1,6 @@
 // Each schema has the same name as its type. Only the types are public: other packages use the codec functions.
 export * from './access/audit.ts';
+export * from './access/namespace-roles.ts';
 export {
   builtInRoles,
   describeGrant,
@@ -41,7 +42,7 @@ export type { Emergency } from './fields.ts';
 export { type Fence, initialRevision, type LeaseId, type Revision } from './fields.ts';
 export * from './frame.ts';
 export * from './id-map.ts';
-export { isJobLock } from './job-locks.ts';
+export { isJobLock, jobFolders } from './job-locks.ts';
 export * from './join-token.ts';
 export { scanJson } from './json-scan.ts';
 export { assertMutationEnabled, type LevelRange, supportedLevels } from './level.ts';

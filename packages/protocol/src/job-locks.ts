@@ -1,3 +1,5 @@
+export const jobFolders = { once: 'jobs/once/', cron: 'jobs/cron/', runs: 'jobs/runs/' } as const;
+
 /** A namespace may end with another separator than a slash. */
 const jobLock = /(?<![\w-])jobs\/(?:cron|once)\/[^/]+$/;
 

@@ -98,12 +98,14 @@ export const limits = {
   maxReasonBytes: 512,
   /** Changes in one `rulesSet`. */
   maxRuleChanges: 1_024,
+  /** Roles that admins define. The built-in roles and those of namespaces do not count. */
   maxRoles: 1_024,
   maxGrantsPerRole: 256,
   maxPrincipals: 4_096,
   /** The blocks and 1 MiB of other access rules together must fit in `maxResponseBytes`. */
   maxBlockedPrincipals: 2_048,
-  maxRolesPerPrincipal: 32,
+  /** Enough for one role in every namespace. It also applies to each rule of an issuer. */
+  maxRolesPerPrincipal: 1_024,
   maxTokens: 4_096,
   /** Additional principals, tokens and principal quotas for host administrators, so that recovery always finds room. */
   reservedRules: 64,
@@ -117,8 +119,7 @@ export const limits = {
   maxRuleTextBytes: 1_024,
   /** The key set or the CA bundle of an issuer. */
   maxIssuerDocumentBytes: 32_768,
-  /** The five roles of each must fit in `maxRoles`. */
-  maxNamespaces: 200,
+  maxNamespaces: 1_000,
   maxNamespaceBytes: 128,
   maxRolePrefixBytes: 96,
   /** Prefixes with quotas, apart from namespaces. */

@@ -3,7 +3,7 @@
 // docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 b0d51c176b869185 Initial version.
+// 1 f1b941b0f1a1c2f2 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -255,7 +255,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'quotaSet':
       return quotaSet(state, context, operation);
     case 'namespaceSet':
-      return namespaceSet(state, operation);
+      return namespaceSet(state, context, operation);
     case 'retentionSet':
       return retentionSet(state, operation);
     case 'retentionApply':

@@ -64,6 +64,14 @@ export function addIncident(state: IncidentState, incident: Incident): void {
   state.tracker.markDirty(record);
 }
 
+/** Deletes the incidents of the documents under a prefix. The audit trail keeps its own records. */
+export function deleteIncidents({ incidents, tracker }: IncidentState, prefix: string): void {
+  for (const record of incidents.values()) {
+    record.incidents = record.incidents.filter(({ document }) => !document || !toLatin1(document).startsWith(prefix));
+    tracker.markDirty(record);
+  }
+}
+
 function recordOf({ incidents }: IncidentState, kind: string): IncidentsRecord {
   const record = incidents.get(kind) ?? { table: 'incidents', checksum: null, kind, incidents: [] };
   incidents.set(kind, record);

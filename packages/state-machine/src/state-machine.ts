@@ -19,11 +19,12 @@ import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
 import { flush } from './checkpoint/flush.ts';
 import type { Digest } from './encoding/digest.ts';
-import { allUserKeys, fromLatin1, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
+import { allUserKeys, fromLatin1, prefixEnd, spanOf, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
 import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
+import { clearedUpTo } from './keys/cleared-history.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
@@ -292,6 +293,13 @@ export class StateMachine {
   history(from: Revision, maxBytes: number): HistoryPage {
     this.#assertHealthy();
     return historyPage(this.#state, from, maxBytes);
+  }
+
+  /** Returns the first revision since `from` that a watch of the ranges may replay. Deleting a namespace raises it. */
+  firstUncleared(ranges: readonly KeyRange[], from: Revision): Revision {
+    const state = this.#state;
+    if (from > (state.retention.cleared.at(-1)?.revision ?? 0)) return from;
+    return Math.max(from, ...ranges.map((range) => clearedUpTo(state, spanOf(range), from) + 1));
   }
 
   /** Incremental `history`, since one revision may have 10,000 changes. Entries may be applied between steps. */

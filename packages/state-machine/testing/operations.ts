@@ -140,7 +140,7 @@ interface SessionCommand {
 }
 
 /** Creates a namespace, or deletes it if `rolePrefix` is `null`. */
-export function namespace(prefix: string, rolePrefix: string | null = prefix): NamespaceSet {
+export function namespace(prefix: string, rolePrefix: string | null = prefix.replaceAll('/', '')): NamespaceSet {
   return { type: 'namespaceSet', prefix: bytes(prefix), rolePrefix };
 }
 

@@ -1,12 +1,4 @@
-import { deleteRole } from '@conclave/client/admin';
-import {
-  type AccessRules,
-  getAccessRules,
-  listNamespaces,
-  type NamespaceInfo,
-  setNamespace,
-  suggestName,
-} from '@conclave/client/internal';
+import { configKeys, listNamespaces, type NamespaceInfo, setNamespace, suggestName } from '@conclave/client/internal';
 import { createNamespace, namespaceRoles } from '@conclave/operator';
 import { type Connection, clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
@@ -14,14 +6,13 @@ import { text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { type Cell, formatCount, printLine, report } from '../output.ts';
 
-const maxNamedUsers = 10;
 const rolesJson = 'roles:{app,editor,reviewer,owner,oncall}';
 
 const create = command({
   summary: 'Create a namespace and its five roles.',
   details: [
     'PREFIX ends with /, and may already have keys. Namespaces cannot nest. For shop/, the roles are shop-app,',
-    'shop-editor, shop-reviewer, shop-owner and shop-oncall. An existing role is never replaced.',
+    'shop-editor, shop-reviewer, shop-owner and shop-oncall. They cannot be changed.',
   ],
   json: `{prefix,${rolesJson},changed}`,
   arguments: ['PREFIX'],
@@ -78,24 +69,22 @@ const inspect = command({
 
 const remove = command({
   summary: 'Delete a namespace with its roles and its quota, but none of its keys.',
-  details: ['Its documents lose their long history. No principal or issuer may still have one of its roles.'],
+  details: [
+    'The history of its keys and locks ends, so a later namespace inherits only what --keep-keys keeps.',
+    'No principal or issuer may still have one of its roles.',
+  ],
   json: '{prefix,deletedRoles,keptKeys}',
   arguments: ['PREFIX'],
   flags: { keepKeys: toggle('delete the namespace although it has keys, which stay'), reason, ...clientFlags },
   async run(flags, prefix) {
     await withClient(flags, async ({ call, client, write }) => {
-      const rules = await getAccessRules(client, call);
-      const names = Object.values(namespaceRoles((await findNamespace({ call, client }, prefix)).rolePrefix));
-      const { count } = await client.list({ prefix }, { ...call, keysOnly: true, limit: 1 });
-      const [keys, loss] = [formatCount(count, 'key'), 'its quota and the long history of its documents'];
+      const deletedRoles = Object.values(namespaceRoles((await findNamespace({ call, client }, prefix)).rolePrefix));
+      const count = await countKeys({ call, client }, prefix);
+      const [keys, loss] = [formatCount(count, 'key'), 'its quota and its history'];
       if (count > 0 && !flags.keepKeys)
         throw new UsageError(
-          `${prefix} has ${keys}: empty it, or pass --keep-keys. Deleting the namespace ends ${loss}`,
+          `${prefix} has ${keys}, counting its records under conclave/: empty it, or pass --keep-keys. Deleting the namespace ends ${loss}`,
         );
-      checkUnused(prefix, names, rules);
-      const deletedRoles = names.filter((name) => rules.roles.some((role) => role.name === name));
-      // The record goes last, so that a second run completes an interrupted one.
-      for (const name of deletedRoles) await deleteRole(client, name, write);
       await setNamespace(client, prefix, null, write);
       const line = `namespace ${prefix} deleted, with its roles, ${loss}${count > 0 ? `. Kept ${keys}` : ''}`;
       report(flags, { prefix, deletedRoles, keptKeys: count }, line);
@@ -117,18 +106,12 @@ async function findNamespace({ call, client }: Connection, prefix: string): Prom
   throw new NegativeResult(`there is no namespace ${prefix} that you may see${suggestName(prefix, known)}`);
 }
 
-/** A role that outlived its namespace would cover any later one under the same prefix. */
-function checkUnused(prefix: string, names: readonly string[], { issuers, principals }: AccessRules): void {
-  const hasOne = ({ roles }: { readonly roles: readonly string[] }): boolean =>
-    roles.some((role) => names.includes(role));
-  const users = [
-    ...issuers.filter(({ rules }) => rules.some(hasOne)).map(({ name }) => `the issuer ${name}`),
-    ...principals.filter(hasOne).map(({ name }) => `the principal ${name}`),
-  ];
-  if (users.length === 0) return;
-  const named = users.slice(0, maxNamedUsers).join(', ');
-  const more = users.length > maxNamedUsers ? ` and ${users.length - maxNamedUsers} more` : '';
-  throw new UsageError(`the roles of ${prefix} are in use: first take them from ${named}${more}`);
+/** Includes the records of documents, because a document can have a proposal before it has a value. */
+async function countKeys({ call, client }: Connection, namespace: string): Promise<number> {
+  let total = 0;
+  for (const area of ['', configKeys.policy, configKeys.release, configKeys.instances])
+    total += (await client.list({ prefix: area + namespace }, { ...call, keysOnly: true, limit: 1 })).count;
+  return total;
 }
 
 function formatUsed({ usage }: NamespaceInfo, resource: 'keys' | 'bytes'): Cell {

@@ -25,7 +25,7 @@ export async function listNamespaces(client: Client, options: ReadOptions = {}):
 }
 
 /**
- * Creates the record of a namespace, or deletes it if `rolePrefix` is `null`. Requires `admin`. Resolves once the
+ * Creates a namespace, or deletes it if `rolePrefix` is `null`. Requires `admin`. Resolves once the
  * existing keys are counted, with whether the record changed.
  */
 export async function setNamespace(

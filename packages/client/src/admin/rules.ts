@@ -3,6 +3,7 @@
 import {
   type AccessMode,
   builtInRoles,
+  deriveRoles,
   type Issuer,
   limits,
   type Principal,
@@ -40,7 +41,7 @@ export interface RoleInfo {
   readonly name: string;
   /** In the form that `setRole` accepts. */
   readonly grants: readonly string[];
-  /** `true` for `admin`, `operator` and `viewer`, which cannot be changed. */
+  /** `true` for `admin`, `operator`, `viewer` and the roles of namespaces, which cannot be changed. */
   readonly builtIn: boolean;
 }
 
@@ -161,10 +162,11 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
   checkOptions(options, callRules);
   const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
   const { blocked, index, issuers, mode, principals } = result;
-  const roles = [...builtInRoles, ...result.roles].map((role) => ({
+  const stored = new Set(result.roles);
+  const roles = [...builtInRoles, ...stored, ...result.namespaces.flatMap(deriveRoles)].map((role) => ({
     name: role.name,
     grants: formatGrants(role.grants),
-    builtIn: builtInRoles.includes(role),
+    builtIn: !stored.has(role),
   }));
   const tokens = result.tokens.map(({ createdAtMs, expiresAtMs, ...token }) => ({
     ...token,
@@ -174,7 +176,7 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
   return { index, mode, roles, principals, blocked, tokens, issuers };
 }
 
-/** Returns all roles, including the built-in ones. */
+/** Returns all roles, including the built-in ones and those of namespaces. */
 export async function listRoles(client: Client, options: CallOptions = {}): Promise<readonly RoleInfo[]> {
   checkArgumentCount('listRoles', arguments, 2);
   return (await getAccessRules(client, options)).roles;

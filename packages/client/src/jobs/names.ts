@@ -2,7 +2,7 @@
 //   jobs/once/NAME      the current attempt or the outcome of a one-time job
 //   jobs/cron/NAME      the schedule, progress and current run of a scheduled job
 //   jobs/runs/NAME/RUN  its recent runs, in the order of their firings
-import { limits } from '@conclave/protocol';
+import { jobFolders, limits } from '@conclave/protocol';
 import { check, checkSize, shortText } from '../call/argument.ts';
 import { toBytes } from '../call/text.ts';
 
@@ -10,8 +10,6 @@ export interface JobName {
   readonly kind: 'cron' | 'once';
   readonly name: string;
 }
-
-export const jobFolders = { once: 'jobs/once/', cron: 'jobs/cron/', runs: 'jobs/runs/' } as const;
 
 const maxEscapedNameBytes = limits.maxLockNameBytes - jobFolders.once.length;
 

@@ -1,4 +1,5 @@
 // What all scheduled jobs of one client share, so that an idle job costs the cluster nothing of its own.
+import { jobFolders } from '@conclave/protocol';
 import { sleep } from '../call/call.ts';
 import { toLatin1 } from '../call/text.ts';
 import type { Client } from '../client.ts';
@@ -6,7 +7,6 @@ import type { ClientCore } from '../client-core.ts';
 import { getInternals } from '../client-handle.ts';
 import type { Cancel } from '../platform/environment.ts';
 import { describeError } from './describe-error.ts';
-import { jobFolders } from './names.ts';
 
 /** Thousands of jobs can wake together, and the application's own calls must not wait behind them all. */
 const maxConcurrentReads = 32;

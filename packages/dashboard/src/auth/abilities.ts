@@ -47,17 +47,23 @@ const lockKinds: readonly LockKind[] = ['lock', 'election', 'semaphore'];
 
 export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
   type Permission = Parameters<AccessInfo['ranges']>[0];
+  // `identity.ranges` copies its result, which has thousands of elements for a person with a role in every namespace.
+  const copies = new Map<Permission, readonly KeyRange[]>();
+  const ranges = (permission: Permission): readonly KeyRange[] => {
+    if (!copies.has(permission)) copies.set(permission, identity.ranges(permission));
+    return copies.get(permission)!;
+  };
   const within = (permission: Permission, range: KeyRange): KeyRange[] =>
-    identity.ranges(permission).flatMap((granted) => intersect(granted, range) ?? []);
+    ranges(permission).flatMap((granted) => intersect(granted, range) ?? []);
   const covers = (permission: Permission, range = prefixRange('')): boolean =>
-    identity.ranges(permission).some((granted) => contains(granted, range));
+    ranges(permission).some((granted) => contains(granted, range));
   const isAdmin = covers('admin');
   const readPrefix = (prefix: string): boolean => covers('keys read', prefixRange(prefix));
-  const namespaces = identity.ranges('keys read').map(({ from }) => formatKey(from).replace(/jobs\/?$/, ''));
-  const writable = identity.ranges('keys write').map(({ from }) => formatKey(from).replace(/config\/.*/s, ''));
+  const namespaces = ranges('keys read').map(({ from }) => formatKey(from).replace(/jobs\/?$/, ''));
+  const writable = ranges('keys write').map(({ from }) => formatKey(from).replace(/config\/.*/s, ''));
   const writesSeveral = (prefix: string): boolean =>
     within('keys write', prefixRange(prefix)).some((range) => !contains(exactRange(formatKey(range.from)), range));
-  const readableKinds = lockKinds.filter((kind) => identity.ranges(`${kind}s read`).length > 0);
+  const readableKinds = lockKinds.filter((kind) => ranges(`${kind}s read`).length > 0);
   return {
     isAdmin,
     readCluster: covers('cluster read'),
@@ -66,7 +72,7 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
     revokeSessions: covers('sessions revoke'),
     readsAnyLocks: readableKinds.length > 0,
     listedLockKinds: readableKinds.filter((kind) => covers(`${kind}s read`)),
-    unlistedLockKinds: readableKinds.filter((kind) => !identity.ranges(`${kind}s read`).every(isPrefix)),
+    unlistedLockKinds: readableKinds.filter((kind) => !ranges(`${kind}s read`).every(isPrefix)),
     jobNamespaces: [...new Set(['', ...namespaces])].filter(
       (namespace) => !namespace.startsWith('conclave/') && readPrefix(`${namespace}jobs/`),
     ),
@@ -74,8 +80,7 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
       (namespace) => !namespace.startsWith('conclave/') && writesSeveral(`${namespace}config/`),
     ),
     lockPrefixes: (kind) =>
-      identity
-        .ranges(`${kind}s read`)
+      ranges(`${kind}s read`)
         .filter((range) => contains(range, prefixRange(formatKey(range.from))))
         .map(({ from }) => from),
     readLock: (kind, name) => covers(`${kind}s read`, exactRange(name)),

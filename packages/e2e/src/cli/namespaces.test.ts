@@ -94,7 +94,7 @@ test('create counts existing keys, and refuses to nest or to take the roles of a
   assert.match(await run('namespace inspect a/b/'), /^keys 1 of 9\nbytes 10\nroles .* a-b-oncall$/m);
   const before = await listRoles(admin);
   for (const prefix of ['a/', 'a/b/c/']) assert.match(await run(`namespace create ${prefix}`, 2), /cannot nest/);
-  assert.match(await run('namespace create a.b/', 2), /exists with other grants: choose another role prefix/);
+  assert.match(await run('namespace create a.b/', 2), /already has the role prefix "a-b"/);
   assert.deepEqual(await listRoles(admin), before);
   assert.equal(JSON.parse(await run('namespace create a.b/ --role-prefix ab --json')).roles.owner, 'ab-owner');
 });
@@ -104,11 +104,11 @@ test('delete says what ends, refuses while a role is in use, and never deletes k
   await createNamespace(admin, 'old/');
   await admin.put('old/key', 'kept');
   await createToken(admin, 'bo', { roles: ['old-oncall'] });
-  assert.match(await run('namespace delete old/', 2), /has 1 key.*--keep-keys.*its quota and the long history/);
-  assert.match(await run('namespace delete old/ --keep-keys', 2), /take them from the principal bo/);
+  assert.match(await run('namespace delete old/', 2), /has 1 key.*--keep-keys.*its quota and its history/);
+  assert.match(await run('namespace delete old/ --keep-keys', 2), /still in use by the principal bo/);
   assert.equal((await listRoles(admin)).length, before.length + 5);
   await deletePrincipal(admin, 'bo');
-  assert.match(await run('namespace delete old/ --keep-keys'), /its quota and the long history.*Kept 1 key$/);
+  assert.match(await run('namespace delete old/ --keep-keys'), /its quota and its history.*Kept 1 key$/);
   assert.deepEqual([(await admin.get('old/key'))?.text(), await listRoles(admin)], ['kept', before]);
   await run('namespace inspect old/', 1);
 });

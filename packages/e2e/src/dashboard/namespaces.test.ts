@@ -1,7 +1,7 @@
 // Staging and production on one cluster. The tests share one member, and depend on running in order.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { createToken } from '@conclave/client/admin';
+import { createToken, deletePrincipal, listPrincipals } from '@conclave/client/admin';
 import { setNamespace } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, inspectRelease, setConfigs, updatePolicy } from '@conclave/config';
@@ -145,6 +145,8 @@ test('on call sees health, jobs, hosts and history, and revokes and rolls back',
 });
 
 test('a cluster without namespaces has no switcher', options, async () => {
+  for (const { name, roles } of await listPrincipals(team.cluster.admin))
+    if (!roles.includes('admin')) await deletePrincipal(team.cluster.admin, name);
   for (const prefix of [production, staging, 'shop/', 'legacy/']) await setNamespace(team.cluster.admin, prefix, null);
   await switcher(admin).waitFor({ state: 'detached' });
   assert.deepEqual(team.problems.flat(), []);

@@ -40,7 +40,7 @@ export class Policy {
     const names = [...new Set(roles)].toSorted();
     const key = names.join(' ');
     const permissions =
-      this.#compiled.get(key) ?? new Permissions(names.flatMap((name) => rules.roles.get(name)?.grants ?? []));
+      this.#compiled.get(key) ?? new Permissions(names.flatMap((name) => rules.findRole(name)?.grants ?? []));
     this.#compiled.set(key, permissions);
     return permissions;
   }

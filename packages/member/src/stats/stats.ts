@@ -94,6 +94,7 @@ export class Stats implements Component, StatsService {
     this.locks = new LockStats(context);
     this.#episodes = new EpisodeRecorder(context, { leaderRole: sources.leaderRole, proposer: sources.service.writes });
     this.locks.onHarm = (harmful, all) => this.#episodes.count(harmful, all);
+    this.locks.onCleared = (prefix) => this.#episodes.forget(prefix);
     sources.replication.reports.lockStatsSinceMs = () => this.locks.sinceMs;
     this.alarmMonitor = new AlarmMonitor(context, sources);
     this.incidents = new IncidentRecorder(context, {

@@ -1,4 +1,4 @@
-import { encodeEntries, type ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
+import { encodeEntries, ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
 import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
@@ -130,6 +130,11 @@ export class UnsyncedWatches {
 
   /** Sends a page of history to `first`, and to all ready watches whose next revision is in that page. */
   #readHistory(first: Watch): void {
+    const oldest = this.#oldestVisible(first);
+    if (oldest > first.next) {
+      const message = `revision ${first.next} belongs to a deleted namespace; the oldest readable revision is ${oldest}`;
+      throw new ProtocolError('COMPACTED', message, 'not-applied', { oldest, revision: first.next });
+    }
     const page = this.#read(first, () =>
       this.#machine.historyInSteps(first.next, this.#context.tuning.historyPageBytes),
     );
@@ -137,7 +142,10 @@ export class UnsyncedWatches {
     const { done, next, revisions } = page;
     if (revisions.length === 0 && !done) return this.#handOver(first.next, next);
     const isInPage = (watch: Watch): boolean =>
-      watch.phase === 'behind' && watch.next >= first.next && watch.next <= next;
+      watch.phase === 'behind' &&
+      watch.next >= first.next &&
+      watch.next <= next &&
+      this.#oldestVisible(watch) <= watch.next;
     const group = [...this.#waiting].filter((watch) => watch === first || (isInPage(watch) && this.#isReady(watch)));
     const byFilter = new Map<WatchFilter, Watch[]>();
     for (const watch of group) {
@@ -188,12 +196,17 @@ export class UnsyncedWatches {
     if (done && resumeAt === next) this.#finishCatchUp(served);
   }
 
+  #oldestVisible({ filter, next }: Watch): Revision {
+    return this.#machine.firstUncleared(filter.selectors, next);
+  }
+
   /**
    * Passes on the watches that have reached a `revision` which is too large for a page. No key changed since `from`.
    */
   #handOver(from: Revision, revision: Revision): void {
     for (const watch of this.#waiting) {
       if (watch.phase !== 'behind' || watch.next < from || watch.next > revision) continue;
+      if (this.#oldestVisible(watch) > watch.next) continue;
       watch.next = revision;
       this.#waiting.delete(watch);
       this.#large.add(watch);

@@ -22,7 +22,7 @@ export const Access = struct({
   sub: author,
   /** Unix time in milliseconds at which the member closes the connection, or `null` for never. */
   expiresAtMs: nullable(wallTimeMs),
-  roles: list(shortString, 2 * limits.maxRoles),
+  roles: list(shortString, 2 * limits.maxRoles + 5 * limits.maxNamespaces),
   /** The effective grants. Unless the mode is `enforce`, they allow more than the roles grant. */
   grants: list<Grant>(Grant, 2 * limits.maxRoles * limits.maxGrantsPerRole),
   mode: AccessMode,

@@ -9,7 +9,7 @@ import type { Infer } from '../schema/schema.ts';
 const prefix = bytes(1, limits.maxNamespaceBytes);
 const rolePrefix = string(limits.maxRolePrefixBytes);
 
-/** Creates or deletes the record of a namespace. It changes no key and no role. */
+/** Creates or deletes a namespace, and with it its roles, which must not be in use. It changes no key. */
 export interface NamespaceSet extends Infer<typeof NamespaceSet> {}
 export const NamespaceSet = variant('namespaceSet', 23, {
   /** Ends with `/`, and neither contains nor lies within another namespace. */

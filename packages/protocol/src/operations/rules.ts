@@ -53,6 +53,14 @@ export const Grant = struct({
 export interface Role extends Infer<typeof Role> {}
 export const Role = struct({ name, grants: list<Grant>(Grant, limits.maxGrantsPerRole) });
 
+/** A namespace, from which its five roles are derived. */
+export interface NamespaceRecord extends Infer<typeof NamespaceRecord> {}
+export const NamespaceRecord = struct({
+  prefix: string(limits.maxNamespaceBytes),
+  /** The start of the names of its roles. */
+  rolePrefix: string(limits.maxRolePrefixBytes),
+});
+
 /** A person or service that authenticates with access tokens. */
 export interface Principal extends Infer<typeof Principal> {}
 export const Principal = struct({ name, roles: roleNames });
@@ -123,8 +131,9 @@ export const RulesResult = variant('rules', 41, {
   /** The rules index: the log index of the latest change, or 0. */
   index: integer(0),
   mode: AccessMode,
-  /** Excludes the built-in roles. */
+  /** Excludes the built-in roles and those of namespaces. */
   roles: list<Role>(Role, limits.maxRoles),
+  namespaces: list<NamespaceRecord>(NamespaceRecord, limits.maxNamespaces),
   principals: list<Principal>(Principal, limits.maxPrincipals + limits.reservedRules),
   blocked: list(principal, limits.maxBlockedPrincipals),
   /** Expired tokens stay in the list until their space is needed. */

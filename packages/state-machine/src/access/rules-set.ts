@@ -2,8 +2,11 @@ import {
   type AccessMode,
   builtInRoles,
   encodeResult,
+  findNamespaceRole,
   type Issuer,
   limits,
+  type NamespaceRecord,
+  namespaceRoles,
   Permissions,
   type Principal,
   ProtocolError,
@@ -26,6 +29,8 @@ import { checkSubject, invalid, validateChange } from './validation.ts';
 /** Only these changes are subject to `maxRulesBytes`, so that a full table cannot prevent a revocation. */
 const additions: ReadonlySet<RuleChange['type']> = new Set(['roleSet', 'principalSet', 'tokenAdd', 'issuerSet']);
 
+const maxNamedUsers = 10;
+
 export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex }: RulesSet): RulesSetResult {
   const { current } = state.rules;
   if (ifIndex !== null && ifIndex !== current.index) {
@@ -44,10 +49,28 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
   return { type: 'rulesSet', revision: context.revision, succeeded: true, index: next.index };
 }
 
-/** Blocks do not count. Otherwise an admin could trade them for additions, block again, and so grow the rules. */
+/** Adds a namespace to the rules, and with it its roles. */
+export function addNamespaceRoles(state: State, context: ApplyContext, namespace: NamespaceRecord): void {
+  const builder = new RulesBuilder(state.rules.current, context);
+  builder.addNamespace(namespace);
+  state.rules.current = builder.build();
+  state.tracker.markDirty(state.rules);
+}
+
+export function deleteNamespaceRoles(state: State, context: ApplyContext, namespace: NamespaceRecord): void {
+  const builder = new RulesBuilder(state.rules.current, context);
+  builder.deleteNamespace(namespace);
+  state.rules.current = builder.build();
+  state.tracker.markDirty(state.rules);
+}
+
+/**
+ * Blocks and namespaces do not count, because they have their own limits. Otherwise an admin could trade them for
+ * additions, add them again, and so grow the rules.
+ */
 function checkSize(current: AccessRules, next: AccessRules): void {
   if (next.encodedListing.length <= maxRulesBytes) return;
-  const sizeOf = ({ listing }: AccessRules): number => encodeResult({ ...listing, blocked: [] }).length;
+  const sizeOf = ({ listing }: AccessRules): number => encodeResult({ ...listing, blocked: [], namespaces: [] }).length;
   const bytes = sizeOf(next);
   if (bytes <= maxRulesBytes || bytes <= sizeOf(current)) return;
   throw limitExceeded(`the access rules would take ${bytes} bytes`, maxRulesBytes);
@@ -58,6 +81,8 @@ class RulesBuilder {
   readonly #context: ApplyContext;
   readonly #before: AccessRules;
   readonly #roles: Map<string, Role>;
+  /** Keyed by role prefix. */
+  readonly #namespaces: Map<string, NamespaceRecord>;
   readonly #principals: Map<string, Principal>;
   readonly #issuers: Map<string, Issuer>;
   readonly #blocked: Set<string>;
@@ -70,6 +95,7 @@ class RulesBuilder {
     this.#context = context;
     this.#before = rules;
     this.#roles = byName(rules.listing.roles);
+    this.#namespaces = new Map(rules.namespaces);
     this.#principals = new Map(rules.principals);
     this.#issuers = new Map(rules.issuers);
     this.#blocked = new Set(rules.blocked);
@@ -86,9 +112,12 @@ class RulesBuilder {
         this.#mode = change.mode;
         return;
       case 'roleSet':
+        this.#refuseDerived(change.role.name);
         return void this.#roles.set(change.role.name, change.role);
       case 'roleDelete':
-        return this.#deleteRole(change.name);
+        this.#refuseDerived(change.name);
+        this.#requireUnused(`role ${change.name} is`, [change.name]);
+        return remove(this.#roles, 'role', change.name);
       case 'principalSet':
         this.#requireRoles(change.principal.roles);
         return void this.#principals.set(change.principal.name, change.principal);
@@ -107,6 +136,18 @@ class RulesBuilder {
       case 'issuerDelete':
         return remove(this.#issuers, 'issuer', change.name);
     }
+  }
+
+  addNamespace(namespace: NamespaceRecord): void {
+    const taken = roleNamesOf(namespace).find((name) => this.#roles.has(name));
+    if (taken !== undefined) throw invalid(`role ${taken} already exists: delete it, or choose another role prefix`);
+    this.#namespaces.set(namespace.rolePrefix, namespace);
+  }
+
+  /** Anyone who kept one of the roles would get into a later namespace with the same role prefix. */
+  deleteNamespace(namespace: NamespaceRecord): void {
+    this.#requireUnused(`the roles of ${namespace.prefix} are`, roleNamesOf(namespace));
+    this.#namespaces.delete(namespace.rolePrefix);
   }
 
   /** Returns whether the change can forbid a request that was allowed before. */
@@ -140,16 +181,32 @@ class RulesBuilder {
   #requireRoles(names: readonly string[]): void {
     for (const name of names) {
       if (this.#roles.has(name) || builtInRoles.some((role) => role.name === name)) continue;
-      throw notFound('role', name, [...builtInRoles.map((role) => role.name), ...this.#roles.keys()]);
+      if (findNamespaceRole(this.#namespaces, name) !== undefined) continue;
+      const derived = [...this.#namespaces.values()].flatMap(roleNamesOf);
+      throw notFound('role', name, [...builtInRoles.map((role) => role.name), ...this.#roles.keys(), ...derived]);
     }
   }
 
-  #deleteRole(name: string): void {
-    const user =
-      [...this.#principals.values()].find(({ roles }) => roles.includes(name)) ??
-      [...this.#issuers.values()].find((issuer) => rolesOf(issuer).includes(name));
-    if (user !== undefined) throw invalid(`role ${name} cannot be deleted, because ${user.name} still uses it`);
-    remove(this.#roles, 'role', name);
+  #refuseDerived(name: string): void {
+    const namespace = findNamespaceRole(this.#namespaces, name)?.namespace;
+    if (namespace === undefined) return;
+    throw invalid(
+      `role ${name} belongs to the namespace ${namespace} and cannot be changed: put other grants in another role`,
+    );
+  }
+
+  /** `subject` starts the error message, and includes its verb. */
+  #requireUnused(subject: string, names: readonly string[]): void {
+    const hasOne = (roles: readonly string[]): boolean => roles.some((role) => names.includes(role));
+    const issuers = [...this.#issuers.values()].filter((issuer) => hasOne(rolesOf(issuer)));
+    const principals = [...this.#principals.values()].filter(({ roles }) => hasOne(roles));
+    const users = [
+      ...issuers.map(({ name }) => `the issuer ${name}`),
+      ...principals.map(({ name }) => `the principal ${name}`),
+    ];
+    if (users.length === 0) return;
+    const more = users.length > maxNamedUsers ? ` and ${users.length - maxNamedUsers} more` : '';
+    throw invalid(`${subject} still in use by ${users.slice(0, maxNamedUsers).join(', ')}${more}`);
   }
 
   /** Rejects unknown names, because a typo would silently leave the intended principal unblocked. */
@@ -193,6 +250,7 @@ class RulesBuilder {
       index,
       mode: this.#mode,
       roles: toList(this.#roles.values(), 'roles', limits.maxRoles),
+      namespaces: [...this.#namespaces.values()],
       principals,
       blocked: toList(this.#blocked, 'blocked principals', limits.maxBlockedPrincipals),
       tokens: tokens.map(({ token }) => token),
@@ -200,6 +258,10 @@ class RulesBuilder {
     });
     return new AccessRules(listing, hashes, this.#revokedAt);
   }
+}
+
+function roleNamesOf({ rolePrefix }: NamespaceRecord): string[] {
+  return Object.values(namespaceRoles(rolePrefix));
 }
 
 function rolesOf({ rules }: Issuer): string[] {

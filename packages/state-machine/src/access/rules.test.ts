@@ -75,7 +75,7 @@ test('an invalid change rejects the whole command', () => {
     [role('r', { ...readOne, permission: 'admin' }), /takes no key/],
     [role('r', { ...readOne, range: { key: bytes('\0e'), end: null } }), /reserved/],
     [role('r', { ...readOne, range: { key: bytes('b'), end: bytes('a') } }), /range is empty/],
-    [{ type: 'roleDelete', name: 'app' }, /ana still uses it/],
+    [{ type: 'roleDelete', name: 'app' }, /role app is still in use by the principal ana/],
     [principal('host/1'), /must consist of/],
     [principal('bob', 'typo'), /NOT_FOUND there is no role "typo"/],
     [token('t'), /already exists/],
@@ -224,7 +224,7 @@ test('the rules record is encoded as specified in docs/internals/state-format.md
   change(member, principal('ana'), token('t'), { type: 'modeSet', mode: 'enforce' });
   const record = member.checkpoint().changes.find(({ key }) => hex(key) === '0b')?.value ?? assert.fail('no record');
   const hashes = `91c420${hex(token('t').hash)}`;
-  const rules = 'c41b98290102909192a3616e6190909195a174a3616e61a0cd03e8c090';
+  const rules = 'c41c9929010290909192a3616e6190909195a174a3616e61a0cd03e8c090';
   assert.equal(hex(record.subarray(0, -8)), `019193${rules}${hashes}01`);
 });
 

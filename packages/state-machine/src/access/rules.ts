@@ -3,8 +3,10 @@ import {
   builtInRoles,
   decodeResult,
   encodeResult,
+  findNamespaceRole,
   foldSubject,
   type Issuer,
+  type NamespaceRecord,
   type Principal,
   type Role,
   type RulesResult,
@@ -27,8 +29,10 @@ export class AccessRules {
   /** Log index of the latest change that took away a permission or a credential. */
   readonly revokedAt: number;
   readonly mode: AccessMode;
-  /** Includes the built-in roles. */
-  readonly roles: ReadonlyMap<string, Role>;
+  /** The built-in roles and those that admins have defined. */
+  readonly #roles: ReadonlyMap<string, Role>;
+  /** Keyed by role prefix. */
+  readonly namespaces: ReadonlyMap<string, NamespaceRecord>;
   readonly principals: ReadonlyMap<string, Principal>;
   readonly issuers: ReadonlyMap<string, Issuer>;
   readonly blocked: ReadonlySet<string>;
@@ -48,7 +52,8 @@ export class AccessRules {
     this.index = listing.index;
     this.revokedAt = revokedAt;
     this.mode = listing.mode;
-    this.roles = byName([...builtInRoles, ...listing.roles]);
+    this.#roles = byName([...builtInRoles, ...listing.roles]);
+    this.namespaces = new Map(listing.namespaces.map((namespace) => [namespace.rolePrefix, namespace]));
     this.principals = byName(listing.principals);
     this.issuers = byName(listing.issuers);
     this.blocked = new Set(listing.blocked);
@@ -56,6 +61,11 @@ export class AccessRules {
     this.tokens = new Map(listing.tokens.map((token, i) => [hashes[i]!, token]));
     // Each text exists encoded and as a string, which can have two bytes per character.
     this.memoryBytes = 3 * encodedListing.length + itemBytes.ruleValue * countValues(listing);
+  }
+
+  /** Returns a role of any kind: built in, defined by an admin, or derived from a namespace. */
+  findRole(name: string): Role | undefined {
+    return this.#roles.get(name) ?? findNamespaceRole(this.namespaces, name);
   }
 
   isBlocked(principal: string): boolean {
@@ -83,6 +93,7 @@ const noRules = new AccessRules(
     index: 0,
     mode: 'off',
     roles: [],
+    namespaces: [],
     principals: [],
     blocked: [],
     tokens: [],

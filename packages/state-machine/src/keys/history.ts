@@ -18,6 +18,7 @@ import { allUserKeys, fromLatin1, type Span, spanOf, toLatin1 } from '../encodin
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
+import { clearedUpTo } from './cleared-history.ts';
 import { eventBytes, keyEvent, wholeRevisionBytes } from './events.ts';
 import { findExtendedPrefix } from './extended-prefixes.ts';
 import { checkReadable } from './range.ts';
@@ -148,12 +149,15 @@ const changesPerStep = 8;
 export function* queryHistoryInSteps(state: State, { before, key, limit }: HistoryQuery): Steps<HistoryResult> {
   const { keys } = state;
   const { revision } = state.counters;
-  const oldest = oldestReadable(state, key === null ? allUserKeys : spanOf({ key, end: null }));
+  const span = key === null ? allUserKeys : spanOf({ key, end: null });
+  const cleared = clearedUpTo(state, span);
+  const oldest = Math.max(oldestReadable(state, span), cleared);
   const maxChanges = limit === 0 ? limits.maxListEntries : limit;
   const changes: KeyChange[] = [];
   let bytes = 0;
   let more = false;
   for (const version of key === null ? [] : readableVersions(state, key, oldest, before ?? revision + 1)) {
+    if (keys.revision(version) === cleared && !keys.isPut(version)) break;
     bytes += overheadBytes + keys.key(version).length + keys.valueBytes(version);
     more = changes.length === maxChanges || (changes.length > 0 && bytes > limits.maxRangeBytes);
     if (more) break;

@@ -4,6 +4,7 @@ import { fromLatin1, type Span, spanOf } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps, visitsPerStep, visitsPerValue } from '../steps.ts';
+import { clearedUpTo } from './cleared-history.ts';
 import { oldestReadable } from './retention.ts';
 
 /** Larger ranges bypass the value cache. They are usually one-time scans, such as exports. */
@@ -63,7 +64,8 @@ function* readFirst(state: State, operation: Range, first: FirstByRevision, revi
 
 function readableRevision(state: State, { range, revision }: Range): Revision {
   if (revision === null) return state.counters.revision;
-  checkReadable(state, revision, oldestReadable(state, spanOf(range)));
+  const span = spanOf(range);
+  checkReadable(state, revision, Math.max(oldestReadable(state, span), clearedUpTo(state, span, revision)));
   const gap = state.retention.gaps.find(({ after, before }) => after < revision && revision < before);
   if (gap !== undefined) {
     const message = `revision ${revision} was lost in a restore, whose backup ends at revision ${gap.after}`;

@@ -73,6 +73,8 @@ export class RetentionRecord implements StoredRecord {
   budgets: readonly Budget[] = [];
   /** At most one for each incarnation. */
   gaps: readonly Gap[] = [];
+  /** The prefixes whose history is hidden up to a revision, oldest first. See `cleared-history.ts`. */
+  cleared: readonly { readonly prefix: string; readonly revision: Revision }[] = [];
 }
 
 /** The parts of the state that retention uses. */
@@ -100,6 +102,7 @@ export const retentionTable: Table<RetentionState> = defineTable({
     samples: sampleList,
     budgets: list(struct({ owner: latin1, samples: sampleList, changes: uint, bytes: uint })),
     gaps: list(struct({ after: uint, before: uint })),
+    cleared: list(struct({ prefix: latin1, revision: uint })),
   }),
   load: ({ retention }, row) => Object.assign(retention, row, { isActive: true }),
 });

@@ -67,10 +67,17 @@ export function episodeSet(state: EpisodeState, operation: EpisodeSet): void {
   state.tracker.markDirty(record);
 }
 
-export function deleteEpisodes({ episodes, tracker }: EpisodeState, namespace: string): void {
-  const record = episodes.get(namespace);
-  if (record !== undefined) tracker.markDeleted(record);
-  episodes.delete(namespace);
+/** Deletes the episodes of a prefix. The root has those from times when the prefix was no namespace. */
+export function deleteEpisodes({ episodes, tracker }: EpisodeState, prefix: string): void {
+  for (const record of [episodes.get(prefix), episodes.get('')]) {
+    if (record === undefined) continue;
+    record.episodes = record.episodes.filter(({ lock }) => !toLatin1(lock.name).startsWith(prefix));
+    if (record.episodes.length > 0) tracker.markDirty(record);
+    else {
+      tracker.markDeleted(record);
+      episodes.delete(record.namespace);
+    }
+  }
 }
 
 /** Chooses the oldest ended episode of the name that has the most, so that a chronic problem evicts its own past. */

@@ -21,6 +21,11 @@ export class LockView {
     return this.#state.prefixQuotas.namespaces.map(({ prefix }) => prefix);
   }
 
+  /** The prefixes whose past the cluster has forgotten. A change replaces the list, and keeps its other elements. */
+  get cleared(): readonly { readonly prefix: string }[] {
+    return this.#state.retention.cleared;
+  }
+
   /** Returns the namespace of a `lockKey`, which is empty for the root. */
   namespaceOf(key: string): string {
     const { prefixQuotas } = this.#state;

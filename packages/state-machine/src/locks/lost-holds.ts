@@ -83,13 +83,16 @@ export class LostHolds {
   /** Removes and returns one record that exceeds a bound now that `namespace` has grown, or returns `null`. */
   evict(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
     const record = this.#findExcess(namespace, clusterTimeMs);
-    if (record === null) return null;
+    if (record !== null) this.remove(record);
+    return record;
+  }
+
+  remove(record: LostHoldRecord): void {
     const group = this.#groups.get(record.namespace)!;
     for (const { records } of [this, group]) records.splice(records.indexOf(record), 1);
     group.charge(record.hold, -sizeOf(record));
     this.bytes -= sizeOf(record);
     if (group.bytes === 0) this.#groups.delete(record.namespace);
-    return record;
   }
 
   #findExcess(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
@@ -172,6 +175,15 @@ export function recordLostHold(
     const evicted = lostHolds.evict(namespace, clusterTimeMs);
     if (evicted === null) return;
     tracker.markDeleted(evicted);
+  }
+}
+
+/** Deletes the records that name a lock under the prefix. */
+export function deleteLostHolds({ lostHolds, tracker }: LostHoldState, prefix: string): void {
+  const isUnderPrefix = ({ name }: LockName): boolean => toLatin1(name).startsWith(prefix);
+  for (const record of lostHolds.records.filter(({ hold }) => hold.locks.some(isUnderPrefix))) {
+    lostHolds.remove(record);
+    tracker.markDeleted(record);
   }
 }
 

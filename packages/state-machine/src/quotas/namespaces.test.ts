@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { limits, type Operation } from '@conclave/protocol';
+import { limits, type Operation, type RuleChange } from '@conclave/protocol';
 import { MachineMember } from '../../testing/member.ts';
-import { namespace, put } from '../../testing/operations.ts';
+import { between, namespace, one, put, range, remove } from '../../testing/operations.ts';
 import { bytes, text } from '../../testing/plain.ts';
 
 function list({ machine }: MachineMember): string[] {
@@ -27,6 +27,10 @@ function limitKeys(prefix: string, limit: number | null): Operation {
   };
 }
 
+function rules(...changes: RuleChange[]): Operation {
+  return { type: 'rulesSet', ifIndex: null, changes };
+}
+
 test('a namespace counts its old and new keys, with or without a quota, and survives a restore', () => {
   const member = new MachineMember();
   for (const operation of [put('shop/a', '1'), namespace('shop/'), put('shop/b', '22'), put('shops', '')])
@@ -38,6 +42,7 @@ test('a namespace counts its old and new keys, with or without a quota, and surv
   member.checkpoint();
   member.restart();
   assert.deepEqual(list(member), ['shop/ 2 15 null']);
+  assert.equal(member.machine.rules.findRole('shop-app')?.name, 'shop-app');
 });
 
 test('deleting a namespace keeps its keys', () => {
@@ -57,9 +62,61 @@ test('namespaces cannot nest, share roles or cover records', () => {
     assert.match(refusalOf(member, namespace(prefix, 'x')), /a namespace must/, prefix);
 });
 
-test('namespaces have their own limit, and leave that of prefix quotas alone', () => {
+test('namespaces have their own limit, and one person can be on call for all of them', () => {
   const member = new MachineMember();
   for (let i = 0; i < limits.maxNamespaces; i++) member.do(namespace(`${i}/`));
-  assert.match(refusalOf(member, namespace('more/')), /201 namespaces.*200/);
+  assert.match(refusalOf(member, namespace('more/')), /1001 namespaces.*1000/);
   assert.equal(refusalOf(member, limitKeys('other', 1)), 'accepted');
+  const roles = Array.from({ length: limits.maxNamespaces }, (_, i) => `${i}-oncall`);
+  assert.equal(refusalOf(member, rules({ type: 'principalSet', principal: { name: 'ana', roles } })), 'accepted');
+});
+
+test('the roles of a namespace cannot be changed, and do not outlive it', () => {
+  const member = new MachineMember();
+  const assign = (...roles: string[]): Operation => rules({ type: 'principalSet', principal: { name: 'ana', roles } });
+  for (const operation of [namespace('shop/'), assign('shop-app')]) member.do(operation);
+  assert.deepEqual(member.machine.rules.listing.roles, []);
+  const role = { name: 'shop-owner', grants: [] };
+  for (const change of [
+    { type: 'roleSet', role },
+    { type: 'roleDelete', name: role.name },
+  ] as const)
+    assert.match(refusalOf(member, rules(change)), /belongs to the namespace shop\/ and cannot be changed/);
+  assert.match(refusalOf(member, namespace('shop/', null)), /roles of shop\/ are still in use by the principal ana/);
+  for (const operation of [assign(), namespace('shop/', null)]) member.do(operation);
+  assert.match(refusalOf(member, assign('shop-app')), /there is no role "shop-app"/);
+  member.do(rules({ type: 'roleSet', role }));
+  assert.match(refusalOf(member, namespace('shop/')), /role shop-owner already exists/);
+  assert.deepEqual(list(member), []);
+});
+
+for (const successor of ['prod/shop/', 'prod/']) {
+  test(`the history of a deleted namespace is hidden from ${successor}, and that of its neighbor stays`, () => {
+    const member = new MachineMember();
+    for (const prefix of ['prod/shop/', 'bank/']) member.do(namespace(prefix));
+    const keys = ['prod/shop/a', 'prod/shop/config/a', 'bank/a', 'bank/config/a'];
+    for (const key of keys) member.do(put(key, 'old'));
+    const { revision } = member.machine;
+    for (const key of keys) member.do(remove(one(key)));
+    for (const operation of [namespace('prod/shop/', null), namespace(successor)]) member.do(operation);
+    member.checkpoint();
+    member.restart();
+    const isReadable = (key: string): boolean => member.machine.query(range(one(key), { revision })).type === 'range';
+    assert.deepEqual(keys.filter(isReadable), ['bank/a', 'bank/config/a']);
+    assert.equal(member.machine.query(range(between(successor, `${successor}~`), { revision })).type, 'error');
+  });
+}
+
+test('the history of a deleted namespace stays hidden after too many others were deleted', () => {
+  const member = new MachineMember();
+  for (const prefix of ['shop/', 'bank/']) member.do(namespace(prefix));
+  const keys = ['shop/a', 'shop/config/a', 'conclave/release/shop/config/a', 'bank/config/a'];
+  const { revision } = member.do(put('other', ''));
+  member.do(put('other', ''));
+  member.do(namespace('shop/', null));
+  for (let i = 0; i < limits.maxNamespaces; i++)
+    for (const operation of [namespace(`${i}/`), namespace(`${i}/`, null)]) member.do(operation);
+  member.do(namespace('shop/'));
+  const isReadable = (key: string): boolean => member.machine.query(range(one(key), { revision })).type === 'range';
+  assert.deepEqual(keys.filter(isReadable), ['bank/config/a']);
 });

@@ -1,4 +1,4 @@
-// A namespace is a prefix whose usage is always counted, and whose documents have their own budget of history.
+// A namespace is a prefix with five roles, whose usage is always counted and whose documents have their own history.
 import {
   findNamespaceProblem,
   limits,
@@ -7,35 +7,52 @@ import {
   type NamespaceSetResult,
   printable,
 } from '@conclave/protocol';
+import { addNamespaceRoles, deleteNamespaceRoles } from '../access/rules-set.ts';
 import { invalid } from '../access/validation.ts';
+import type { ApplyContext } from '../apply-context.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
+import { deleteIncidents } from '../incidents.ts';
+import { clearHistory, overlapsClearedPrefix } from '../keys/cleared-history.ts';
 import { assignHistory } from '../keys/retention.ts';
 import { deleteEpisodes } from '../locks/episodes.ts';
+import { deleteLostHolds } from '../locks/lost-holds.ts';
 import type { State } from '../state.ts';
 
-export function namespaceSet(state: State, operation: NamespaceSet): NamespaceSetResult {
-  const { prefixQuotas } = state;
+export function namespaceSet(state: State, context: ApplyContext, operation: NamespaceSet): NamespaceSetResult {
+  const { prefixQuotas, rules } = state;
   const { rolePrefix } = operation;
   const prefix = toLatin1(operation.prefix);
-  const existing = prefixQuotas.namespaces.find((namespace) => namespace.prefix === prefix);
+  const existing = rules.current.listing.namespaces.find((namespace) => namespace.prefix === prefix);
   const changed = rolePrefix !== (existing?.rolePrefix ?? null);
-  if (changed) {
-    if (rolePrefix === null) {
-      prefixQuotas.removeNamespace(prefix);
-      deleteEpisodes(state, prefix);
-    } else {
-      checkNew(state, prefix, rolePrefix);
-      prefixQuotas.addNamespace(prefix, rolePrefix);
-    }
+  if (changed && rolePrefix !== null) {
+    checkNew(state, prefix, rolePrefix);
+    addNamespaceRoles(state, context, { prefix, rolePrefix });
+    prefixQuotas.addNamespace(prefix);
     assignHistory(state);
+    // The previous application may have left more behind since its namespace was deleted.
+    if (overlapsClearedPrefix(state, prefix)) clearPast(state, prefix);
+  } else if (changed && existing !== undefined) {
+    deleteNamespaceRoles(state, context, existing);
+    prefixQuotas.removeNamespace(prefix);
+    assignHistory(state);
+    clearPast(state, prefix);
   }
   prefixQuotas.count(keysCountedPerQuotaSet);
   return { type: 'namespaceSet', changed, counting: prefixQuotas.isCounting };
 }
 
-function checkNew({ prefixQuotas: { namespaces } }: State, prefix: string, rolePrefix: string): void {
+/** Ends everything that the cluster remembers about a prefix, so that the next team to get it inherits nothing. */
+function clearPast(state: State, prefix: string): void {
+  clearHistory(state, prefix);
+  deleteEpisodes(state, prefix);
+  deleteLostHolds(state, prefix);
+  deleteIncidents(state, prefix);
+}
+
+function checkNew({ rules }: State, prefix: string, rolePrefix: string): void {
+  const { namespaces } = rules.current.listing;
   const problem = findNamespaceProblem(prefix);
   if (problem !== null) throw invalid(`${problem}, got ${quote(prefix)}`);
   for (const other of namespaces) {
@@ -54,10 +71,11 @@ function quote(prefix: string): string {
   return `"${printable(fromLatin1(prefix))}"`;
 }
 
-export function listNamespaces({ prefixQuotas }: State): NamespaceListResult {
-  const namespaces = prefixQuotas.namespaces.map(({ cursor, limits: max, prefix, rolePrefix, used }) => ({
+export function listNamespaces({ prefixQuotas, rules }: State): NamespaceListResult {
+  const rolePrefixes = new Map(rules.current.listing.namespaces.map(({ prefix, rolePrefix }) => [prefix, rolePrefix]));
+  const namespaces = prefixQuotas.namespaces.map(({ cursor, limits: max, prefix, used }) => ({
     prefix: fromLatin1(prefix),
-    rolePrefix,
+    rolePrefix: rolePrefixes.get(prefix)!,
     usage: { ...used, maxKeys: max.keys, maxBytes: max.bytes, counting: cursor !== null },
   }));
   return { type: 'namespaces', namespaces };

@@ -14,7 +14,7 @@ import {
 import { emergencyOverdraft } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { latin1, list, nullable, struct, text, uint } from '../encoding/fields.ts';
+import { boolean, latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
@@ -52,8 +52,7 @@ class PrefixQuota {
   baseline: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
   /** Where counting continues, or `null` once all keys are counted. */
   cursor: string | null;
-  /** The start of the names of a namespace's roles, or `null` if the prefix is no namespace. */
-  rolePrefix: string | null = null;
+  isNamespace = false;
 
   constructor(prefix: string) {
     this.prefix = prefix;
@@ -64,10 +63,6 @@ class PrefixQuota {
 
   get hasLimits(): boolean {
     return this.limits.keys !== null || this.limits.bytes !== null;
-  }
-
-  covers(key: string): boolean {
-    return this.spans.some(({ high, low }) => key >= low && key < high);
   }
 
   /** The error omits the usage, which would reveal the sizes of values that the writer may not read. */
@@ -82,8 +77,6 @@ class PrefixQuota {
   }
 }
 
-type Namespace = PrefixQuota & { readonly rolePrefix: string };
-
 /** The limits and usage of all prefixes. They are one record, stored on first use. */
 export class PrefixQuotas implements StoredRecord {
   readonly table = 'prefixQuotas';
@@ -94,7 +87,7 @@ export class PrefixQuotas implements StoredRecord {
   /** The quotas that have a cursor. */
   #uncounted: readonly PrefixQuota[] = [];
   /** The quotas that cover the keys from each bound of a span up to the next. One delete can have 200,000 keys. */
-  readonly #byBound: SortedMap<string, readonly PrefixQuota[]> = sortedMap();
+  readonly #byBound: SortedMap<string, PrefixQuota[]> = sortedMap();
 
   constructor(store: VersionStore, tracker: ChangeTracker) {
     this.#store = store;
@@ -110,9 +103,11 @@ export class PrefixQuotas implements StoredRecord {
     this.#quotas = quotas;
     this.#uncounted = quotas.filter(({ cursor }) => cursor !== null);
     this.#byBound.clear();
-    for (const bound of quotas.flatMap(({ spans }) => spans.flatMap(({ high, low }) => [low, high]))) {
-      const covering = quotas.filter((quota) => quota.covers(bound));
-      this.#byBound.set(bound, covering);
+    for (const { high, low } of quotas.flatMap(({ spans }) => spans))
+      for (const bound of [low, high]) this.#byBound.set(bound, []);
+    for (const quota of quotas) {
+      for (const { high, low } of quota.spans)
+        this.#byBound.forRange(low, high, false, (_, covering) => void covering.push(quota));
     }
   }
 
@@ -132,21 +127,21 @@ export class PrefixQuotas implements StoredRecord {
     return this.quotas.map(({ prefix }) => prefix);
   }
 
-  get namespaces(): readonly Namespace[] {
-    return this.quotas.filter((quota): quota is Namespace => quota.rolePrefix !== null);
+  get namespaces(): readonly PrefixQuota[] {
+    return this.quotas.filter(({ isNamespace }) => isNamespace);
   }
 
   /** Returns the namespace of a key or lock name, which is empty for the root. */
   namespaceOf(name: string): string {
-    for (const { prefix, rolePrefix } of this.#covering(name))
-      if (rolePrefix !== null && name.startsWith(prefix)) return prefix;
+    for (const { isNamespace, prefix } of this.#covering(name))
+      if (isNamespace && name.startsWith(prefix)) return prefix;
     return '';
   }
 
   /** Makes the prefix a namespace. It keeps any limits that it has. */
-  addNamespace(prefix: string, rolePrefix: string): void {
+  addNamespace(prefix: string): void {
     const quota = this.quotas.find((other) => other.prefix === prefix) ?? new PrefixQuota(prefix);
-    quota.rolePrefix = rolePrefix;
+    quota.isNamespace = true;
     this.#replace([...new Set([...this.quotas, quota])]);
   }
 
@@ -172,7 +167,7 @@ export class PrefixQuotas implements StoredRecord {
       quota.baseline[resource] = quota.used[resource];
       quota.limits[resource] = limit;
     }
-    if (changed) this.#replace([...quotas.values()].filter((quota) => quota.hasLimits || quota.rolePrefix !== null));
+    if (changed) this.#replace([...quotas.values()].filter((quota) => quota.hasLimits || quota.isNamespace));
     return changed;
   }
 
@@ -259,7 +254,7 @@ const quotaFields = struct({
   used: struct({ keys: uint, bytes: uint }),
   baseline: struct({ keys: uint, bytes: uint }),
   limits: struct({ keys: nullable(uint), bytes: nullable(uint) }),
-  rolePrefix: nullable(text),
+  isNamespace: boolean,
 });
 
 export const prefixQuotasTable: Table<{ readonly prefixQuotas: PrefixQuotas }> = defineTable({

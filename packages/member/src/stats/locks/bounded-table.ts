@@ -79,6 +79,10 @@ export class BoundedTable<T extends Usage> {
     for (const row of this.#rows.values()) if (row.usage.isIdleSince(sinceMs)) this.#delete(row);
   }
 
+  dropPrefix(prefix: string): void {
+    for (const [key, row] of this.#rows) if (key.startsWith(prefix, 1)) this.#delete(row);
+  }
+
   #evict(nowMs: number): void {
     const group = [...this.#groups.values()].reduce((a, b) => (b.rows.size >= a.rows.size ? b : a));
     // A wait that has just begun may be the start of a long one, so rows with waiters go last.

@@ -79,6 +79,12 @@ export class EpisodeRecorder {
     }
   }
 
+  /** Drops the open episodes of a prefix, which would otherwise be recorded again. */
+  forget(prefix: string): void {
+    for (const episodes of this.#open.values())
+      for (const pattern of episodes.keys()) if (pattern.startsWith(prefix, 1)) episodes.delete(pattern);
+  }
+
   /** Proposes the episode if that is due, and returns whether it goes on. */
   #record(namespace: string, open: OpenEpisode): boolean {
     const { leaderRole, proposer } = this.#sources;

@@ -52,11 +52,14 @@ interface Summary {
 export class LockStats implements Component {
   /** Called with the transitions of a command that are `isHarmful`, if there are any, and with all of them. */
   onHarm: ((harmful: readonly LockTransition[], all: readonly LockTransition[]) => void) | null = null;
+  /** Called with a prefix whose past the cluster has forgotten. */
+  onCleared: ((prefix: string) => void) | null = null;
   readonly #context: MemberContext;
   /** The previous process has counted the entries up to here in its metrics. */
   readonly #replayedIndex: number;
   #meters = new Map<string, LockMeters>();
   #tracker = new Tracker();
+  #cleared: readonly { readonly prefix: string }[] = [];
   /** Wall-clock time of the last command that this member has not counted, or 0 if it has counted all. */
   sinceMs = 0;
 
@@ -67,6 +70,7 @@ export class LockStats implements Component {
   }
 
   applied({ index }: Pick<Entry, 'index'>, { transitions }: Pick<Applied, 'transitions'>): void {
+    this.#forgetCleared();
     let harmful: LockTransition[] | null = null;
     for (const transition of transitions) {
       const namespace = this.#context.machine.locks.namespaceOf(transition.key);
@@ -82,6 +86,18 @@ export class LockStats implements Component {
     if (harmful !== null) this.onHarm?.(harmful, transitions);
   }
 
+  #forgetCleared(): void {
+    const { cleared } = this.#context.machine.locks;
+    if (cleared === this.#cleared) return;
+    const known = new Set(this.#cleared);
+    this.#cleared = cleared;
+    for (const { prefix } of cleared.filter((each) => !known.has(each))) {
+      this.#tracker.forget(prefix);
+      this.#meters.delete(prefix);
+      this.onCleared?.(prefix);
+    }
+  }
+
   get tracked(): readonly Usage[] {
     return this.#tracker.locks.all;
   }
@@ -95,6 +111,7 @@ export class LockStats implements Component {
   #addCurrentWaits(): void {
     const { lastCommandWallMs, locks } = this.#context.machine;
     this.sinceMs = lastCommandWallMs;
+    this.#cleared = locks.cleared;
     for (const wait of [...locks.waits()].toSorted((a, b) => a.atMs - b.atMs))
       this.#tracker.record(wait, locks.namespaceOf(wait.key), isStandby(wait.key));
   }

@@ -16,7 +16,7 @@ export class Tracker {
   readonly patterns: BoundedTable<Usage> = new BoundedTable(maxTableBytes.patterns);
   readonly #elections = new BoundedTable<LockUsage>(maxTableBytes.elections);
   /** The last transitions of locks that have no row. A new row starts with its own. */
-  readonly #untracked: LockTransition[] = [];
+  #untracked: LockTransition[] = [];
   #nextUntracked = 0;
   #sweptMs = 0;
 
@@ -42,6 +42,17 @@ export class Tracker {
   /** Returns `null` if nothing is known about the lock. */
   find(key: string): LockUsage | null {
     return this.#tableOf(key).get(key) ?? this.#recall(key);
+  }
+
+  /** Forgets the locks and patterns under a prefix. */
+  forget(prefix: string): void {
+    for (const table of [this.locks, this.patterns, this.#elections]) table.dropPrefix(prefix);
+    const oldestFirst = [
+      ...this.#untracked.slice(this.#nextUntracked),
+      ...this.#untracked.slice(0, this.#nextUntracked),
+    ];
+    this.#untracked = oldestFirst.filter(({ key }) => !key.startsWith(prefix, 1));
+    this.#nextUntracked = this.#untracked.length % maxUntracked;
   }
 
   #tableOf(key: string): BoundedTable<LockUsage> {
