@@ -1,17 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { approveRelease, inspectConfig, rollbackConfig, setConfigs } from '@conclave/config';
+import {
+  approveRelease,
+  deleteConfig,
+  inspectConfig,
+  rollbackConfig,
+  setConfigs,
+  updatePolicy,
+} from '@conclave/config';
 import { type DocumentHistory, listDocumentHistory } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
-import { manage } from '../testing/documents.ts';
+import { manage, refused } from '../testing/documents.ts';
 
 const rollout = { steps: ['100%'], bakeMs: 1_000, maxFailedPercent: 0 };
 
 function describe({ revisions }: DocumentHistory): string[] {
-  return revisions.map((item) => ('release' in item ? `failed ${item.release.text}` : (item.entry?.text() ?? '')));
+  return revisions.map((item) => {
+    if ('policy' in item) return `policy ${Object.keys(JSON.parse(item.policy.after ?? '{}')).join()}`;
+    return 'release' in item ? `failed ${item.release.text}` : (item.entry?.text() ?? '');
+  });
 }
 
-test('the history has each failed release once, at every page size, for those who may read releases', async () => {
+test('the history has each failed release and policy change once, at every page size, for those who may read them', async () => {
   await using cluster = await ConfigCluster.start();
   const connectAs = await cluster.secure();
   const ann = await connectAs('ann', 'editor', ['keys read,write *']);
@@ -28,11 +38,12 @@ test('the history has each failed release once, at every page size, for those wh
   await config.close();
   await setConfigs(ann, [{ name: 'limits', text: '5' }]);
   await setConfigs(ann, [{ name: 'limits', text: '6' }], { force: true });
+  await updatePolicy(ann, 'limits', () => ({ schema: true, rollout }));
 
-  const expected = ['6', 'failed 5', '1', '4', 'failed 3', 'failed 2', '1'];
+  const expected = ['policy schema,rollout', '6', 'failed 5', '1', '4', 'failed 3', 'failed 2', '1', 'policy rollout'];
   const whole = await listDocumentHistory(ann, 'config/limits');
   assert.deepEqual(describe(whole), expected);
-  assert.deepEqual([whole.revisions[4]?.author, whole.revisions[4]?.reason], ['ann', 'try 3']);
+  assert.deepEqual([whole.revisions[5]?.author, whole.revisions[5]?.reason], ['ann', 'try 3']);
   for (let limit = 1; limit <= expected.length; limit++) {
     let page = await listDocumentHistory(ann, 'config/limits', { limit });
     const paged = describe(page);
@@ -61,4 +72,27 @@ test('a completed release has the people and the reason of its proposal, althoug
   assert.deepEqual(undone, { ...undone, author: 'bo', credits: undefined });
   const credits = { author: 'ann', reason: 'more traffic', approver: 'bo', comment: 'tested' };
   assert.deepEqual(completed, { ...completed, credits });
+});
+
+test('undoing a deletion brings the policy back, and restores nothing for a caller who may not write it', async () => {
+  await using cluster = await ConfigCluster.start();
+  const connectAs = await cluster.secure();
+  const ann = await connectAs('ann', 'editor', ['keys read *', 'keys write config/', 'keys write conclave/release/']);
+  const { admin } = cluster;
+  const policy = { schema: { type: 'integer' }, approval: 'editor', rollout };
+  await manage(admin, 'limits', policy);
+  const to = (await inspectConfig(admin, 'limits')).revisions.text;
+  for (const options of [{}, { to }, { to, force: true }]) {
+    await deleteConfig(admin, 'limits');
+    await assert.rejects(rollbackConfig(ann, 'limits', options), { code: 'PERMISSION_DENIED' });
+    await rollbackConfig(admin, 'limits', options);
+    const restored = await inspectConfig(ann, 'limits');
+    assert.deepEqual([restored.text, restored.policy], ['1', policy]);
+  }
+  await refused(setConfigs(ann, [{ name: 'limits', text: '"many"' }]), 'schema');
+
+  await updatePolicy(admin, 'limits', () => null);
+  await deleteConfig(admin, 'limits');
+  await rollbackConfig(ann, 'limits');
+  assert.equal((await inspectConfig(ann, 'limits')).policy, null, 'a policy that was removed earlier stays removed');
 });

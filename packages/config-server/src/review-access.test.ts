@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { createToken, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
+import { createToken, deleteRole, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
 import { unwrap } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import {
@@ -201,6 +201,23 @@ test('a writer needs no permission for the policy, which binds it all the same',
   await manage(cluster.admin.namespace('shop/'), 'limits', { schema: { type: 'number' } });
   await propose(client, '2');
   await refused(propose(client, '""'), 'schema');
+});
+
+test('a policy under which nobody could approve is refused, but a lost role blocks no forced change', async () => {
+  await using cluster = await ConfigCluster.start();
+  await cluster.secure();
+  const { admin } = cluster;
+  for (const prefix of ['shop/', 'bank/']) await createNamespace(admin, prefix);
+  await admin.put(key, '1');
+  const write = async (policy: object): Promise<unknown> => admin.put(policyKey(key), JSON.stringify(policy));
+  for (const approval of ['bank-reviewer', 'shop-app', 'viewer'])
+    await refused(write({ approval }), 'approval', /cannot approve, because it may not change shop\/config\/limits/);
+  await refused(write({ approval: 'admni' }), 'approval', /there is no role admni\. Did you mean admin\?/);
+  await refused(write({ approval: 'admin', people: 'okta' }), 'approval', /there is no issuer okta/);
+  await setRole(admin, 'lead', []);
+  for (const approval of ['shop-reviewer', 'lead']) await write({ approval });
+  await deleteRole(admin, 'lead');
+  await propose(admin.namespace('shop/'), '2', true);
 });
 
 test('an approval takes a second principal with the role, and holds only for the values that it has read', async () => {

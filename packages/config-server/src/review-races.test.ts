@@ -206,6 +206,8 @@ test('a review parses the records of each document in a turn of its own', async 
         inTurn,
         storedValue: () => null,
         writtenValue: () => null,
+        findRole: () => undefined,
+        hasIssuer: () => false,
       },
       validate,
     ),

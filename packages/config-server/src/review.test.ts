@@ -190,7 +190,12 @@ test('R4 and R5: a document changes only by a release or with its policy, and no
 test('R6: a proposal cannot be forged', async () => {
   await using fixture = await setUp();
   const { client, write } = fixture;
-  const policies: Readonly<Record<string, Policy>> = { a: { rollout }, b: { rollout }, c: {}, d: { approval: 'x' } };
+  const policies: Readonly<Record<string, Policy>> = {
+    a: { rollout },
+    b: { rollout },
+    c: {},
+    d: { approval: 'admin' },
+  };
   for (const [name, policy] of Object.entries(policies)) await manage(client, name, policy);
   await write({ put: 'config/plain', value: '1' }, putPolicy('config/missing', {}));
   const [a, b, c] = ['config/a', 'config/b', 'config/c'] as const;

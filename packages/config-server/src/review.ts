@@ -1,9 +1,18 @@
-// The rules for writes to managed documents, policies and releases. R1 to R7 are listed in
+// The rules for writes to managed documents, policies and releases. R1 to R8 are listed in
 // docs/internals/configuration.md.
 import type { Schema } from '@conclave/config';
-import { isOpen, policyKey, requiresRelease } from '@conclave/config/internal';
+import { isOpen, policyKey, requiresRelease, whyNotApprovalRole } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
-import { describeGrant, findPlaintext, limits, marksOf, ProtocolError } from '@conclave/protocol';
+import {
+  describeGrant,
+  findPlaintext,
+  limits,
+  marksOf,
+  type Permission,
+  Permissions,
+  ProtocolError,
+  suggestName,
+} from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { violation } from './violation.ts';
@@ -12,6 +21,8 @@ import { violation } from './violation.ts';
 export interface Validation {
   readonly schema: Schema | null;
   readonly value: Uint8Array | null;
+  /** The whole key of the document, for which its secrets must have been encrypted. */
+  readonly key?: string;
   readonly recipients?: readonly string[] | undefined;
   /** The value that `value` replaces. Its secrets may stay, even if they are for other recipients. */
   readonly previous?: Uint8Array | null;
@@ -49,6 +60,7 @@ export async function review(request: ReviewRequest, validate: Validate): Promis
       checkSize(changes);
       const transition = checkTransition(changes, documents, request.sender);
       checkPath(changes, transition);
+      checkApprovers(changes, request);
       return { changes, transition };
     };
     const checked = await request.inTurn(() => [...documents.values()].map(check));
@@ -115,6 +127,25 @@ function checkPath({ document, key, policy, release }: DocumentChanges, transiti
     );
 }
 
+/** R8. A setting that stays as it is passes, so that a deleted role does not block a forced change. */
+function checkApprovers({ key, policy }: DocumentChanges, { findRole, hasIssuer, sender }: ReviewRequest): void {
+  const { approval, people } = policy.after ?? {};
+  const refuse = (path: string, problem: string): ProtocolError =>
+    violation('approval', key, `the policy of ${key} cannot work: ${problem}`, path);
+  if (approval !== undefined && approval !== policy.before?.approval) {
+    const grants = findRole(approval)?.grants;
+    if (grants === undefined)
+      throw refuse('/approval', `there is no role ${approval}${suggestName(approval, sender.roles)}`);
+    const permissions = new Permissions(grants);
+    const allows = (permission: Permission, name: string): boolean =>
+      permissions.covers(permission, bytesOf(name), null);
+    const problem = whyNotApprovalRole(key, approval, { grants, allows });
+    if (problem !== null) throw refuse('/approval', problem);
+  }
+  if (people !== undefined && people !== policy.before?.people && !hasIssuer(people))
+    throw refuse('/people', `there is no issuer ${people}`);
+}
+
 function openRelease(key: string): ProtocolError {
   return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
 }
@@ -141,6 +172,7 @@ async function checkValue(
       return rules.schema ?? null;
     },
     value,
+    key,
     recipients,
     previous: previous ?? null,
   };

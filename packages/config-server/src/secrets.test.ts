@@ -143,6 +143,17 @@ test('ciphertext is refused outside secret fields, so that it cannot hide a valu
   await refused(client.put('config/plain', `[${first.replace('age', '\\u0061ge')}]`), 'secret', /at \/0\/password/);
 });
 
+test('a secret that was copied from another field or document is refused, even with force', async () => {
+  await using fixture = await setUp();
+  const { client } = fixture;
+  const copied = /encrypted for another field, document or namespace/;
+  await refused(client.put(key, first.replace(/"password":(".*")/, '"tls":{"key":$1}')), 'secret', copied);
+  await refused(manage(client.namespace('eu/'), 'db', { schema, recipients }, first), 'secret', copied);
+  await manage(client, 'copy', { schema, recipients }, '{}');
+  await refused(client.put('config/copy', first, { emergency: 'forced' }), 'secret', copied);
+  await refused(setConfigs(client, [{ name: 'unmanaged', text: first }]), 'secret', copied);
+});
+
 test('after a change of recipients, only changed secrets need the new ones, and a rollback still works', async () => {
   await using fixture = await setUp();
   const { client } = fixture;
@@ -162,6 +173,8 @@ test('a policy cannot leave a secret unprotected', async () => {
   await refused(change('db', { schema }), 'record', /needs recipients/);
   await refused(change('db', { schema, recipients: [] }), 'record', /needs recipients/);
   await refused(change('db', { schema, recipients: ['ssh-ed25519 AAAA'] }), 'record', /must be an age public key/);
+  const mistyped = recipients.map((one) => one.slice(0, -1) + (one.endsWith('q') ? 'p' : 'q'));
+  await refused(change('db', { schema, recipients: mistyped }), 'record', /must be an age public key/);
   await refused(change('db', { schema, recipients: Array(17).fill(recipients[0]) }), 'record', /at most 16/);
   await refused(change('db', { recipients }), 'secret', /not a secret field/);
   await client.put('config/old', plain);
@@ -255,7 +268,7 @@ test('an application gets plaintext, and neither its cache nor its reports have 
   assert.match(await release(await encrypted('bad for throwing')), /the schema threw an error$/);
   assert.match(await release(await encrypted('bad for health')), /the health check failed$/);
   assert.match(await release(await encrypted('bad for listener')), /a listener failed$/);
-  assert.match(await release(first.replace(/"password":(".*")/, '"tls":{"key":$1}')), /for another field/);
+  assert.match(await release(first.replace(/.{8}(?=.{8}"}$)/, 'AAAAAAAA')), /is damaged/);
   assert.equal(await release(await encrypted('good for all')), 'completed');
   await cluster.until(() => saved.length > 1);
   assert.deepEqual(db.value, { password: 'good for all' });

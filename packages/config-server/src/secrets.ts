@@ -1,10 +1,10 @@
 // The rules for the secret fields of a value. Members have no key, so they can check only the form of a secret.
-import { findSecretsProblem, isEncryptedFor, secretsIn } from '@conclave/config/internal';
+import { findCopiedSecret, findSecretsProblem, isEncryptedFor, secretsIn } from '@conclave/config/internal';
 import { findPlaintext, marksOf, secretPaths } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
 
 /** Returns the first problem, or `null`. The value must be valid JSON. */
-export function checkSecrets({ previous = null, recipients = [], schema, value }: Validation): Problem | null {
+export function checkSecrets({ key, previous = null, recipients = [], schema, value }: Validation): Problem | null {
   const marked = new Set(secretPaths(schema));
   if (marked.size > 0 && recipients.length === 0) {
     const message = 'has secret fields, so the policy needs recipients: run `conclave config policy --recipient` first';
@@ -21,12 +21,12 @@ export function checkSecrets({ previous = null, recipients = [], schema, value }
     if (kept.get(path) !== encrypted && !isEncryptedFor(encrypted, recipients))
       return problem(`has a secret at ${path || '(all)'} for other recipients than those of the policy: set it again`);
   }
+  const copied = key === undefined ? null : findCopiedSecret(key, secrets);
+  if (copied !== null) return { in: 'value', rule: 'secret', ...copied };
   const tooCostly = findSecretsProblem([...secrets.values()]);
   return tooCostly === null ? null : { in: 'value', rule: 'secret', path: '', message: tooCostly };
 }
 
 function secretsOf(json: Uint8Array | null): ReadonlyMap<string, string> {
-  const text = json === null ? '' : new TextDecoder().decode(json);
-  // Skips the parse for most documents. A ciphertext contains this prefix, unless a Unicode escape hides it.
-  return text.includes('age:v1:') || text.includes('\\u') ? secretsIn(text) : new Map();
+  return secretsIn(json === null ? '' : new TextDecoder().decode(json));
 }

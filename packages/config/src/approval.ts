@@ -1,6 +1,7 @@
 // The rules for proposing and approving a release. Members enforce them, and tools use them to explain a refusal early.
 import type { AccessInfo } from '@conclave/client/admin';
-import type { Policy, Release } from './records.ts';
+import type { Permission } from '@conclave/protocol';
+import { type Policy, type Release, releaseKey } from './records.ts';
 
 type User = Pick<AccessInfo, 'principal' | 'roles' | 'sub'>;
 
@@ -33,6 +34,22 @@ export function whyNotApprover(policy: Policy | null, release: Release, user: Us
     if (person === release.authorSub) return `${principal} is the same person as its author, ${release.author}`;
   }
   return roles.includes(policy.approval) ? null : `${principal} lacks the role ${policy.approval}`;
+}
+
+/** What a role grants. */
+interface RoleGrants {
+  readonly grants: readonly unknown[];
+  readonly allows: (permission: Permission, key: string) => boolean;
+}
+
+/**
+ * Returns why the holders of a role could not approve a release of the document `key`, or `null` if they could. A role
+ * without grants only marks the approvers, who get their grants from other roles.
+ */
+export function whyNotApprovalRole(key: string, name: string, { allows, grants }: RoleGrants): string | null {
+  const mayApprove = allows('keys read', key) && allows('keys write', key) && allows('keys write', releaseKey(key));
+  if (mayApprove || grants.length === 0) return null;
+  return `the role ${name} cannot approve, because it may not change ${key} and its release`;
 }
 
 /** Returns a phrase such as "a second principal with the role reviewer", for a policy that requires approval. */

@@ -1,12 +1,18 @@
-// A failed release never changes its document, so only the history of its record remembers it.
+// The history of a document is that of three keys: its value, its policy and its release.
 import type { CallOptions, Client, Entry, Revision } from '@conclave/client';
 import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory, whoami } from '@conclave/client/admin';
-import { isOpen, type Release, type ReleaseRecord, releaseKey, supersedes } from './records.ts';
+import { differences } from './difference.ts';
+import { isOpen, policyKey, type Release, type ReleaseRecord, releaseKey, supersedes } from './records.ts';
 import { replacedBy } from './transition.ts';
 
 /** A release that was rolled back before it completed. Its origin, such as `author`, is that of its proposal. */
 export interface FailedRelease extends Omit<KeyRevision, 'entry'> {
   readonly release: ReleaseRecord;
+}
+
+/** A change of the policy. Each side is JSON, or `null` if there is no policy. */
+export interface PolicyChange extends Omit<KeyRevision, 'entry'> {
+  readonly policy: { readonly before: string | null; readonly after: string | null };
 }
 
 /** The people of a release, and what they said. */
@@ -18,8 +24,8 @@ export interface DocumentRevision extends KeyRevision {
 }
 
 export interface DocumentHistory extends Omit<KeyHistory, 'revisions'> {
-  /** Newest first. An emergency write shares its revision with the release that it replaced. */
-  readonly revisions: readonly (DocumentRevision | FailedRelease)[];
+  /** Newest first. A write that changes several parts of the document has an item for each, with the same revision. */
+  readonly revisions: readonly (DocumentRevision | FailedRelease | PolicyChange)[];
 }
 
 /** A write or deletion of a key, with the entry that it replaced. */
@@ -33,9 +39,9 @@ const defaultLimit = 20;
 const versionsPerRead = 4;
 
 /**
- * Returns the history of the document with the whole key `key`. If the caller may read its releases, it includes
- * the failed ones and names the people of the completed ones. A page can exceed the limit by one, so that it does
- * not end in the middle of a revision.
+ * Returns the history of the document with the whole key `key`. As far as the caller may read them, it includes the
+ * changes of the policy and the failed releases, and names the people of the completed ones. A page can exceed the
+ * limit by two, so that it does not end in the middle of a revision.
  */
 export async function listDocumentHistory(
   root: Client,
@@ -45,10 +51,19 @@ export async function listDocumentHistory(
   const { before: _, limit = defaultLimit, ...call } = options;
   const written = await listKeyHistory(root, key, options);
   // Asks for the permission first, because a refused read would appear in the audit log.
-  if (!(await whoami(root, call)).allows('keys read', releaseKey(key))) return written;
+  const { allows } = await whoami(root, call);
+  const changesOf = (record: string): AsyncIterable<Change> | Change[] =>
+    allows('keys read', record) ? readChanges(root, record, options) : [];
+  const policies: PolicyChange[] = [];
+  for await (const { entry, previous, ...origin } of changesOf(policyKey(key))) {
+    if (origin.revision < (written.next ?? 0) || policies.length > limit) break;
+    const policy = { before: previous?.text() ?? null, after: entry?.text() ?? null };
+    // A forced change writes the policy as it is.
+    if (differences(policy.before, policy.after).length > 0) policies.push({ ...origin, policy });
+  }
   const failed: FailedRelease[] = [];
   const completed = new Map<Revision, Credits>();
-  for await (const change of readChanges(root, releaseKey(key), options)) {
+  for await (const change of changesOf(releaseKey(key))) {
     const { entry, previous, revision, time } = change;
     if (revision < (written.next ?? 0) || failed.length > limit) break;
     const release = supersededBy(change) ?? toRelease(entry);
@@ -61,10 +76,19 @@ export async function listDocumentHistory(
     if (hasFailed) failed.push({ revision, time, author, reason, emergency, release });
   }
   const credited = written.revisions.map((item) => ({ ...item, credits: completed.get(item.revision) }));
-  const all = [...credited, ...failed].toSorted((a, b) => b.revision - a.revision);
+  const all = [...credited, ...failed, ...policies].toSorted((a, b) => b.revision - a.revision);
   const last = all[limit - 1]?.revision ?? 0;
   const revisions = all.filter(({ revision }) => revision >= last);
   return revisions.length < all.length ? { revisions, next: last, compacted: null } : { ...written, revisions };
+}
+
+/** Returns the policy that was deleted together with a document, or `null` if there is none that the caller may read. */
+export async function findDeletedPolicy(root: Client, key: string, options: CallOptions): Promise<Entry | null> {
+  if (!(await whoami(root, options)).allows('keys read', policyKey(key))) return null;
+  const [removal, last] = (await listKeyHistory(root, policyKey(key), { ...options, limit: 2 })).revisions;
+  if (removal?.entry !== null) return null;
+  const [deletion] = (await listKeyHistory(root, key, { ...options, limit: 1 })).revisions;
+  return deletion?.revision === removal.revision ? (last?.entry ?? null) : null;
 }
 
 function creditsOf({ approver, author, comment, reason }: Release): Credits {

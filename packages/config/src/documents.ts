@@ -35,6 +35,7 @@ import {
 } from '@conclave/client/internal';
 import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
+import { findDeletedPolicy } from './document-history.ts';
 import { deleteReports } from './fleet.ts';
 import {
   instancesPrefix,
@@ -46,6 +47,7 @@ import {
   releaseSettings,
   requiresRelease,
 } from './records.ts';
+import { findCopiedSecret, secretsIn } from './secrets/secret-text.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
 import { supersede, untilSuperseded } from './supersede.ts';
 import { replacedBy, transition } from './transition.ts';
@@ -130,6 +132,14 @@ function checkChanges(changes: readonly DocumentChange[]): void {
   });
 }
 
+/** Members check this too, but only for a managed document. A copy often has no policy yet. */
+function refuseCopiedSecret(key: string, text: string): void {
+  const copied = findCopiedSecret(key, secretsIn(text));
+  if (copied === null) return;
+  const details = { rule: 'secret', key, path: copied.path };
+  throw new ConclaveError('POLICY_VIOLATION', `the new value of ${key} ${copied.message}`, { details });
+}
+
 async function writeConfigs(
   client: Client,
   changes: readonly DocumentChange[],
@@ -138,6 +148,7 @@ async function writeConfigs(
 ): Promise<SetResult> {
   const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
   checkChanges(changes);
+  for (const { name, text } of changes) refuseCopiedSecret(keyOf(client, name), text);
   const write: WriteOptions = force ? { emergency: 'forced', ...call } : call;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) =>
@@ -179,7 +190,10 @@ async function writeConfigs(
   });
 }
 
-/** Like `setConfigs` for one document that must still be `base`, but keeps its lease and accepts any bytes. */
+/**
+ * Like `setConfigs` for one document that must still be `base`, but keeps its lease and accepts any bytes. A rollback
+ * of a deleted document also restores the policy that was deleted with it.
+ */
 export async function replaceDocument(
   client: Client,
   name: string,
@@ -188,15 +202,35 @@ export async function replaceDocument(
   options: SetOptions,
 ): Promise<SetResult> {
   const [text, ifRevision, lease] = [toExactText(value), base?.modRevision ?? 0, base?.lease ?? null];
+  const { force: _force, ...write } = options;
+  const undeleted = base === null && write.emergency === 'rollback' ? await undelete(client, name, value, write) : null;
+  if (undeleted !== null) return undeleted;
   if (text !== null && lease === null) return setConfigs(client, [{ name, text, ifRevision }], options);
   // A managed document is always text and has no lease, so this write cannot become a release.
-  const { force: _force, ...write } = options;
   const result = await client.put(documentKey(name), value, {
     ...write,
     ifRevision,
     ...(lease !== null && { lease }),
   });
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : { ok: false };
+}
+
+/** Creates a deleted document together with its policy. Returns `null` if the history shows no such policy. */
+async function undelete(
+  client: Client,
+  name: string,
+  value: Uint8Array,
+  write: WriteOptions,
+): Promise<SetResult | null> {
+  const [{ root }, key] = [unwrap(client), keyOf(client, name)];
+  const policy = await findDeletedPolicy(root, key, pickCallOptions(write));
+  if (policy === null) return null;
+  const then = [
+    { put: policyKey(key), value: policy.value },
+    { put: key, value },
+  ];
+  const { ok, revision } = await root.txn({ if: [isAt(key, 0), isAt(policyKey(key), 0)], then }, write);
+  return ok ? { ok, revision, proposed: [] } : { ok };
 }
 
 /** Writes or proposes an older value of a managed document, in the place of any open release. */
@@ -270,7 +304,8 @@ export interface PolicyResult {
 /**
  * Changes the policy of a document. `change` gets the stored policy and returns the new one, with `null` for none. It
  * runs again after a conflict with another writer.
- * @throws `POLICY_VIOLATION` if the policy is malformed, its schema rejects the stored value, or a release is open.
+ * @throws `POLICY_VIOLATION` if the policy is malformed, nobody could approve under it, its schema rejects the stored
+ * value, or a release is open.
  */
 export async function updatePolicy(
   client: Client,

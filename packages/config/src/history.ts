@@ -12,7 +12,7 @@ import {
 } from '@conclave/client/internal';
 import { type Difference, differences } from './difference.ts';
 
-/** Returns the history of a document, newest first. */
+/** Returns the history of a document's value, newest first. It leaves out the policy and failed releases. */
 export async function listConfigHistory(
   client: Client,
   name: string,

@@ -1,7 +1,8 @@
 // Finds the names in a policy that match nothing. A typo in one would make every release wait in vain.
 import type { CallOptions, Client } from '@conclave/client';
-import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { getAccessRules, suggestName, unwrap } from '@conclave/client/internal';
+import { whoami } from '@conclave/client/admin';
+import { compileGrants, getAccessRules, suggestName, unwrap } from '@conclave/client/internal';
+import { whyNotApprovalRole } from './approval.ts';
 import { listInstances } from './fleet.ts';
 import { livePrefix, type Policy, percentOf } from './records.ts';
 import { keyOf } from './stored-document.ts';
@@ -15,28 +16,34 @@ interface Reference {
 }
 
 export interface NameProblem {
-  /** The setting with the unknown name, or `null` if the user may not look the names up. */
+  /** The setting with the problem, or `null` if the user may not look the names up. */
   readonly setting: keyof Approvers | null;
   readonly text: string;
 }
 
-/** Looks up the role, issuers and principals of a policy in the access rules. */
-export async function checkApprovers(client: Client, policy: Approvers, call: CallOptions): Promise<NameProblem[]> {
+/** Looks up the role, issuers and principals of a policy in the access rules. `key` is the document's whole key. */
+export async function checkApprovers(
+  client: Client,
+  key: string,
+  policy: Approvers,
+  call: CallOptions,
+): Promise<NameProblem[]> {
   const references = referencesOf(policy);
   if (references.length === 0) return [];
-  const user = await whoami(client, call);
-  if (!user.allows('admin')) return describeUnchecked(references, user);
+  if (!(await whoami(client, call)).allows('admin')) {
+    // Members check the role and the issuer when the policy is written.
+    const authors = policy.allowedAuthors?.join(', ');
+    return authors ? [{ setting: null, text: `only an admin can check the spelling of ${authors}` }] : [];
+  }
   const rules = await getAccessRules(client, call);
   return references.flatMap(({ kind, name, setting }) => {
+    const role = kind === 'role' ? rules.roles.find((item) => item.name === name) : undefined;
+    if (role !== undefined) {
+      const text = whyNotApprovalRole(key, name, { grants: role.grants, allows: compileGrants(role.grants) });
+      return text === null ? [] : { setting, text };
+    }
     const known = rules[`${kind}s`].map((item) => item.name);
-    if (known.includes(name)) return [];
-    const problem = {
-      approval: `there is no role ${name}, so approvals will fail`,
-      people: `the people of a policy must name an issuer that exists, got ${name}`,
-      allowedAuthors: `there is no ${kind} ${name}`,
-    }[setting];
-    const others = kind === 'principal' || known.length === 0 ? '' : `. Existing ${kind}s: ${known.join(', ')}`;
-    return { setting, text: problem + (suggestName(name, known) || others) };
+    return known.includes(name) ? [] : { setting, text: `there is no ${kind} ${name}${suggestName(name, known)}` };
   });
 }
 
@@ -50,21 +57,6 @@ function referencesOf({ allowedAuthors = [], approval, people }: Approvers): Ref
     references.push({ setting: 'allowedAuthors', kind: subject === undefined ? 'principal' : 'issuer', name });
   }
   return references;
-}
-
-/** A user who is no admin knows only their own roles, and their own issuer or principal. */
-function describeUnchecked(references: readonly Reference[], { principal, roles }: AccessInfo): NameProblem[] {
-  const [own = '', subject] = (principal ?? '').split('/');
-  const known = {
-    role: roles,
-    issuer: subject === undefined ? [] : [own],
-    principal: subject === undefined ? [own] : [],
-  };
-  const unchecked = references.filter(({ kind, name }) => !known[kind].includes(name));
-  if (unchecked.length === 0) return [];
-  const names = [...new Set(unchecked.map(({ kind, name }) => `the ${kind} ${name}`))].join(', ');
-  const suggestion = unchecked.map(({ kind, name }) => suggestName(name, known[kind])).find(Boolean) ?? '';
-  return [{ setting: null, text: `only an admin can check the spelling of ${names}${suggestion}` }];
 }
 
 /** Describes each label among the steps that no running instance of the document has. */

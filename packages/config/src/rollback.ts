@@ -73,6 +73,9 @@ const rollbackRules: Rules<RollbackOptions> = {
  * Undoes the latest change of a document. A release is withdrawn or undone in all its documents, without approval or
  * steps. Any other value is restored as `setConfigs` would write it. This works when disks or quotas are full.
  *
+ * A deleted document gets its policy back too, which needs the permission to write that. A caller who may not read
+ * the policy restores only the value. No other rollback changes the policy.
+ *
  * If `to` has the value before the release that is live, that release is undone at once too, even if others were
  * proposed since. With `to`, any open release that is in the way ends.
  * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback and a forced change.

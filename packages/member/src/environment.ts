@@ -1,7 +1,7 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type { AlarmKind, ErrorCode, Flow, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
+import type { AlarmKind, ErrorCode, Flow, Issuer, Permissions, ProtocolError, Role } from '@conclave/protocol';
 import type { ReviewSubject } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
@@ -222,6 +222,9 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   readonly storedValue: (key: Uint8Array) => Uint8Array | null;
   /** Returns the value that a past revision has put into a key, or `null` if the history has none. */
   readonly writtenValue: (key: Uint8Array, revision: number) => Uint8Array | null;
+  /** Look up the access rules. A later change of the rules does not outdate the verdict either. */
+  readonly findRole: (name: string) => Role | undefined;
+  readonly hasIssuer: (name: string) => boolean;
   /** Identifies the sender for fair scheduling. */
   readonly client: string;
   /** Whether the write is an emergency, which must not wait behind a flood of others. */

@@ -10,7 +10,7 @@ declare const TextDecoder: new (label: 'utf-8', options: { fatal: true }) => { d
 const maxDocumentItems = 1_000;
 const maxDepth = 100;
 
-/** `age:v1:RECIPIENTS_HASH:BASE64`. The Base64 of every age file starts with that of `age-encryption.org/v1`. */
+/** `age:v1:HASHES:BASE64`. The Base64 of every age file starts with that of `age-encryption.org/v1`. */
 const envelope = /^age:v1:[0-9a-f]{16}:YWdlLWVuY3J5cHRpb24ub3JnL3Yx[A-Za-z0-9+/]+={0,2}$/;
 
 /** Returns whether a value has the form of an encrypted secret. */

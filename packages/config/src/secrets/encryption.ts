@@ -17,14 +17,31 @@ export type Decrypt = (field: SecretField, encrypted: string) => Promise<string>
 /** The ciphertext reveals the length of a secret only in steps of this size. */
 const paddingBytes = 64;
 
-/** Returns whether a text has the form of an X25519 public key of age. */
+const bech32Digits = 'qpzry9x8gf2tvdw0s3jn54khce6mua7l';
+const bech32Generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
+/** The prefix `age`, expanded for the checksum. */
+const bech32Prefix = [3, 3, 3, 0, 1, 7, 5];
+
+/** Returns whether a text is an X25519 public key of age. Its checksum (BIP 173) catches a mistyped one. */
 export function isRecipient(text: string): boolean {
-  return /^age1[02-9ac-hj-np-z]{58}$/.test(text);
+  if (!/^age1[02-9ac-hj-np-z]{58}$/.test(text)) return false;
+  let checksum = 1;
+  for (const digit of [...bech32Prefix, ...Array.from(text.slice('age1'.length), (one) => bech32Digits.indexOf(one))]) {
+    const top = checksum >> 25;
+    checksum = ((checksum & 0x1ff_ffff) << 5) ^ digit;
+    for (const [bit, term] of bech32Generator.entries()) if ((top >> bit) & 1) checksum ^= term;
+  }
+  return checksum === 1;
 }
 
 /** Returns whether a secret says that it was encrypted for exactly these recipients. Only a key could prove it. */
 export function isEncryptedFor(encrypted: string, recipients: readonly string[]): boolean {
   return encrypted.startsWith(prefixFor(recipients));
+}
+
+/** Returns whether a secret says that it was encrypted for this field. */
+export function belongsTo(encrypted: string, field: SecretField): boolean {
+  return encrypted.includes(`${hashOfField(field)}:`);
 }
 
 /** Returns how many recipients the header of a secret has room for. Each takes at least two lines. */
@@ -36,8 +53,15 @@ export function countRecipients(encrypted: string): number {
 }
 
 function prefixFor(recipients: readonly string[]): string {
-  const hash = sha256(new TextEncoder().encode([...new Set(recipients)].toSorted().join('\n')));
-  return `age:v1:${bytesToHex(hash.subarray(0, 8))}:`;
+  return `age:v1:${shortHash([...new Set(recipients)].toSorted())}`;
+}
+
+function hashOfField({ key, path }: SecretField): string {
+  return shortHash([key, path]);
+}
+
+function shortHash(lines: readonly string[]): string {
+  return bytesToHex(sha256(new TextEncoder().encode(lines.join('\n'))).subarray(0, 4));
 }
 
 export async function encryptSecret(
@@ -60,7 +84,8 @@ export async function encryptSecret(
   const padded = new Uint8Array(Math.ceil(json.length / paddingBytes) * paddingBytes).fill(' '.charCodeAt(0));
   padded.set(json);
   const file = await encrypter.encrypt(padded);
-  return prefixFor(recipients) + btoa(Array.from(file, (byte) => String.fromCharCode(byte)).join(''));
+  const base64 = btoa(Array.from(file, (byte) => String.fromCharCode(byte)).join(''));
+  return `${prefixFor(recipients)}${hashOfField({ key, path })}:${base64}`;
 }
 
 /** The part of age's `Decrypter` that we use. Its own declarations would require a newer TypeScript of our users. */

@@ -3,7 +3,7 @@ import { isEncrypted } from '@conclave/protocol';
 import { withJson } from '../json-edit.ts';
 import { childrenOf, type JsonNode, locateJson, pointer, textOf } from '../json-text.ts';
 import { configLimits } from '../records.ts';
-import { countRecipients, type Decrypt } from './encryption.ts';
+import { belongsTo, countRecipients, type Decrypt } from './encryption.ts';
 
 /** The recipients of all secrets of a document together. Each can cost an application one key exchange. */
 const maxTotalRecipients = 512;
@@ -30,12 +30,25 @@ function stringsIn(text: string): StringField[] {
 /** Returns the ciphertexts of a document by their JSON Pointers. A text that is not JSON has none. */
 export function secretsIn(text: string): Map<string, string> {
   const secrets = new Map<string, string>();
+  // Skips the parse for most documents. A ciphertext contains this prefix, unless a Unicode escape hides it.
+  if (!text.includes('age:v1:') && !text.includes('\\u')) return secrets;
   try {
     for (const { path, value } of stringsIn(text)) if (isEncrypted(value)) secrets.set(path, value);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
   return secrets;
+}
+
+/** Finds a secret that was copied into the document `key`, where it cannot be decrypted. */
+export function findCopiedSecret(
+  key: string,
+  secrets: ReadonlyMap<string, string>,
+): { readonly path: string; readonly message: string } | null {
+  const [path] = [...secrets].find(([at, encrypted]) => !belongsTo(encrypted, { key, path: at })) ?? [];
+  if (path === undefined) return null;
+  const message = `has a secret at ${path || '(all)'} that was encrypted for another field, document or namespace`;
+  return { path, message: `${message}: set it again` };
 }
 
 /** Returns why the secrets of a document are too costly to decrypt, or `null`. The text completes a sentence. */

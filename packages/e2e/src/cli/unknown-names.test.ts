@@ -216,10 +216,11 @@ for (const [line, code, expected] of [
   ['config history absent', 1, /document absent not found/],
   ['locks list --namespace billing/', 7, /locks read on the prefix "billing\/"/],
   [
-    'config policy prices --approval shpo --people github --allow-author bliling',
+    'config policy prices --approval reviewer --people github --allow-author bliling',
     0,
-    /only an admin can check .* the role shpo, the issuer github, the principal bliling\. Did you mean shop\?/,
+    /only an admin can check the spelling of bliling/,
   ],
+  ['config policy prices --approval shpo', 1, /there is no role shpo\. Did you mean shop\?/],
 ] as const) {
   test(`a user with one namespace learns why \`${line}\` finds nothing`, async () => {
     const result = await run(line, clerk);

@@ -252,3 +252,18 @@ test('on a terminal, edit reopens a refused change, and removes the file after s
   assert.match(output, /1 → "two"[^]*expected type "number"[^]*Edit again\?[^]*1 → 2[^]*wrote retried[^]*exit 0$/);
   assert.equal(existsSync(/editing retried in (\S+)/.exec(output)?.[1] ?? cwd), false);
 });
+
+test('the history shows the policy, and a rollback says whether it restores the policy or leaves it', async () => {
+  await manage('whole', { schema });
+  await run('set whole {"n":5}');
+  await run('policy whole --approval reviewer');
+  assert.match((await run('history whole')).stdout, /\(policy\) \+ \/approval +"reviewer"/);
+  await run('delete whole');
+  assert.match((await run('rollback whole')).stdout, /^restored the policy of whole$/m);
+  assert.deepEqual((await inspectConfig(shop, 'whole')).policy, { schema, approval: 'reviewer' });
+  await run('set whole {"n":6} --force');
+  const { revision } = await shop.put('marker', '');
+  await run('policy whole --clear');
+  await run('set whole {"n":7}');
+  assert.match((await run(`rollback whole --to ${revision}`)).stderr, /policy of whole has changed .* not rolled back/);
+});

@@ -51,7 +51,11 @@ async function currentRevision(): Promise<number> {
 test('export, a new cluster and apply give equal documents and policies, and then no changes', async () => {
   const exact = '\uFEFF{\r\n "id": 9007199254740993, "__proto__": 1.50, "é": "😀"\r\n}';
   const documents = { exact, a: '1', 'a/b': '2', 'a b:c': '3', 'x.json': '4', ['__proto__']: '5' };
-  const policies = { exact: { schema: { type: 'object' }, approval: 'r', rollout }, a: {}, unborn: { schema: true } };
+  const policies = {
+    exact: { schema: { type: 'object' }, approval: 'admin', rollout },
+    a: {},
+    unborn: { schema: true },
+  };
   for (const [name, text] of Object.entries(documents)) await client.put(`config/${name}`, text);
   for (const [name, policy] of Object.entries(policies)) await updatePolicy(client, name, () => policy);
   await client.put('elsewhere/config/a', '6');
@@ -70,7 +74,7 @@ test('export, a new cluster and apply give equal documents and policies, and the
     original.map((entry) => [entry.key, entry.text()]),
   );
   // The order of a policy's fields does not matter.
-  writeFiles('copy', { 'policies/exact.json': { rollout, approval: 'r', schema: { type: 'object' } } });
+  writeFiles('copy', { 'policies/exact.json': { rollout, approval: 'admin', schema: { type: 'object' } } });
   assert.deepEqual(await run('apply copy', 0, second.environment), { code: 0, stdout: 'no changes', stderr: '' });
   assert.equal((await other.list('any')).revision, revision);
 });

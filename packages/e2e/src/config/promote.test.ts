@@ -39,6 +39,11 @@ test('a promotion proposes the exact text, and records its source', async () => 
   assert.match(await promote('ids --namespace staging/', 2), /must differ/);
 });
 
+test('a promotion says which settings of the policy it leaves behind', async () => {
+  await updatePolicy(admin.namespace('staging/'), 'typed', () => ({ schema: true }), { initialText: '1' });
+  assert.match(await promote('typed'), /the policy is not copied, so prod\/config\/typed has no schema/);
+});
+
 test('only --reapply undoes a forced change', async () => {
   await manage('sale', 'true');
   await admin.put('staging/config/sale', 'true');

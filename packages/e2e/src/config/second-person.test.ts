@@ -57,7 +57,7 @@ test('one person cannot approve their own release with a token, another issuer o
   const rules = [{ claims: { groups: 'sre' }, roles: ['reviewer'] }];
   for (const name of ['okta', 'okta2'])
     await setIssuer(admin, { name, issuer: name, audience: 'conclave', keys, subjectClaim: 'email', rules });
-  assert.match((await config('policy limits --approval reviewer --people otka')).stderr, /must name an issuer .* otka/);
+  assert.match((await config('policy limits --approval reviewer --people otka')).stderr, /there is no issuer otka/);
   const { stderr, stdout } = await config('policy limits --approval reviewer --people okta --allow-author ci');
   assert.match(stdout, /a second person from okta with the role reviewer\nallowed author +ci/, stderr);
   const ann = await person('okta', '1', 'ann@acme.example');

@@ -6,6 +6,7 @@ import { after, before, test } from 'node:test';
 import {
   blockPrincipal,
   createToken,
+  deleteRole,
   listKeyHistory,
   revokeToken,
   setIssuer,
@@ -301,17 +302,15 @@ test('no page claims to be empty to a user who may not see everything', options,
 test('a misspelled name in a link, a form or a policy gets a suggestion', options, async () => {
   const policy = { approval: 'opertaor', rollout: { steps: ['teir=canary', '100%'], bakeMs: 0, maxFailedPercent: 0 } };
   await cluster.admin.put('config/limits', '1');
+  await setRole(cluster.admin, 'opertaor', []);
   await updatePolicy(cluster.admin, 'limits', () => policy);
+  await deleteRole(cluster.admin, 'opertaor');
   await updatePolicy(cluster.admin, 'absent', () => ({ schema: { type: 'number' } }));
   await using tab = await openTab(cluster.adminToken);
   const { page } = tab;
   await visit(page, 'jobs?prefix=shpo/', 'No key starts with shpo/. Did you mean shop/?');
   await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
-  await visit(
-    page,
-    'config?key=config/limits&show=policy',
-    'There is no role opertaor, so approvals will fail. Did you mean operator?',
-  );
+  await visit(page, 'config?key=config/limits&show=policy', 'There is no role opertaor. Did you mean operator?');
   await expectText(page, 'No running instance of limits has the label teir=canary');
   await visit(page, 'config?key=config/absent&show=policy', 'There is no document config/absent');
   await button(page, 'New document').click();

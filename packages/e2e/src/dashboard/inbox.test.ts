@@ -32,14 +32,15 @@ before(async () => {
   alice = await team.join('alice', ['shop-editor'], '');
   const grants = ['', 'conclave/policy/', 'conclave/release/'].map((start) => `keys read,write ${start}config/logging`);
   await setRole(cluster.admin, 'logging', grants);
-  reviewer = await team.join('reviewer', ['shop-reviewer', 'logging'], '');
+  await setRole(cluster.admin, 'lead', []);
+  reviewer = await team.join('reviewer', ['shop-reviewer', 'logging', 'lead'], '');
 });
 
 after(async () => team?.[Symbol.asyncDispose]());
 
-async function manage(client: Client, name: string): Promise<void> {
+async function manage(client: Client, name: string, approval = 'shop-reviewer'): Promise<void> {
   const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
-  await updatePolicy(client, name, () => ({ approval: 'shop-reviewer', rollout }), { initialText: '1' });
+  await updatePolicy(client, name, () => ({ approval, rollout }), { initialText: '1' });
 }
 
 function section(page: Page, name: string): Locator {
@@ -59,7 +60,7 @@ test('a proposal waits only for those who may approve all of it, and counts once
   await expectText(reviewer.page, nothing);
   await checkAppearance(reviewer.page, 'inbox-empty');
   const partlyTheirs = ['logging', 'tracing'].map((name) => ({ name, text: '2' }));
-  for (const { name } of partlyTheirs) await manage(cluster.admin, name);
+  for (const { name } of partlyTheirs) await manage(cluster.admin, name, 'lead');
   await setConfigs(cluster.admin, partlyTheirs);
   await manage(team.owner, 'banner');
   await setConfigs(reviewer.client, [{ name: 'banner', text: '2' }]);

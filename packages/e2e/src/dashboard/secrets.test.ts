@@ -54,7 +54,7 @@ test('a secret is encrypted in the browser, and shown only as changed', options,
     tls: { key: `BEGIN\n${line}\nEND\n` },
   });
 
-  await updatePolicy(shop, 'db', () => ({ schema, recipients: recipients.slice(1), approval: 'reviewer' }));
+  await updatePolicy(shop, 'db', () => ({ schema, recipients: recipients.slice(1), approval: 'admin' }));
   await expectText(page, 'For earlier recipients');
   await enter('Replace /password', password);
   await checkAppearance(page, 'config-secret-dialog');

@@ -8,6 +8,7 @@ import {
   type FailedRelease,
   keyOf,
   listDocumentHistory,
+  type PolicyChange,
   readVersions,
   reveal,
   summarizeChanges,
@@ -25,12 +26,13 @@ const defaultLimit = 20;
 const maxValueWidth = 60;
 
 export const history: Command = command({
-  summary: 'List the revisions and failed releases of a document, newest first.',
+  summary: 'List the values, policy changes and failed releases of a document, newest first.',
   details: ['For the next page, pass next to --before.'],
   json: [
     '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,emergency,time,approver?,comment?,',
-    'outcome?}],next,compacted}',
-    'type is put, delete or rolled-back. The value of a release that was rolled back never became the stable one.',
+    'outcome?,policy?}],next,compacted}',
+    'type is put, delete, policy or rolled-back. policy is null if it was removed. The value of a release that was',
+    'rolled back never became the stable one.',
   ].join('\n'),
   arguments: ['NAME'],
   flags: {
@@ -67,7 +69,7 @@ export const history: Command = command({
 });
 
 export const diff: Command = command({
-  summary: 'Compare two revisions, by default the latest two.',
+  summary: 'Compare the values of two revisions, by default the latest two.',
   json: [
     '{name,from,to,differences:[{op,path,previous?,previousText?,value?,valueText?}]}',
     'The Text fields hold the stored JSON, with no rounding of numbers.',
@@ -84,12 +86,13 @@ export const diff: Command = command({
   },
 });
 
-function jsonRevision(item: KeyRevision | FailedRelease): Readonly<Record<string, unknown>> {
+function jsonRevision(item: KeyRevision | FailedRelease | PolicyChange): Readonly<Record<string, unknown>> {
   const { author, emergency, reason, revision, time } = item;
   return { revision, ...jsonChange(item), author, reason, emergency, time: time?.toISOString() ?? null };
 }
 
-function jsonChange(item: KeyRevision | FailedRelease): object {
+function jsonChange(item: KeyRevision | FailedRelease | PolicyChange): object {
+  if ('policy' in item) return { type: 'policy', policy: JSON.parse(item.policy.after ?? 'null') as unknown };
   if ('release' in item) {
     const { approver = null, comment, outcome, text } = item.release;
     return { type: 'rolled-back', value: text, approver, comment, outcome };
@@ -98,21 +101,26 @@ function jsonChange(item: KeyRevision | FailedRelease): object {
   return entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
 }
 
-function formatRow(item: DocumentRevision | FailedRelease, previous: KeyRevision | undefined): Cell[] {
-  const credits = 'release' in item ? item.release : item.credits;
+function formatRow(item: DocumentRevision | FailedRelease | PolicyChange, previous: KeyRevision | undefined): Cell[] {
+  const credits = 'release' in item ? item.release : 'entry' in item ? item.credits : undefined;
   const { author, reason } = credits ?? item;
   const { approver, comment } = credits ?? {};
   const approval = approver && `approved by ${approver}${comment === undefined ? '' : `: ${comment}`}`;
   const outcome = 'release' in item ? item.release.outcome : null;
   const story = [formatReason({ ...item, reason }), approval, outcome].filter(Boolean).join('; ');
   const origin = [item.revision, item.time?.toISOString() ?? null, author, story || null];
-  if ('release' in item) return [...origin, `(not released) ${formatChange(previous, item.release.text)}`];
-  return [...origin, item.entry === null ? '(deleted)' : formatChange(previous, formatValue(item.entry.value))];
+  if ('policy' in item) {
+    const { after, before } = item.policy;
+    return [...origin, after === null ? '(policy removed)' : `(policy) ${formatChange(before ?? '{}', after)}`];
+  }
+  const before = previous?.entry ? formatValue(previous.entry.value) : null;
+  if ('release' in item) return [...origin, `(not released) ${formatChange(before, item.release.text)}`];
+  return [...origin, item.entry === null ? '(deleted)' : formatChange(before, formatValue(item.entry.value))];
 }
 
 /** Returns the value itself if there is no earlier one, or if it was replaced as a whole. */
-function formatChange(previous: KeyRevision | undefined, text: string): string {
-  const changes = describeChanges(previous?.entry ? formatValue(previous.entry.value) : null, text);
+function formatChange(before: string | null, text: string): string {
+  const changes = describeChanges(before, text);
   const [only, second] = changes;
   if (only !== undefined && only.path !== '' && second === undefined) return truncate(formatDifference(only).join(' '));
   return summarizeChanges(changes) ?? truncate(text.replace(/[^ \t\n]+/g, reveal));

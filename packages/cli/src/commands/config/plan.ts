@@ -4,7 +4,7 @@
 import { readFile } from 'node:fs/promises';
 import { limits } from '@conclave/client/internal';
 import { type Difference, inspectConfig, type Policy, type StoredDocument } from '@conclave/config';
-import { differences, isOpen, requiresRelease } from '@conclave/config/internal';
+import { differences, findCopiedSecret, isOpen, requiresRelease, secretsIn } from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';
@@ -115,6 +115,8 @@ async function planDocument(wanted: Wanted): Promise<Change> {
   if (hasRelease && (changesPolicy || (changesValue && !isProposed)))
     throw new Error('another release is open: wait for its end, or roll it back');
   if (text === null && requiresRelease(policy)) throw new Error('its policy requires releases, so it needs a document');
+  const copied = policy === null && changesValue ? findCopiedSecret(stored.key, secretsIn(text)) : null;
+  if (copied !== null) throw new Error(`the value ${copied.message}`);
   const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text, stored) : null;
   if (problem !== null) throw new Error(problem);
   const change = { name, stored, policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null };
@@ -141,6 +143,6 @@ async function chooseAction(stored: StoredDocument, policy: Policy | null): Prom
 async function findProblem(policy: Policy, text: string | null, stored: StoredDocument): Promise<string | null> {
   const { recipients, schema = null } = policy;
   const [value = null, previous = null] = [text, stored.text].map((one) => (one === null ? null : Buffer.from(one)));
-  const problem = await validate({ schema, value, recipients, previous });
+  const problem = await validate({ schema, value, key: stored.key, recipients, previous });
   return problem && `the ${problem.in} ${problem.message}`;
 }

@@ -14,10 +14,17 @@ export async function checkPolicyNames(
 ): Promise<void> {
   const { call, client } = connection;
   const before = stored.policy ?? {};
-  const isChanged = policy.approval !== before.approval || policy.people !== before.people;
+  const approval = policy.approval === before.approval ? undefined : policy.approval;
+  const people = policy.people === before.people ? undefined : policy.people;
   const allowedAuthors = added(policy.allowedAuthors, before.allowedAuthors);
-  for (const { setting, text } of await checkApprovers(client, { ...(isChanged && policy), allowedAuthors }, call)) {
-    if (setting === 'people') throw new UsageError(text);
+  for (const { setting, text } of await checkApprovers(
+    client,
+    stored.key,
+    { approval, people, allowedAuthors },
+    call,
+  )) {
+    // Members refuse these too, but `apply` must know before it writes anything.
+    if (setting === 'approval' || setting === 'people') throw new UsageError(text);
     warnOnce(text);
   }
   for (const author of allowedAuthors) if (author.includes('/')) await checkPrincipal(connection, author);

@@ -1,14 +1,14 @@
 import { documentKey, unwrap } from '@conclave/client/internal';
 import { inspectConfig, type StoredDocument } from '@conclave/config';
-import { differences, secretsIn } from '@conclave/config/internal';
+import { differences, policyKey, secretsIn } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { parsed, required } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { parseNamespace } from '../../namespace.ts';
-import { report } from '../../output.ts';
+import { report, warnOnce } from '../../output.ts';
 import { checkPrefix } from '../../unknown-names.ts';
-import { documentFlags, notFound, parseJson, withDocument } from './document.ts';
+import { documentFlags, mayRead, notFound, parseJson, withDocument } from './document.ts';
 import { findReversal } from './reversals.ts';
 import { reapply, reportWrite, writeDocument } from './values.ts';
 
@@ -33,6 +33,7 @@ export const promote: Command = command({
     await withDocument(flags, name, async (connection) => {
       const original = await readSource(connection, source, name);
       const stored = await inspectConfig(connection.client, name, connection.call);
+      await warnOfPolicy(connection, source + documentKey(name), stored);
       const value = original.text;
       if (differences(stored.text, value).length === 0)
         return report(flags, { revision: null, proposed: false }, 'no changes');
@@ -60,6 +61,14 @@ async function readSource(
   if (entry !== null) return { text: parseJson(entry.key, entry.value).text, revision: entry.modRevision };
   await checkPrefix({ call, client: root }, namespace);
   throw notFound({ namespace }, name);
+}
+
+/** Warns about the settings that only the source has. Their values, such as the role, differ between namespaces. */
+async function warnOfPolicy(connection: Connection, sourceKey: string, { key, policy }: StoredDocument): Promise<void> {
+  if (!(await mayRead(connection, [policyKey(sourceKey)]))) return;
+  const original = await unwrap(connection.client).root.get(policyKey(sourceKey), connection.call);
+  const missing = Object.keys(original?.json() ?? {}).filter((setting) => !Object.hasOwn(policy ?? {}, setting));
+  if (missing.length > 0) warnOnce(`the policy is not copied, so ${key} has no ${missing.join(' or ')}`);
 }
 
 /** Ciphertext is bound to its key, so a promotion must neither bring a secret nor replace one. */

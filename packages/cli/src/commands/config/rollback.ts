@@ -1,11 +1,13 @@
 import { ConclaveError } from '@conclave/client';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
+import { unwrap } from '@conclave/client/internal';
 import { rollbackConfig } from '@conclave/config';
-import { findLiveRelease, keyOf, releaseKey } from '@conclave/config/internal';
+import { differences, findLiveRelease, keyOf, policyKey, releaseKey } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { printJson, printLine } from '../../output.ts';
+import { printJson, printLine, warnOnce } from '../../output.ts';
 import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocument } from './document.ts';
 import { force, reportWrite } from './values.ts';
 
@@ -16,6 +18,7 @@ export const rollback: Command = command({
     '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a',
     'forced change.',
     '--to ends an open release. If it has the value before the release that is live, that one is undone at once.',
+    'A deleted document gets its policy back too. No other rollback changes the policy.',
   ],
   json: [
     '{name,revision,changed,proposed,documents,restored,ended,previous}',
@@ -40,6 +43,9 @@ export const rollback: Command = command({
       });
       if (!result.ok) throw new NegativeResult(`${name} was not rolled back: another client has just changed it`);
       const { changed, documents, ended, previous, proposed, restored, revision } = result;
+      // The rollback has succeeded, even if these reads fail.
+      if (changed && (previous === null || previous === 'completed'))
+        await reportPolicy(flags, connection, name, revision).catch(() => {});
       if (flags.json) return printJson({ name, revision, changed, proposed, documents, restored, ended, previous });
       if (ended.length > 0) printLine(`ended the open release of ${ended.join(', ')}, which must be proposed again`);
       const subject = `${documents.join(', ')} at revision ${revision}`;
@@ -59,6 +65,34 @@ export const rollback: Command = command({
     });
   },
 });
+
+/** Says whether the rollback at `revision` has restored the policy, or left it different from what it was. */
+async function reportPolicy(
+  flags: DocumentFlags & { readonly to: number | undefined },
+  connection: Connection,
+  name: string,
+  revision: number,
+): Promise<void> {
+  const { call, client } = connection;
+  const [{ root }, key] = [unwrap(client), keyOf(client, name)];
+  const latestChange = async (part: string, upTo: number): Promise<KeyRevision | undefined> =>
+    (await listKeyHistory(root, part, { ...call, before: upTo + 1, limit: 1 })).revisions[0];
+  const undone = await latestChange(key, revision - 1);
+  if (!(await mayRead(connection, [policyKey(key)]))) {
+    if (undone?.entry === null) warnOnce(`only the value is restored, because you may not read the policy of ${name}`);
+    return;
+  }
+  const current = await latestChange(policyKey(key), revision);
+  if (undone?.entry === null && current?.revision === revision) {
+    if (!flags.json) printLine(`restored the policy of ${name}`);
+    return;
+  }
+  const since = flags.to ?? undone?.revision ?? revision;
+  const earlier = await latestChange(policyKey(key), since);
+  if (differences(earlier?.entry?.text() ?? null, current?.entry?.text() ?? null).length === 0) return;
+  const history = formatCommand(flags, 'history', name);
+  warnOnce(`the policy of ${name} has changed since revision ${since}, and is not rolled back (see \`${history}\`)`);
+}
 
 /** Returns the command that undoes the live release without approval, or `null` if there is none. */
 async function formatUndo(flags: DocumentFlags, connection: Connection, name: string): Promise<string | null> {

@@ -32,14 +32,14 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
   const policy = (policyRecord?.entry?.json() as Policy | undefined) ?? null;
   const release = (releaseRecord?.entry?.json() ?? null) as ReleaseRecord | null;
   const isReleased = release?.state === 'completed' && releaseRecord?.entry?.modRevision === entry?.modRevision;
+  const recordRevisions = [policyRecord, releaseRecord].map((record) => record?.entry?.modRevision).join();
   const { show = '' } = route.value.query;
   const section = Object.hasOwn(sections, show) ? (show as Section) : 'value';
   const content = (): JSX.Element => {
     const missing = missingGrant(document, section, policy);
     if (missing !== undefined) return <NoPermission needs={`keys read ${missing}`} />;
     if (value === undefined) return <Loading />;
-    if (section === 'history')
-      return <KeyHistory name={key} entry={entry} releaseRevision={releaseRecord?.entry?.modRevision ?? 0} />;
+    if (section === 'history') return <KeyHistory name={key} entry={entry} recordRevisions={recordRevisions} />;
     if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
     if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
     if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} isJsonOnly />;

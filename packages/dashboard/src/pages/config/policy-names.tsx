@@ -1,5 +1,5 @@
 import type { Policy } from '@conclave/config';
-import { checkApprovers, checkLabels, type NameProblem } from '@conclave/config/internal';
+import { checkApprovers, checkLabels, keyOf, type NameProblem } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { may, user } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
@@ -17,15 +17,16 @@ interface PolicyNamesProps {
 /** Warns about the names in a policy that match nothing. */
 export function PolicyNames({ document, isVerbose, policy }: PolicyNamesProps): JSX.Element {
   const { allowedAuthors, approval, people, rollout } = policy;
+  const key = keyOf(clientIn(document.namespace), document.name);
   const steps = may.value.readPrefix(document.instances) ? (rollout?.steps ?? []) : [];
   async function* findApprovers(signal: AbortSignal): AsyncGenerator<NameProblem, void, void> {
-    yield* await checkApprovers(client, policy, { signal });
+    yield* await checkApprovers(client, key, policy, { signal });
   }
   async function* findLabels(signal: AbortSignal): AsyncGenerator<string, void, void> {
     yield* await checkLabels(clientIn(document.namespace), document.name, steps, { signal });
   }
   // The rules can be large, so they are fetched again only after they have changed.
-  const rulesKey = JSON.stringify([approval, people, allowedAuthors, user.value?.rulesIndex]);
+  const rulesKey = JSON.stringify([key, approval, people, allowedAuthors, user.value?.rulesIndex]);
   const approvers = useScan(rulesKey, findApprovers, () => true, { once: true }).found;
   const labels = useScan(JSON.stringify(steps), findLabels, () => true).found;
   const unchecked = approvers.find(({ setting }) => setting === null);

@@ -5,6 +5,7 @@ import {
   type DocumentRevision,
   type FailedRelease,
   listDocumentHistory,
+  type PolicyChange,
 } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -14,6 +15,7 @@ import { Loading } from '../../connection-status.tsx';
 import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
+import { documentAt } from '../config/document.ts';
 import { StateBadge } from '../config/state-badge.tsx';
 import { summarize } from './changed-fields.ts';
 import { Diff } from './diff.tsx';
@@ -27,12 +29,12 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 export interface KeyHistoryProps {
   readonly name: string;
   readonly entry: Entry | null;
-  /** Set for a document, to list its failed releases too. 0 if it has no release. */
-  readonly releaseRevision?: number;
+  /** Set for a document, to list its policy changes and failed releases too. Changes when either record does. */
+  readonly recordRevisions?: string;
 }
 
 /** Lists the revisions of a key. Each one expands to a diff and can be restored. */
-export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): JSX.Element {
+export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): JSX.Element {
   const [loaded, setLoaded] = useState<DocumentHistory | null>(null);
   const [failure, setFailure] = useState<unknown>(null);
   const [restoring, setRestoring] = useState<KeyRevision | null>(null);
@@ -41,7 +43,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
     const from = before?.next ?? undefined;
     const options = { limit: pageSize, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
     try {
-      const { compacted, next, revisions } = await (releaseRevision === undefined
+      const { compacted, next, revisions } = await (recordRevisions === undefined
         ? listKeyHistory(client, parseKey(name), options)
         : listDocumentHistory(client, decoder.decode(parseKey(name)), options));
       setLoaded({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
@@ -54,7 +56,7 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
     const abort = new AbortController();
     void read(null, abort.signal);
     return () => abort.abort();
-  }, [name, newest, releaseRevision]);
+  }, [name, newest, recordRevisions]);
   if (failure !== null) return <Failure error={failure} />;
   if (loaded === null) return <Loading />;
   const written = loaded.revisions.filter((item) => 'entry' in item);
@@ -64,7 +66,9 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
     <div class="stack">
       <ol class="history">
         {loaded.revisions.map((item) =>
-          'release' in item ? (
+          'policy' in item ? (
+            <PolicyRow key={`policy ${item.revision}`} item={item} />
+          ) : 'release' in item ? (
             <FailedRow key={`release ${item.revision}`} name={name} item={item} before={valueBefore(item)} />
           ) : (
             <Row
@@ -103,6 +107,13 @@ export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): J
           onClose={() => setRestoring(null)}
         >
           <p>This writes a new revision. The current value stays in the history.</p>
+          {documentAt(name) === null ? null : (
+            <p>
+              {entry === null
+                ? 'A policy that was deleted with the document is restored too, if you may read it.'
+                : 'The policy stays as it is.'}
+            </p>
+          )}
         </RestoreDialog>
       )}
     </div>
@@ -150,6 +161,19 @@ function Row({ after, badge, before, children, item }: RowProps): JSX.Element {
         </div>
       ) : null}
     </li>
+  );
+}
+
+function PolicyRow({ item }: { readonly item: PolicyChange }): JSX.Element {
+  const { policy } = item;
+  const [before, after] = useMemo(
+    () => [policy.before, policy.after].map((text) => new TextEncoder().encode(text ?? '{}')),
+    [policy],
+  );
+  return (
+    <Row item={item} before={before} after={after} badge={<span class="badge">Policy</span>}>
+      <Diff before={before ?? null} after={after ?? null} />
+    </Row>
   );
 }
 

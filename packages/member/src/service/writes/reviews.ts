@@ -95,6 +95,8 @@ export class Reviews {
         inTurn,
         storedValue,
         writtenValue: (key, revision) => machine.writtenValue(key, revision),
+        findRole: (name) => machine.rules.roles.get(name),
+        hasIssuer: (name) => machine.rules.issuers.has(name),
       });
       return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
     } finally {
