@@ -54,9 +54,9 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
     return copies.get(permission)!;
   };
   const within = (permission: Permission, range: KeyRange): KeyRange[] =>
-    ranges(permission).flatMap((granted) => intersect(granted, range) ?? []);
+    overlapping(ranges(permission), range).flatMap((granted) => intersect(granted, range) ?? []);
   const covers = (permission: Permission, range = prefixRange('')): boolean =>
-    ranges(permission).some((granted) => contains(granted, range));
+    overlapping(ranges(permission), range).some((granted) => contains(granted, range));
   const isAdmin = covers('admin');
   const readPrefix = (prefix: string): boolean => covers('keys read', prefixRange(prefix));
   const namespaces = ranges('keys read').map(({ from }) => formatKey(from).replace(/jobs\/?$/, ''));
@@ -111,6 +111,24 @@ function prefixRange(prefix: string): KeyRange {
 function isPrefix(range: KeyRange): boolean {
   const whole = prefixRange(formatKey(range.from));
   return contains(range, whole) && contains(whole, range);
+}
+
+/** Returns those of the sorted and disjoint ranges that overlap `range`. */
+function overlapping(sorted: readonly KeyRange[], { from, to }: KeyRange): readonly KeyRange[] {
+  const start = countLeading(sorted, (each) => each.to !== undefined && compareKeys(each.to, from) <= 0);
+  const end = countLeading(sorted, (each) => to === undefined || compareKeys(each.from, to) < 0);
+  return sorted.slice(start, end);
+}
+
+/** A binary search, so all ranges that match must come first. */
+function countLeading(sorted: readonly KeyRange[], matches: (range: KeyRange) => boolean): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (matches(sorted[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function contains(outer: KeyRange, inner: KeyRange): boolean {
