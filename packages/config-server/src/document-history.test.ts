@@ -21,7 +21,7 @@ function describe({ revisions }: DocumentHistory): string[] {
   });
 }
 
-test('the history has each failed release and policy change once, at every page size, for those who may read them', async () => {
+test('the history has each failed release and policy change once, at every page size, if it may be read', async () => {
   await using cluster = await ConfigCluster.start();
   const connectAs = await cluster.secure();
   const ann = await connectAs('ann', 'editor', ['keys read,write *']);

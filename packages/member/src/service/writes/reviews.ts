@@ -95,7 +95,7 @@ export class Reviews {
         inTurn,
         storedValue,
         writtenValue: (key, revision) => machine.writtenValue(key, revision),
-        findRole: (name) => machine.rules.roles.get(name),
+        findRole: (name) => machine.rules.findRole(name),
         hasIssuer: (name) => machine.rules.issuers.has(name),
       });
       return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
