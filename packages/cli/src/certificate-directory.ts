@@ -7,9 +7,12 @@ import { domainToASCII } from 'node:url';
 import { CertificateChain, createAuthority, issueCertificate } from '@conclave/server';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from './exit.ts';
+import { reportRemoved } from './output.ts';
 
 export const authorityDays = 3_650;
 export const defaultCertificateDays = 365;
+/** Two certificates with the same requested lifetime can differ by the time that it takes to sign one. */
+const lifetimeToleranceMs = 60_000;
 
 /** The paths of a certificate, its key and its authority's certificate. */
 export interface WrittenCertificate {
@@ -18,6 +21,8 @@ export interface WrittenCertificate {
   readonly ca: string;
   /** ISO 8601. */
   readonly expiresAt: string;
+  /** Whether the files already existed and were left as they are. */
+  readonly kept: boolean;
 }
 
 /** Returns a DNS name or an IP address in the form that a certificate holds. */
@@ -34,21 +39,53 @@ export function certificateName(host: string): string {
   return host.replaceAll(/[*:]/g, '_').replace(/^ca$/, 'ca-host');
 }
 
-/** Creates or replaces a certificate, in files named after its first host. Never replaces the authority. */
+/**
+ * Creates or replaces a certificate, in files named after its first host. Keeps one that is as good as a new one,
+ * unless `renew` is set. Never replaces the authority.
+ */
 export async function writeCertificate(
   directory: string,
   hosts: readonly string[],
   days: number,
+  renew = false,
 ): Promise<WrittenCertificate> {
   await makeDirectory(directory);
   const ca = join(directory, 'ca');
   await ensureAuthority(ca);
   const issued = await issue(ca, hosts, days);
   const stem = join(directory, certificateName(hosts[0] ?? ''));
-  await writeOutputFile(`${stem}.key`, issued.key);
-  await writeOutputFile(`${stem}.crt`, issued.path.join(''), { mode: 0o644 });
-  const expiresAt = new Date(issued.leaf.validTo).toISOString();
-  return { cert: `${stem}.crt`, key: `${stem}.key`, ca: `${ca}.crt`, expiresAt };
+  const [cert, key] = [`${stem}.crt`, `${stem}.key`];
+  // Refuses a key that another user planted. Files that are missing or damaged are replaced.
+  await resolveDestination(key);
+  const existing = await CertificateChain.read(cert, key).catch(() => null);
+  const kept = existing !== null && !renew && isAsGood(existing, issued) ? existing : null;
+  if (kept === null) {
+    await writeOutputFile(key, issued.key);
+    await writeOutputFile(cert, issued.path.join(''), { mode: 0o644 });
+    if (existing !== null) reportRemoved('name', namesOf(existing), namesOf(issued));
+  }
+  return {
+    cert,
+    key,
+    ca: `${ca}.crt`,
+    expiresAt: new Date((kept ?? issued).leaf.validTo).toISOString(),
+    kept: kept !== null,
+  };
+}
+
+/** Returns whether both have the same names, authorities and lifetime, and `existing` has a third of it left. */
+function isAsGood(existing: CertificateChain, issued: CertificateChain): boolean {
+  const identify = ({ leaf, path }: CertificateChain): string => [leaf.subjectAltName, ...path.slice(1)].join();
+  const lifetimeMs = ({ leaf }: CertificateChain): number => Date.parse(leaf.validTo) - Date.parse(leaf.validFrom);
+  if (identify(existing) !== identify(issued)) return false;
+  // The expiry of the CA limits both.
+  if (existing.leaf.validTo === issued.leaf.validTo) return true;
+  const isDue = existing.expiresAtMs - Date.now() < lifetimeMs(existing) / 3;
+  return !isDue && Math.abs(lifetimeMs(existing) - lifetimeMs(issued)) < lifetimeToleranceMs;
+}
+
+function namesOf({ leaf }: CertificateChain): string[] {
+  return leaf.subjectAltName?.split(', ').map((name) => name.replace(/^[^:]*:/, '')) ?? [];
 }
 
 async function ensureAuthority(stem: string): Promise<void> {

@@ -100,6 +100,11 @@ export function warnOnce(text: string): void {
   printedWarnings.add(text);
 }
 
+/** Names the items that a command has dropped from a list by replacing it. */
+export function reportRemoved(kind: string, before: readonly string[], after: readonly string[]): void {
+  for (const item of new Set(before)) if (!after.includes(item)) printError(`removed the ${kind} ${item}`);
+}
+
 export function printJson(value: unknown): void {
   // JSON.stringify leaves C1 controls and bidirectional characters as they are. The escapes are valid JSON.
   printLine(JSON.stringify(value));

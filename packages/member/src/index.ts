@@ -5,6 +5,7 @@ export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
 export type { ClientCertificate } from './access/credential.ts';
 export { CredentialsError, quote } from './access/credentials-error.ts';
+export { seesUsage } from './access/visibility.ts';
 export { type Admission, createAdmission } from './admission/admission.ts';
 export { FairQueue } from './admission/fair-queue.ts';
 export { admissionLimits, baselineBytes, connectionsWithin, memoryBudgets } from './admission/limits.ts';

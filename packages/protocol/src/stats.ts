@@ -125,7 +125,7 @@ export const Incident = struct({
   severity: AlarmSeverity,
   /** `null` if it concerns the whole cluster. */
   member: nullable(memberId),
-  /** The document whose approval was bypassed. Only a client that may read it gets the incident. */
+  /** The document whose approval was bypassed, or the prefix whose quota changed. Hidden from those without access. */
   document: nullable(bytes(1, limits.maxKeyBytes)),
   sinceMs: wallTimeMs,
   /** `null` while it lasts. */

@@ -6,7 +6,7 @@ import { type Command, command } from '../command-line/command.ts';
 import { choice, duration, given, integer, parsed, parseSize, repeatable, text, toggle } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { checkFullPrefix } from '../namespace.ts';
-import { formatKey, jsonBytes, report } from '../output.ts';
+import { formatKey, jsonBytes, report, reportRemoved } from '../output.ts';
 import { checkPrefix } from '../unknown-names.ts';
 
 const inspect = command({
@@ -80,9 +80,12 @@ const set = command({
     if (!setsRetention && leaseReads === undefined)
       throw new UsageError('set requires at least one setting, such as --lease-reads on');
     await withClient(flags, async (connection) => {
-      const { client, write } = connection;
+      const { call, client, write } = connection;
       if (!flags.base64) for (const prefix of flags.extendedPrefix) await checkPrefix(connection, prefix);
+      const before = retention.extendedPrefixes ? (await inspectCluster(client, call)).extendedPrefixes : [];
       const changed = await setCluster(client, { ...retention, ...given({ leaseReads }) }, write);
+      const format = (list: readonly Uint8Array[]): string[] => list.map((prefix) => formatKey(prefix));
+      reportRemoved('extended prefix', format(before), format(prefixes));
       const line = setsRetention
         ? `settings ${changed ? 'updated' : 'unchanged'}`
         : `lease reads ${changed ? 'set to' : 'already'} ${flags.leaseReads}`;

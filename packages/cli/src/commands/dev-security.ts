@@ -4,15 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ConclaveError, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { adminSocketPath, CertificateChain } from '@conclave/server';
+import { adminSocketPath } from '@conclave/server';
 import { writeOutputFile } from '@conclave/trust/files';
 import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 import { quoteForShell } from '../output.ts';
 import { isWindows } from '../platform.ts';
 
 const principal = 'dev';
-/** 60 days, which is before the members raise an alarm. */
-const renewBeforeMs = 5_184_000_000;
 
 export class DevSecurity {
   /** Absolute path of the CA's certificate. */
@@ -29,19 +27,9 @@ export class DevSecurity {
 
   /** Creates or renews the certificate, and returns the flags for `conclave server`. */
   async prepareMembers(): Promise<string[]> {
-    const [cert, key] = [join(this.#certificates, 'localhost.crt'), join(this.#certificates, 'localhost.key')];
-    // Each new certificate makes the browser warn again.
-    if (!(await this.#canReuse(cert, key).catch(() => false))) {
-      await writeCertificate(this.#certificates, ['localhost', '127.0.0.1', '::1'], defaultCertificateDays);
-    }
+    const hosts = ['localhost', '127.0.0.1', '::1'];
+    const { cert, key } = await writeCertificate(this.#certificates, hosts, defaultCertificateDays);
     return ['--tls-cert', cert, '--tls-key', key, '--enforce-access'];
-  }
-
-  /** Rejects if a file is missing or damaged. */
-  async #canReuse(cert: string, key: string): Promise<boolean> {
-    const { leaf } = await CertificateChain.read(cert, key);
-    const authority = await CertificateChain.read(this.ca, join(this.#certificates, 'ca.key'));
-    return leaf.verify(authority.leaf.publicKey) && Date.parse(leaf.validTo) - Date.now() > renewBeforeMs;
   }
 
   /** Writes a new admin token unless this running member accepts the one in the file. */

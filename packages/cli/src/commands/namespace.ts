@@ -52,7 +52,7 @@ const inspect = command({
   summary: 'Show the size, the quota and the roles of a namespace.',
   json: [
     `{prefix,${rolesJson},usage:{keys,bytes,maxKeys,maxBytes,counting}}`,
-    'usage is null unless you may read all its keys, or have `cluster read`.',
+    'usage is null unless you may read all its keys, or have `cluster read` and may read all its locks.',
   ].join('\n'),
   arguments: ['PREFIX'],
   flags: clientFlags,

@@ -14,7 +14,7 @@ export interface NamespaceInfo {
   readonly prefix: string;
   /** The start of the names of its roles, such as `prod-shop`. */
   readonly rolePrefix: string;
-  /** `null` unless the client may read all its keys, or has `cluster read`. */
+  /** `null` unless the client may read all its keys, or has `cluster read` and may read all its locks. */
   readonly usage: NamespaceUsage | null;
 }
 

@@ -89,7 +89,10 @@ const clusterRules = { deleteKeys: limitRule, txnOps: limitRule, requestBytes: l
 const listRules: Rules<ListQuotasOptions> = { ...callRules, principal: needsValue(nameRule) };
 const noChanges: QuotaSet = { type: 'quotaSet', prefixes: [], principals: [], cluster: [] };
 
-/** Returns limits and their usage, with only the prefixes in the namespace. Requires `cluster read`. */
+/**
+ * Returns limits and their usage, with only the prefixes in the namespace. Requires `cluster read`. A prefix is left
+ * out unless the client may read all its keys or locks, and other principals unless it may do so in the whole cluster.
+ */
 export async function listQuotas(client: Client, options: ListQuotasOptions = {}): Promise<Quotas> {
   checkArgumentCount('listQuotas', arguments, 2);
   checkOptions(options, listRules);

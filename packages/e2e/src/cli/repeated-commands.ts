@@ -1,4 +1,4 @@
-// Operators repeat a command after a timeout, and tools repeat a whole script. The second run must do no new harm.
+// Operators repeat a command after a timeout, and tools repeat a whole script. The second run must change nothing.
 // The steps of a group share one cluster, and depend on running in order. Each group has a test file.
 import assert from 'node:assert/strict';
 import { createHash, generateKeyPairSync } from 'node:crypto';
@@ -9,7 +9,7 @@ import { listCommands } from '@conclave/cli/src/command-line/command.ts';
 import { loadProgram } from '@conclave/cli/src/commands.ts';
 import { connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
-import { getAccessRules } from '@conclave/client/internal';
+import { getAccessRules, listIncidents } from '@conclave/client/internal';
 import type { Child } from '@conclave/harness/processes/child';
 import { conclave, conclaveScript } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -23,12 +23,14 @@ interface Step {
   readonly before?: () => Promise<unknown>;
   /** Makes the first run, if the script alone cannot. */
   readonly first?: () => Promise<unknown>;
-  /** The exit code of the second run, if it is not 0. */
+  /** The exit code of a second run that refuses, because it cannot tell a repetition from a mistake. */
   readonly refusal?: number;
   /** Lines of `observe` that the second run adds, because that is the command's purpose. */
   readonly adds?: RegExp;
-  /** Lines that it replaces with others that are as good. */
+  /** Lines that it replaces, for the same reason. */
   readonly renews?: RegExp;
+  /** For a command that replaces a list: a script that sets a longer one, and the item that the first run must name. */
+  readonly removes?: readonly [script: string, item: string];
   readonly verify?: () => Promise<void>;
 }
 
@@ -52,6 +54,7 @@ after(async () => {
 const cwd = join(cluster.directory.path, 'work');
 mkdirSync(cwd);
 const identity = await generateIdentity();
+const formerRecipient = await identityToRecipient(await generateIdentity());
 const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const files = {
   'age.key': identity,
@@ -68,9 +71,10 @@ const env: Record<string, string> = {
 };
 const options = { cwd, env };
 
-async function sh(script: string, expectedCode = 0): Promise<void> {
+async function sh(script: string, expectedCode = 0): Promise<string> {
   await using child = conclaveScript(script, options);
   assert.equal((await child.waitForExit(60_000)).code, expectedCode, `${script}\n${child.output()}`);
+  return child.output();
 }
 
 /** Starts a command that runs until the last test has ended. */
@@ -92,7 +96,10 @@ async function observe(): Promise<string[]> {
   const add = (kind: string, ...items: readonly unknown[]): void => {
     lines.push(...items.map((item) => `${kind} ${JSON.stringify(item)}`));
   };
-  for await (const entry of client.list('')) add('key', [entry.key, entry.text()]);
+  // Each audit record takes a revision too.
+  add('revision', (await client.list('', { countOnly: true })).revision);
+  add('timeline', ...(await listIncidents(client)).filter(({ member }) => member === null));
+  for await (const entry of client.list('')) add('key', [entry.key, entry.modRevision, entry.text()]);
   // Sessions come and go with their clients.
   for await (const { id, isSession } of admin.listLeases(client)) if (!isSession) add('lease', id);
   for await (const { holder, name } of admin.listLocks(client)) add('lock', [name, holder?.fence]);
@@ -113,18 +120,23 @@ async function observe(): Promise<string[]> {
 
 const outside = (name: string): string => join(cluster.directory.path, name);
 const devLine = `dev --members 1 --data ${outside('dev')} --port 0`;
+/** What an audited action leaves behind. */
+const recorded = /^(?:revision|timeline) /;
 const restored = '--data restored --id 1 --cluster test --member 1=ws://127.0.0.1:1,ws://127.0.0.1:2';
 
 const data: readonly Step[] = [
   { script: `conclave ${cluster.commandOf(1).join(' ')}`, first: async () => {}, refusal: 3 },
   { script: `conclave ${devLine}`, first: async () => start(devLine).line(/leader/, waitTimeoutMs), refusal: 1 },
-  { script: 'conclave cert create certs db1', renews: /^file certs\/db1\./ },
+  { script: 'conclave cert create certs db1', removes: ['conclave cert create certs db1,old', 'name old'] },
+  { script: 'conclave cert create certs db1 --renew', renews: /^file certs\/db1\./ },
   { script: 'conclave logout' },
 
-  { script: 'conclave put a 1' },
+  // As in etcd, each put is an event for watchers, and a proof that the cluster accepts writes.
+  { script: 'conclave put a 1', renews: /^(?:revision|key \["a")/ },
   { script: 'conclave delete a', refusal: 1 },
-  { script: 'conclave lock job -- true' },
-  { script: 'conclave elect job me -- true' },
+  // Each grant has a new fence, which is a revision.
+  { script: 'conclave lock job -- true', renews: /^revision/ },
+  { script: 'conclave elect job me -- true', renews: /^revision/ },
   { script: `conclave once job -- sh -c 'echo ran >> once.log'` },
   {
     script: 'conclave jobs run report',
@@ -172,11 +184,14 @@ const config: readonly Step[] = [
   { script: 'conclave namespace delete shop/ --keep-keys', refusal: 1 },
   {
     script: `conclave config policy db --recipient ${await identityToRecipient(identity)}`,
+    removes: [`conclave config policy db --recipient ${formerRecipient}`, `recipient ${formerRecipient}`],
     before: async () => client.put('config/db', '{}'),
   },
   { script: 'conclave config schema db schema.json' },
-  { script: 'echo secret | conclave config secret db /password', renews: /^key \["config\/db",/ },
-  { script: 'conclave config rekey db --identity age.key --yes', renews: /^key \["config\/db",/ },
+  // Without a private key, the command cannot compare the secret with the stored one.
+  { script: 'echo secret | conclave config secret db /password', renews: /^(?:revision|key \["config\/db",)/ },
+  { script: 'conclave config schema db schema.json --encrypt' },
+  { script: 'conclave config rekey db --identity age.key --yes' },
   { script: 'conclave config delete db', refusal: 1 },
   { script: 'conclave config render limit limit.txt --once --reload "echo ran >> reload.log"' },
   { script: 'conclave config export exported' },
@@ -187,8 +202,8 @@ const config: readonly Step[] = [
       await admin.setRole(client, 'reviewer', ['keys read,write *']);
       await sh('conclave config policy limit --approval reviewer');
     },
-    refusal: 1,
   },
+  { script: 'conclave config policy limit --approval reviewer' },
   {
     script: 'CONCLAVE_TOKEN=$REVIEWER conclave config approve limit --if-revision $ID',
     async before() {
@@ -197,7 +212,7 @@ const config: readonly Step[] = [
     },
     refusal: 1,
     // The leader completes the release at any time.
-    renews: /^key \["con(?:fig|clave)\//,
+    renews: /^(?:revision|key \["con(?:fig|clave)\/)/,
     verify: async () => {
       await sh('conclave config status limit --wait');
       assert.equal((await client.get('config/limit'))?.text(), '8');
@@ -205,10 +220,19 @@ const config: readonly Step[] = [
   },
 ];
 
+const issuerSet =
+  'conclave issuer set ci --issuer https://ci --audience conclave --keys-file keys.json --rule "app sub=a"';
+
 const access: readonly Step[] = [
-  { script: "conclave role set app 'keys read app/'" },
-  { script: 'conclave principal set app --role app' },
-  { script: 'conclave token create app', adds: /^token/ },
+  {
+    script: "conclave role set app 'keys read app/'",
+    removes: ["conclave role set app 'keys read,write app/'", 'grant keys write app/'],
+  },
+  {
+    script: 'conclave principal set app --role app',
+    removes: ['conclave principal set app --role app --role viewer', 'role viewer'],
+  },
+  { script: 'conclave token create app', adds: /^token/, renews: recorded },
   {
     script: 'conclave token revoke $ID --now',
     before: async () => setId(admin.createToken(client, 'app')),
@@ -217,10 +241,10 @@ const access: readonly Step[] = [
   { script: 'conclave principal block app --now' },
   { script: 'conclave principal unblock app' },
   { script: 'conclave principal delete app', refusal: 1 },
-  { script: 'conclave issuer set ci --issuer https://ci --audience conclave --keys-file keys.json --rule "app sub=a"' },
+  { script: issuerSet, removes: [`${issuerSet} --rule "app sub=b"`, 'rule app sub=b'] },
   { script: 'conclave issuer delete ci', refusal: 1 },
   { script: 'conclave role delete app', refusal: 1 },
-  { script: `conclave auth recover rescue --data ${cluster.directoryOf(1)}`, adds: /^token/ },
+  { script: `conclave auth recover rescue --data ${cluster.directoryOf(1)}`, adds: /^token/, renews: recorded },
   { script: 'conclave auth observe' },
   { script: 'conclave auth enforce --yes' },
   { script: 'conclave auth disable' },
@@ -229,9 +253,13 @@ const access: readonly Step[] = [
 ];
 
 const operations: readonly Step[] = [
-  { script: 'conclave cluster set --history-revisions 5000' },
+  {
+    script: 'conclave cluster set --history-revisions 5000 --extended-prefix a/',
+    removes: ['conclave cluster set --extended-prefix a/ --extended-prefix b/', 'extended prefix b/'],
+  },
+  { script: 'conclave compact 2' },
   // The audit entry of the first run is a revision too, so the history starts one later.
-  { script: 'conclave compact --keep 1', renews: /^cluster/ },
+  { script: 'conclave compact --keep 1', renews: /^(?:cluster|revision|timeline) / },
   { script: 'conclave upgrade finalize --yes' },
   { script: 'conclave leader transfer 1' },
   {
@@ -291,11 +319,13 @@ export async function assertEveryCommandIsClassified(): Promise<void> {
 }
 
 export function testRepetitions(group: 'data' | 'config' | 'access' | 'operations'): void {
-  for (const { adds, before, first, refusal, renews, script, verify } of groups[group]) {
+  for (const { adds, before, first, refusal, removes, renews, script, verify } of groups[group]) {
     const name = /conclave((?: [a-z][a-z-]*){1,2})/.exec(script)?.[1]?.trim();
     void test(`${name} can be repeated`, { timeout: 180_000 }, async () => {
       await before?.();
-      await (first?.() ?? sh(script));
+      if (removes !== undefined) await sh(removes[0]);
+      const output = await (first?.() ?? sh(script));
+      if (removes !== undefined) assert.deepEqual(`${output}`.match(/removed the .*/g), [`removed the ${removes[1]}`]);
       const once = await observe();
       await sh(script, refusal);
       const twice = await observe();

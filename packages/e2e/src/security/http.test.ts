@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { connect } from 'node:tls';
-import { listKeyHistory, setRole } from '@conclave/client/admin';
+import { listKeyHistory, setQuota, setRole } from '@conclave/client/admin';
 import { perform, setNamespace } from '@conclave/client/internal';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
@@ -84,6 +84,18 @@ test('the metrics of a namespace need the permission to read its locks', async (
   };
   assert.deepEqual(await namespacesOf('prometheus', 'locks read *'), ['', 'bank/', 'shop/']);
   assert.deepEqual(await namespacesOf('oncall', 'locks read shop/'), ['shop/']);
+});
+
+test('the metrics show on call only the quotas of its namespace', async () => {
+  for (const prefix of ['bank/', 'shop/', 'café/']) await setQuota(cluster.admin, { prefix, keys: 1_000 });
+  const quotasOf = async (principal: string, grant: string): Promise<string[]> => {
+    const token = await cluster.tokenFor(principal, 'cluster read', grant);
+    const { body } = await cluster.request('/metrics', { token });
+    return [...new Set(body.match(/(?<=^conclave_quota_\w+\{resource="(?!memory)\w+",name=")[^"]*/gm))];
+  };
+  assert.deepEqual(await quotasOf('shop-pager', 'locks read shop/'), ['shop/']);
+  assert.equal((await quotasOf('cafe-pager', 'locks read café/')).length, 1);
+  assert.ok((await quotasOf('scraper', 'locks read *')).includes('bank/'), 'monitoring sees every quota');
 });
 
 test('http-gateway: a request without credentials is refused before its body is read', async () => {

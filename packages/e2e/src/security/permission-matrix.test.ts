@@ -15,10 +15,13 @@ import {
 import {
   type ClientMessage,
   type ClientOperation,
+  decodeEntryPayload,
+  decodeOperation,
   encodeMetadata,
   encodeOperation,
   encodeStatsQuery,
   type Grant,
+  type Identity,
   isReadOnly,
   type LockKind,
   type Permission,
@@ -138,13 +141,14 @@ const operations: Cases<ClientOperation> = {
     ...kinds.map((kind) => [[`${kind}s hold`], () => acquire(kind, inside)] as const),
     [adminOnly, () => acquire('lock', inside, outside)],
   ],
-  lockRelease: [[everyone, () => ({ sequence: 1, fence: 1, successor: null })]],
-  sessionExtend: [[everyone, () => ({ ttlMs: 1_000 })]],
-  lockCancel: [[everyone, () => ({ sequence: 1, loss: null })]],
-  lossExplain: [[everyone, () => ({ session: 1, explanation: 'blocked' })]],
+  // Without a grant, these need a session. revocation.test.ts covers that.
+  lockRelease: [[changers, () => ({ sequence: 1, fence: 1, successor: null })]],
+  sessionExtend: [[changers, () => ({ ttlMs: 1_000 })]],
+  lockCancel: [[changers, () => ({ sequence: 1, loss: null })]],
+  lossExplain: [[changers, () => ({ session: 1, explanation: 'blocked' })]],
   lostHolds: [[everyone, () => ({ prefix: bytes(''), name: null, sinceWallMs: 0, limit: 0 })]],
   // An upgrade needs a hold, so revocation.test.ts covers it.
-  lockConvert: [[everyone, () => ({ sequence: 1, mode: 'shared', wait: false, heldLocks: [] })]],
+  lockConvert: [[changers, () => ({ sequence: 1, mode: 'shared', wait: false, heldLocks: [] })]],
   lockRevoke: [
     ...kinds.map(
       (kind) => [[`${kind}s revoke`, 'operator'], () => ({ ...guard, name: named(kind, inside), now: true })] as const,
@@ -227,7 +231,10 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   accessRequest: [[everyone, ({ id }) => ({ id })]],
   authenticate: [[everyone, ({ id, token }) => ({ id, credentials: token })]],
   sessionOpen: [[changers, ({ id }) => ({ id, ttlMs: 60_000, secret: someSecret(), metadata: encodeMetadata({}) })]],
-  sessionResume: [[everyone, ({ id }) => ({ id, sessions: [] })]],
+  sessionResume: [
+    [everyone, ({ id }) => ({ id, sessions: [] })],
+    [everyone, ({ foreign, id }) => ({ id, sessions: [{ session: foreign, secret: someSecret(), epoch: 1 }] })],
+  ],
   keepalive: [
     ...byOwner(revokers, (lease, id) => ({ id, leases: [lease], holds: [] })),
     ...byOwner(inspectors, (session, id) => ({ id, leases: [], holds: [{ session, sequence: 1, fence: 1 }] })),
@@ -298,10 +305,10 @@ async function assertAllowed(
   assert.deepEqual(new Set(everyone.filter((_, i) => results[i])), new Set(['admin', ...expected]));
 }
 
-function wrap(operation: ClientOperation, id: number): ClientMessage {
+function wrap(operation: ClientOperation, id: number, identity: Identity = { by: 'none' }): ClientMessage {
   const request = { id, deadlineMs: null, operation: encodeOperation(operation) };
   if (isReadOnly(operation)) return { type: 'query', consistency: 'local', minRevision: 0, ...request };
-  return { type: 'mutate', identity: { by: 'none' }, reason: null, emergency: null, ...request };
+  return { type: 'mutate', identity, reason: null, emergency: null, ...request };
 }
 
 for (const [type, cases] of Object.entries<Case<object>[]>({ ...operations, ...messages })) {
@@ -321,6 +328,41 @@ for (const [type, cases] of Object.entries<Case<object>[]>({ ...operations, ...m
     });
   }
 }
+
+test('a token that may only read cannot append to the log with any operation or message', async (context) => {
+  const quiet = await SecureMembers.start(1);
+  context.after(() => quiet.members.stop());
+  const readOnly = everyone.filter((role) => !changers.includes(role));
+  const { client, token } = await quiet.user(...readOnly.flatMap((role) => roles[role]));
+  const admin = quiet.admin();
+  const [ended, foreign] = [await grantLease(admin), await admin.openSession(300_000)];
+  await admin.call({ type: 'leaseRevoke', lease: ended });
+  const identities: Identity[] = [
+    { by: 'none' },
+    { by: 'key', key: someSecret() },
+    { by: 'session', session: foreign, epoch: 0, sequence: 1, acknowledgedBelow: 1 },
+  ];
+  for (const [type, cases] of Object.entries<Case<object>[]>({ ...operations, ...messages })) {
+    const before = quiet.member().raft.lastIndex;
+    for (const [, build] of cases) {
+      for (const identity of identities) {
+        await outcomeOf(client, (id) => {
+          const request = { ...build({ id, token, own: ended, foreign }), type };
+          return type in operations ? wrap(request as ClientOperation, id, identity) : (request as ClientMessage);
+        });
+      }
+    }
+    const entries = await quiet.members.lastEntries(1, quiet.member().raft.lastIndex - before);
+    const commands = entries.flatMap(({ data }) => decodeEntryPayload(data).commands);
+    // The leader applies the retention of history whenever that is due.
+    const appended = commands.map(({ operation }) => decodeOperation(operation).type);
+    assert.deepEqual(
+      appended.filter((each) => each !== 'retentionApply'),
+      [],
+      type,
+    );
+  }
+});
 
 test('statsSubscribe delivers updates only with cluster read', async () => {
   await assertAllowed(monitors, async ({ client }) => {

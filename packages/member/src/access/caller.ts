@@ -177,7 +177,16 @@ export class Caller {
     if (operation.type === 'rulesSet' && startsEnforcement(operation)) {
       return missingForOperation(this.#granted, operation);
     }
-    return this.check(identity?.by === 'key' ? missingWithKey : missingForOperation, operation, operation.type);
+    const isExempt = identity === null || this.#isFormerWriter(operation, identity);
+    return this.check(isExempt ? missingForOperation : missingToAppend, operation, operation.type);
+  }
+
+  /** A caller that has lost its grants can still give up what it holds, for as long as its session or lease lasts. */
+  #isFormerWriter(operation: ClientOperation, { by }: Identity): boolean {
+    // A write fails before the log unless its session is attached to the connection.
+    if (by !== 'none') return by === 'session';
+    if (operation.type !== 'leaseRevoke' && operation.type !== 'sessionClose') return false;
+    return this.#machine.ownerOf(operation.type === 'leaseRevoke' ? operation.lease : operation.session) !== undefined;
   }
 
   /** Checks a read again when its response is ready. Returns `null` if it is still allowed. */
@@ -220,8 +229,8 @@ export class Caller {
   }
 }
 
-/** An idempotency key is stored even if its operation changes nothing. */
-function missingWithKey(sender: Requester, operation: ClientOperation): Grant | null {
+/** A write takes a log entry on every member, even if it changes nothing. */
+function missingToAppend(sender: Requester, operation: ClientOperation): Grant | null {
   return missingForOperation(sender, operation) ?? missingToAddState(sender);
 }
 

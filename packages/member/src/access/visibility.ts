@@ -33,6 +33,14 @@ export function visiblePart(viewer: Viewer, response: Response): Response {
   if (viewer.permissions.isAdmin) return response;
   if (response.type === 'namespaces')
     return { ...response, namespaces: response.namespaces.flatMap((namespace) => visibleNamespace(viewer, namespace)) };
+  if (response.type === 'quotas') {
+    const seesAll = seesUsage(viewer.permissions, null);
+    return {
+      ...response,
+      prefixes: response.prefixes.filter(({ prefix }) => seesUsage(viewer.permissions, prefix)),
+      principals: response.principals.filter(({ principal }) => seesAll || ['*', viewer.principal].includes(principal)),
+    };
+  }
   if (response.type === 'locks') {
     const locks = response.locks.map((lock) => ({
       ...lock,
@@ -52,22 +60,32 @@ export function visiblePart(viewer: Viewer, response: Response): Response {
   return { ...response, lock: { ...lock, holders, queue } };
 }
 
-/** Removes the names and addresses of other clients, and the incidents of documents, unless the viewer may see them. */
+/** Removes other clients, and the incidents of documents and quotas, unless the viewer may see them. */
 export function visibleStats({ permissions }: Viewer, stats: StatsResult): StatsResult {
   if (stats.about === 'member' && !permissions.allows('sessions read'))
     return { ...stats, details: { ...stats.details, clients: [] } };
   if (stats.about !== 'incidents') return stats;
-  const incidents = stats.incidents.filter(
-    ({ document }) => document === null || permissions.covers('keys read', document, null),
-  );
+  const incidents = stats.incidents.filter(({ document, kind }) => {
+    if (kind === 'quotas') return seesUsage(permissions, document);
+    return document === null || permissions.covers('keys read', document, null);
+  });
   return { ...stats, incidents };
 }
 
 function visibleNamespace({ permissions }: Viewer, namespace: NamespaceDescription): NamespaceDescription[] {
   const range = { key: namespace.prefix, end: endOfPrefix(namespace.prefix) };
   if (!reading.some((permission) => permissions.overlaps(permission, range.key, range.end))) return [];
-  const seesUsage = permissions.allows('keys read', range) || permissions.allows('cluster read');
-  return [seesUsage ? namespace : { ...namespace, usage: null }];
+  return [seesUsage(permissions, namespace.prefix) ? namespace : { ...namespace, usage: null }];
+}
+
+/**
+ * Returns whether the permissions reveal the size and the quota of a prefix. `null` stands for the whole cluster, which
+ * includes the quotas of other principals. Monitoring qualifies through its locks, so it needs no access to values.
+ */
+export function seesUsage(permissions: Permissions, prefix: Uint8Array | null): boolean {
+  const range = prefix && { key: prefix, end: endOfPrefix(prefix) };
+  if (permissions.allows('keys read', range)) return true;
+  return permissions.allows('cluster read') && permissions.allows('locks read', range);
 }
 
 /** With `end`, the viewer must be allowed to read all names up to there, because a total reveals its parts. */

@@ -4,6 +4,7 @@ import { type NamespaceOf, sentences, type TimelineEntry } from './entry.ts';
 export function describeIncident(incident: Incident, namespaceOf: NamespaceOf): TimelineEntry {
   const { detail, member, severity, sinceMs, untilMs } = incident;
   const document = incident.document && new TextDecoder().decode(incident.document);
+  const key = incident.kind === 'quotas' ? null : document;
   const isOngoing = untilMs === null;
   // Lost redundancy that has been restored has done no harm.
   const tones = { outage: 'bad', critical: isOngoing ? 'bad' : 'warn', warning: 'warn', note: '' } as const;
@@ -15,8 +16,7 @@ export function describeIncident(incident: Incident, namespaceOf: NamespaceOf): 
     isOngoing,
     namespace: document === null ? null : namespaceOf(document),
     detail: sentences(detail),
-    target:
-      document !== null ? { type: 'document', key: document } : member === null ? null : { type: 'member', id: member },
+    target: key !== null ? { type: 'document', key } : member === null ? null : { type: 'member', id: member },
   };
 }
 
@@ -41,6 +41,8 @@ function headlineOf(
     case 'members':
     case 'settings':
       return { kind: 'action', title: `The ${kind} of the cluster were changed` };
+    case 'quotas':
+      return { kind: 'action', title: 'A quota was changed' };
     case 'rules':
       return { kind: 'action', title: 'The access rules were changed' };
     case 'bypass':

@@ -1,4 +1,5 @@
 // The permissions that each operation and message requires. An operation or message without a row does not compile.
+// For a write outside a session, the member also requires `missingToAddState`.
 
 import type { LeaseId } from '../fields.ts';
 import type { ClientMessage } from '../messages/message.ts';
@@ -149,7 +150,7 @@ export function missingForWatch(sender: Requester, { selectors }: Pick<WatchCrea
   return each(sender, selectors, (_, { end, key }) => read(sender, key, end));
 }
 
-/** Sessions, leases and idempotency keys take memory on every member, so a sender that may only read gets none. */
+/** Sessions, leases and log entries take space on every member, so a sender that may only read gets none. */
 export function missingToAddState({ permissions }: Requester): Grant | null {
   return permissions.mayChange ? null : anyChange;
 }

@@ -44,7 +44,7 @@ export interface NamespaceDescription extends Infer<typeof NamespaceDescription>
 export const NamespaceDescription = struct({
   prefix,
   rolePrefix,
-  /** `null` unless the sender may read all its keys, or has `cluster read`. */
+  /** `null` unless the sender may read all its keys, or has `cluster read` and may read all its locks. */
   usage: nullable(NamespaceUsage),
 });
 

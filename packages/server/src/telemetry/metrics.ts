@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Backlog, Histogram, Member } from '@conclave/member';
+import { type Backlog, type Histogram, type Member, seesUsage } from '@conclave/member';
 import { endOfPrefix, type Permissions } from '@conclave/protocol';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
@@ -390,14 +390,26 @@ export class MetricsPage {
   }
 }
 
-/** Leaves out the series of the namespaces whose locks the scraper may not read. */
+/** Leaves out the series of the namespaces whose locks the scraper may not read, and the quotas that it may not see. */
 function visiblePart(page: Buffer, permissions: Permissions): Buffer {
   if (permissions.allows('locks read')) return page;
   const text = page.toString().replaceAll(/^\w+\{namespace="([^"]*)".*\n/gm, (line, namespace: string) => {
     const key = Buffer.from(namespace);
     return permissions.covers('locks read', key, endOfPrefix(key)) ? line : '';
   });
-  return Buffer.from(text);
+  const quotaSeries = /^conclave_quota_(?:used|limit)\{resource="(\w+)",name="(.*)".*\n/gm;
+  return Buffer.from(
+    text.replaceAll(quotaSeries, (line, resource: string, name: string) => {
+      const prefix = resource === 'keys' || resource === 'bytes' ? parsePrefix(name) : null;
+      return resource === 'memory' || seesUsage(permissions, prefix) ? line : '';
+    }),
+  );
+}
+
+/** The label has `\xNN` for an unprintable byte, and the page doubles its backslash. */
+function parsePrefix(label: string): Uint8Array {
+  const text = label.replaceAll(/\\\\x(..)/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return Buffer.from(text, 'latin1');
 }
 
 function createRegistry(member: Member, counts: () => Counts): Registry {

@@ -5,13 +5,14 @@ import {
   describeAction,
   type Incident,
   type Operation,
+  type QuotaSet,
   type Result,
   type RuleChange,
   statsLimits,
   truncateUtf8,
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { fromLatin1 } from '../encoding/key-bytes.ts';
+import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { addIncident } from '../incidents.ts';
 import { activateRetention } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
@@ -60,7 +61,14 @@ export function auditedAction(state: State, context: ApplyContext, operation: Op
   const kind = state.cluster.isSeeded ? incidentKindOf(action, operation) : null;
   // Only admins may read the contents of the rules, which follow the name of a role, a principal or an issuer.
   const details = action.details.map((line) => (type === 'rulesSet' ? line.replace(/ to [[{].*/s, '') : line));
-  return { ...action, incidents: kind === null ? [] : [{ kind, document: null, details }] };
+  const document = type === 'quotaSet' ? solePrefixOf(operation) : null;
+  return { ...action, incidents: kind === null ? [] : [{ kind, document, details }] };
+}
+
+/** Returns the prefix that all of the changes concern, or `null` if there is none. */
+function solePrefixOf({ prefixes, principals }: QuotaSet): Uint8Array | null {
+  const [name = '', ...others] = new Set(prefixes.map(({ prefix }) => toLatin1(prefix)));
+  return name === '' || others.length + principals.length > 0 ? null : fromLatin1(name);
 }
 
 /** Returns `null` if the action is routine, or the timeline shows it in another way, as a lost lock or a repair. */
@@ -68,6 +76,7 @@ function incidentKindOf({ subject }: AuditedAction, operation: Operation): strin
   if (subject === 'locks' || subject === 'sessions' || operation.type === 'memberRepair') return null;
   // Kubernetes compacts through the etcd API every five minutes.
   if (operation.type === 'compact' && operation.keepExtended) return null;
+  if (operation.type === 'quotaSet' && operation.prefixes.length + operation.principals.length > 0) return 'quotas';
   const isGrant = operation.type === 'rulesSet' && operation.changes.every(({ type }) => grants.has(type));
   return isGrant ? 'grants' : operation.type === 'namespaceSet' ? 'namespaces' : subject;
 }
@@ -80,7 +89,8 @@ export function recordAction(
   result: Result | null,
 ): void {
   // The members' own commands have no result.
-  if (!(result === null ? context.membersChanged || action.action === 'leaderTransfer' : hadEffect(result))) return;
+  if (!(result === null ? context.membersChanged || action.action === 'leaderTransfer' : hadEffect(context, result)))
+    return;
   const { principal, reason, wallTimeMs } = context;
   // A client without credentials chooses its own name.
   const author = principal ?? (context.author === null ? null : `${context.author} (unverified)`);
@@ -100,11 +110,11 @@ export function recordAction(
   writeKey(state, context, key, state.keys.get(key), toAsciiJson(record), 0, false);
 }
 
-function hadEffect(result: Result): boolean {
+function hadEffect(context: ApplyContext, result: Result): boolean {
   if ('changed' in result) return result.changed;
   if (result.type === 'lockRevoke') return result.revoked;
   if (result.type === 'leaseRevoke') return result.existed;
-  return result.type !== 'rulesSet' || result.succeeded;
+  return result.type !== 'rulesSet' || result.revision === context.revision;
 }
 
 function toAsciiJson(record: AuditRecord): Uint8Array {

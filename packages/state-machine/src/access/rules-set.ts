@@ -42,6 +42,9 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
     builder.apply(change);
   }
   const next = builder.build();
+  if (next.equals(current)) {
+    return { type: 'rulesSet', revision: context.currentRevision, succeeded: true, index: current.index };
+  }
   if (changes.some(({ type }) => additions.has(type)) && !isHostAdmin(context.principal)) checkSize(current, next);
   state.rules.current = next;
   state.tracker.markDirty(state.rules);

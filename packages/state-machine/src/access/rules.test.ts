@@ -100,6 +100,14 @@ test('an invalid change rejects the whole command', () => {
   assert.equal(trail(member, 'rules').length, 1);
 });
 
+test('setting the rules to what they are changes nothing, and leaves no audit record', () => {
+  const member = start();
+  const { revision, rules } = member.machine;
+  assert.equal(change(member, role('app', readOne), principal('ana', 'app'), { type: 'issuerSet', issuer }), 'ok');
+  assert.equal(member.machine.rules, rules);
+  assert.equal(member.machine.revision, revision);
+});
+
 test('only a change that takes something away rejects the commands in flight, and the rejection is not cached', () => {
   const additions = [role('app', readAll), role('new'), principal('ana', 'app', 'viewer'), token('u')];
   const revocations: RuleChange[] = [
@@ -109,7 +117,7 @@ test('only a change that takes something away rejects the commands in flight, an
     { type: 'principalDelete', name: 'ana' },
     { type: 'blockSet', principal: 'ana', blocked: true },
     { type: 'tokenRevoke', id: 't' },
-    { type: 'issuerSet', issuer },
+    { type: 'issuerSet', issuer: { ...issuer, audience: 'another' } },
     { type: 'issuerDelete', name: 'ci' },
   ];
   for (const overtaking of [...additions, ...revocations]) {

@@ -1,6 +1,7 @@
 import {
   type AccessMode,
   builtInRoles,
+  compareBytes,
   decodeResult,
   encodeResult,
   findNamespaceRole,
@@ -66,6 +67,13 @@ export class AccessRules {
   /** Returns a role of any kind: built in, defined by an admin, or derived from a namespace. */
   findRole(name: string): Role | undefined {
     return this.#roles.get(name) ?? findNamespaceRole(this.namespaces, name);
+  }
+
+  /** Compares everything but the two log indexes. */
+  equals(other: AccessRules): boolean {
+    const listing = encodeResult({ ...this.listing, index: other.index });
+    const hasSameHashes = [...this.tokens].every(([hash, { id }]) => other.tokens.get(hash)?.id === id);
+    return hasSameHashes && compareBytes(listing, other.encodedListing) === 0;
   }
 
   isBlocked(principal: string): boolean {

@@ -6,7 +6,7 @@ import { clientFlags, parseCaFile, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, parsed, repeatable, required, text } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
-import { formatError, report } from '../../output.ts';
+import { formatError, report, reportRemoved } from '../../output.ts';
 import { warnIfResembling } from '../../unknown-names.ts';
 import { formatRule, parseRule } from './claim-rules.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
@@ -57,8 +57,11 @@ const set = command({
     const { audience, bearerFile, keysCa: ca, keysFile: keys, keysUrl, signIn: signInScope, subjectClaim } = flags;
     const optional = given({ keys, keysUrl, ca, bearerFile, subjectClaim, signInScope });
     await revokeAccess(flags, async ({ call, client, write }) => {
-      warnIfResembling('issuer', name, (await getAccessRules(client, call)).issuers);
+      const { issuers } = await getAccessRules(client, call);
+      warnIfResembling('issuer', name, issuers);
       await setIssuer(client, { name, issuer: flags.issuer, audience, rules: flags.rule, ...optional }, write);
+      const before = issuers.find((each) => each.name === name)?.rules ?? [];
+      reportRemoved('rule', before.map(formatRule), flags.rule.map(formatRule));
       return { data: { issuer: name }, line: `issuer ${name} set`, lost: 'permissions', concerns: isOf(name) };
     });
   },

@@ -3,7 +3,7 @@ import { foldSubject, getAccessRules } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { repeatable, required, text } from '../../command-line/flag.ts';
-import { report } from '../../output.ts';
+import { report, reportRemoved } from '../../output.ts';
 import { checkPrincipal, warnIfResembling, warnIfUnknown } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 
@@ -35,6 +35,7 @@ const set = command({
       const { principals } = await getAccessRules(client, call);
       await setPrincipal(client, name, roles, write);
       warnIfResembling('principal', name, principals);
+      reportRemoved('role', principals.find((each) => each.name === name)?.roles ?? [], roles);
       const line = `the roles of ${name} are now ${roles.join(', ')}`;
       return { data: { principal: name, roles }, line, lost: 'permissions', concerns: (owner) => owner === name };
     });

@@ -1,9 +1,9 @@
 import { deleteRole, setRole } from '@conclave/client/admin';
-import { compileGrants, getAccessRules } from '@conclave/client/internal';
+import { type AccessRules, compileGrants, getAccessRules } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { warnIfOutsideNamespace } from '../../namespace.ts';
-import { report } from '../../output.ts';
+import { report, reportRemoved } from '../../output.ts';
 import { checkPrefix, warnIfResembling } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 import { labeledRows } from './tables.ts';
@@ -42,17 +42,29 @@ const set = command({
     }
     await revokeAccess(flags, async (connection) => {
       const { call, client, write } = connection;
-      warnIfResembling('role', name, (await getAccessRules(client, call)).roles);
+      const before = await getAccessRules(client, call);
+      warnIfResembling('role', name, before.roles);
       for (const grant of grants) {
         const prefix = /^\s*keys\s+\S+\s+(\S+\/)\s*$/.exec(grant)?.[1];
         if (prefix !== undefined) await checkPrefix(connection, prefix, true);
       }
       await setRole(client, name, grants, write);
+      // The change may have removed the caller's own access, which `revokeAccess` reports.
+      const after = await getAccessRules(client, call).catch(() => before);
+      reportRemoved('grant', actionsOf(before, name), actionsOf(after, name));
       const concerns = (_owner: string, roles: readonly string[]): boolean => roles.includes(name);
       return { data: { role: name, grants }, line: `role ${name} set`, lost: 'permissions', concerns };
     });
   },
 });
+
+/** Returns the grants of a role with one action each, such as `keys write shop/`. */
+function actionsOf({ roles }: AccessRules, role: string): string[] {
+  return (roles.find(({ name }) => name === role)?.grants ?? []).flatMap((grant) => {
+    const [area, actions, ...scope] = grant.split(' ');
+    return actions?.split(',').map((action) => [area, action, ...scope].join(' ')) ?? grant;
+  });
+}
 
 const remove = command({
   summary: 'Delete an unused role.',

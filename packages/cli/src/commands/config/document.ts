@@ -90,6 +90,11 @@ export async function mayRead({ call, client }: Connection, records: readonly Se
   return records.every((selector) => allows('keys read', selector));
 }
 
+/** Returns whether the principal may write the key. A command that has nothing to write must not hide a refusal. */
+export async function mayWrite({ call, client }: Connection, key: string): Promise<boolean> {
+  return (await whoami(unwrap(client).root, call)).allows('keys write', key);
+}
+
 /** Checks the syntax, and returns the exact text too, because JavaScript rounds long numbers. */
 export function parseJson(label: string, bytes: Uint8Array, hint = ''): { text: string; value: unknown } {
   let text: string;

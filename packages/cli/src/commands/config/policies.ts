@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
   configLimits,
   describeApprover,
   type PolicyResult,
+  policyKey,
   rolloutDefaults,
   secretPaths,
 } from '@conclave/config/internal';
@@ -13,8 +15,8 @@ import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { type Cell, formatError, printJson, printLine, report, warnOnce } from '../../output.ts';
-import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
+import { type Cell, formatError, printJson, printLine, report, reportRemoved, warnOnce } from '../../output.ts';
+import { type DocumentFlags, documentFlags, mayWrite, parseJson, withDocument } from './document.ts';
 import { checkPolicyNames } from './policy-names.ts';
 import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
@@ -131,8 +133,15 @@ async function changePolicy(
   return withDocument(flags, name, async (connection) => {
     const { call, client, write } = connection;
     const stored = await inspectConfig(client, name, call);
-    await checkPolicyNames(connection, name, stored, changeOrRemove(stored.policy) ?? {});
+    const wanted = changeOrRemove(stored.policy);
+    await checkPolicyNames(connection, name, stored, wanted ?? {});
+    if (isDeepStrictEqual(wanted, stored.policy) && (await mayWrite(connection, policyKey(stored.key))))
+      return { revision: stored.revisions.policy || stored.revision, policy: wanted };
     const result = await updatePolicy(client, name, changeOrRemove, write);
+    const [before, after] = [stored.policy, result.policy];
+    reportRemoved('allowed author', before?.allowedAuthors ?? [], after?.allowedAuthors ?? []);
+    reportRemoved('step', before?.rollout?.steps ?? [], after?.rollout?.steps ?? []);
+    reportRemoved('recipient', before?.recipients ?? [], after?.recipients ?? []);
     if (stored.text === null && result.policy !== null) warnOnce(`${name} has a policy now, but no document yet`);
     return result;
   });

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import { toExactText, unwrap } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema } from '@conclave/config';
 import {
@@ -109,6 +110,7 @@ export async function storeSchemaAndEncrypt(
       if (plain !== '') exposed.push(path || '/');
       return encryptSecret({ key, path }, plain, policy?.recipients ?? []);
     });
+    if (value === stored.text && isDeepStrictEqual(schema, policy?.schema)) return { revision: revisions.policy };
     const then = [
       { put: policyKey(key), value: JSON.stringify({ ...policy, schema }) },
       { put: key, value },

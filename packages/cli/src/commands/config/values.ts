@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
-import { documentKey } from '@conclave/client/internal';
+import { documentKey, toExactText, unwrap } from '@conclave/client/internal';
 import { type DocumentChange, deleteConfig, inspectRelease, setConfigs } from '@conclave/config';
-import { differences, readVersions } from '@conclave/config/internal';
+import { differences, isOpen, keyOf, readVersions, releaseKey, toRelease } from '@conclave/config/internal';
 import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
@@ -12,6 +12,8 @@ import {
   type DocumentFlags,
   documentFlags,
   formatCommand,
+  mayRead,
+  mayWrite,
   notFound,
   parseJson,
   withCurrentDocument,
@@ -44,7 +46,7 @@ export const set: Command = command({
     'Put JSON in single quotes, or pass - to read stdin. --force is for emergencies. It needs the permission to write',
     'the policy, and the schema still applies.',
   ],
-  json: '{revision,proposed}',
+  json: '{revision,proposed}, where revision is null if nothing changed',
   arguments: ['NAME', 'JSON'],
   flags: {
     ifRevision: integer('N', 'write only if the document is at revision N (0: only if absent)', 0),
@@ -84,7 +86,8 @@ export const remove: Command = command({
 });
 
 interface Written {
-  readonly revision: number;
+  /** `null` if the document already had the value, or its open release did. */
+  readonly revision: number | null;
   /** Whether the value waits in a release. */
   readonly proposed: boolean;
 }
@@ -92,13 +95,34 @@ interface Written {
 /** Writes or proposes a value. */
 export async function writeDocument(
   flags: { readonly force: boolean },
-  { client, write }: WriteConnection,
+  connection: WriteConnection,
   change: DocumentChange,
 ): Promise<Written> {
+  const { client, write } = connection;
+  const place = await findValue(connection, change);
+  if (place === 'document' || (place === 'release' && !flags.force))
+    return { revision: null, proposed: place === 'release' };
   const result = await setConfigs(client, [change], { ...write, force: flags.force });
   if (result.ok) return { revision: result.revision, proposed: result.proposed.length > 0 };
   const cause = change.ifRevision === 0 ? 'it exists already' : `it is not at revision ${change.ifRevision}`;
   throw new NegativeResult(`${change.name} was not written: ${cause}`);
+}
+
+/** Returns where an earlier run has left the same text, or `null` if the change still has to be sent. */
+async function findValue(
+  connection: Connection,
+  { ifRevision, name, text }: DocumentChange,
+): Promise<'document' | 'release' | null> {
+  const { call, client } = connection;
+  const [{ root }, key] = [unwrap(client), keyOf(client, name)];
+  if (!(await mayRead(connection, [key])) || !(await mayWrite(connection, key))) return null;
+  const { entries, revision } = await root.list({ key }, call);
+  const [stored] = entries;
+  if (ifRevision !== undefined && ifRevision !== (stored?.modRevision ?? 0)) return null;
+  const seesRelease = await mayRead(connection, [releaseKey(key)]);
+  const release = seesRelease ? toRelease(await root.get(releaseKey(key), { ...call, revision })) : null;
+  if (isOpen(release)) return release?.text === text ? 'release' : null;
+  return stored?.lease === null && toExactText(stored.value) === text ? 'document' : null;
 }
 
 /** Prints what a write has changed, and what to do next. */
@@ -109,6 +133,8 @@ export async function reportWrite(
   written: Written,
 ): Promise<void> {
   const { proposed, revision } = written;
+  if (revision === null)
+    return report(flags, written, proposed ? 'no changes: the value is already proposed' : 'no changes');
   report(flags, written, `${proposed ? 'proposed' : 'wrote'} ${name} at revision ${revision}`);
   if (flags.json) return;
   try {

@@ -5,10 +5,12 @@ import {
   type LeaseTimes,
   type Outcome,
   ProtocolError,
+  type SessionClaim,
   type SessionOpenRequest,
   type SessionResume,
   wireLimits,
 } from '@conclave/protocol';
+import type { Caller } from '../../access/caller.ts';
 import { bookkeepingSteps } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
@@ -90,8 +92,16 @@ export class SessionRequests {
    * is rejected no matter which member received it.
    */
   resume(request: Request, { id, sessions: claims }: SessionResume): Job {
-    if (claims.length === 0)
-      return { request, execute: () => request.complete({ type: 'sessionsResumed', id, sessions: [] }) };
+    const { caller } = request.client;
+    if (
+      claims.length === 0 ||
+      !(caller.permissions.mayChange || claims.some((claim) => this.#mayClaim(caller, claim)))
+    ) {
+      // A sender that may only read gets no log entry for a claim that must fail.
+      if (claims.some(({ session }) => session >= this.#context.machine.nextLease)) throw unconfirmedError('sessions');
+      const sessions = claims.map(({ session }) => ({ session, ttlMs: null }));
+      return { request, execute: () => request.complete({ type: 'sessionsResumed', id, sessions }) };
+    }
     // Fail fast, so that the client can try another member before its sessions expire.
     if (!this.#hasLeader) throw unconfirmedError('sessions');
     request.deadlineMs = request.startedMs + this.#context.tuning.renewalTimeoutMs;
@@ -102,6 +112,11 @@ export class SessionRequests {
     // Each hash is a buffer, which takes ten times its length.
     const kept = claims.map(({ epoch, session }) => ({ session, epoch }));
     return this.#writes.job(request, write, claims.length, (result) => this.#claimed(request, kept, result));
+  }
+
+  #mayClaim({ principal }: Caller, { secret, session }: SessionClaim): boolean {
+    const { hash, machine } = this.#context;
+    return machine.sessionWithSecret(hash(secret)) === session && (machine.ownerOf(session) ?? principal) === principal;
   }
 
   #claimed(request: Request, claims: readonly { session: LeaseId; epoch: number }[], result: MutationResult): void {

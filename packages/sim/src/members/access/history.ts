@@ -63,7 +63,8 @@ export class AccessHistory implements MemberObserver {
   onApply(logged: AppliedCommand): void {
     const { applied, command, entry } = logged;
     const before = this.current;
-    const hasChanged = applied.response?.type === 'rulesSet' && applied.response.succeeded && !applied.repeated;
+    const hasChanged =
+      applied.response?.type === 'rulesSet' && applied.response.index === entry.index && !applied.repeated;
     if (hasChanged && command?.operation.type === 'rulesSet') {
       this.#rules[entry.index] = withChanges(before, entry.index, command.operation.changes);
       this.#countChanges(before, this.current);
