@@ -52,8 +52,8 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
       };
       await Promise.all([deploy(), restartMember(shop, 1 + (round % 3))]);
       await awaitRecovery(page);
-      await assertNothingIsRed(page);
-      assert.deepEqual(shop.errors, [], `round ${round + 1}`);
+      // An error of the shop explains a red page, so it is reported first.
+      await assertNothingIsRed(page).finally(() => assert.deepEqual(shop.errors, [], `round ${round + 1}`));
       await nextRound;
     }
   } finally {

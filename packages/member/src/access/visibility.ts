@@ -60,13 +60,15 @@ export function visiblePart(viewer: Viewer, response: Response): Response {
   return { ...response, lock: { ...lock, holders, queue } };
 }
 
-/** Removes other clients, and the incidents of documents and quotas, unless the viewer may see them. */
+/** Removes other clients, and the incidents of documents, quotas and setup, unless the viewer may see them. */
 export function visibleStats({ permissions }: Viewer, stats: StatsResult): StatsResult {
   if (stats.about === 'member' && !permissions.allows('sessions read'))
     return { ...stats, details: { ...stats.details, clients: [] } };
   if (stats.about !== 'incidents') return stats;
   const incidents = stats.incidents.filter(({ document, kind }) => {
     if (kind === 'quotas') return seesUsage(permissions, document);
+    // These routine steps would tell on call for one team about every other.
+    if (kind === 'grants' || kind === 'namespaces') return permissions.allows('audit read');
     return document === null || permissions.covers('keys read', document, null);
   });
   return { ...stats, incidents };

@@ -31,6 +31,8 @@ export function jobScanner(signal: AbortSignal): Scanner {
       searchDueMs = performance.now() + searchIntervalMs;
     }
     const prefixes = coveredPrefixes(seen).filter((prefix) => may.peek().readPrefix(`${prefix}jobs/`));
+    // A request can wait for a reconnect, and a run that has ended meanwhile must not look as if it hangs.
+    const listedMs = Date.now();
     const lists = await readEach(['cron', 'once'] as const, async (kind) => {
       const { keys, more } = await listNewest(
         prefixes.map((prefix) => `${prefix}jobs/${kind}/`),
@@ -39,7 +41,7 @@ export function jobScanner(signal: AbortSignal): Scanner {
       return { keys: keys.slice(0, maxJobsPerKind), more: more || keys.length > maxJobsPerKind };
     });
     const stored = await readJobs(lists.flatMap(({ keys }) => keys));
-    const items = stored.flatMap((each) => toItem(each) ?? []);
+    const items = stored.flatMap((each) => toItem(each, listedMs) ?? []);
     return { items, isPartial: lists.some(({ more }) => more) };
   };
 }
@@ -56,7 +58,7 @@ async function readJob({ key, modRevision: revision }: KeyEntry, signal: AbortSi
   }
 }
 
-function toItem({ id, job, revision }: Stored): Item | null {
+function toItem({ id, job, revision }: Stored, nowMs: number): Item | null {
   const { kind, name, namespace } = id;
   const href = hrefTo('jobs', { show: kind, prefix: namespace, job: name });
   const common = { section: 'jobs', revision, title: namespace + name, href } as const;
@@ -78,6 +80,6 @@ function toItem({ id, job, revision }: Stored): Item | null {
     };
     return kind === 'cron' || isRecent(item) ? item : null;
   }
-  const { advice, ...badge } = assessJob(job, Date.now());
+  const { advice, ...badge } = assessJob(job, nowMs);
   return advice === undefined ? null : { ...common, timeMs: job.cron?.next?.getTime() ?? null, badge, lines: [advice] };
 }
