@@ -1,6 +1,7 @@
 // The commands that read all documents of a namespace.
 import { dirname, join } from 'node:path';
 import type { Entry } from '@conclave/client';
+import { type AccessInfo, whoami } from '@conclave/client/admin';
 import { unwrap } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
 import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
@@ -12,7 +13,7 @@ import { formatCount, report, warnOnce } from '../../output.ts';
 import { listScopes, type Scope, tabulate } from '../../scopes.ts';
 import { checkNamespace } from '../../unknown-names.ts';
 import { checkNames, type Folder, fileOf, namesIn } from './directory.ts';
-import { documentFlags, mayRead, withDocuments } from './document.ts';
+import { documentFlags, withDocuments } from './document.ts';
 
 export const list: Command = command({
   summary: 'List the documents with the settings of their policies and the states of their releases.',
@@ -22,9 +23,10 @@ export const list: Command = command({
   async run(flags) {
     const documents = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
+      const access = await whoami(unwrap(connection.client).root, connection.call);
       const lists: Listed[][] = [];
       for (const scope of await listScopes(flags, connection, 'keys read', [configKeys.document]))
-        lists.push(await listDocuments(scope));
+        lists.push(await listDocuments(scope, access));
       return lists.flat();
     });
     const toRow = ({ name, policy, release, revision }: Listed) => [name, revision, policy.join() || null, release];
@@ -40,11 +42,10 @@ interface Listed {
   readonly release: Release['state'] | null;
 }
 
-async function listDocuments(scope: Scope): Promise<Listed[]> {
+async function listDocuments(scope: Scope, { allows }: AccessInfo): Promise<Listed[]> {
   const prefix = documentsPrefix(scope);
   const records = [policyKey(prefix), releaseKey(prefix)];
-  const selectors = records.map((record) => ({ prefix: record }));
-  const isAllowed = await mayRead(scope, selectors);
+  const isAllowed = records.every((record) => allows('keys read', { prefix: record }));
   if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
   const { entries, revision } = await unwrap(scope.client).root.list(prefix, { ...scope.call, keysOnly: true });
   const stored = new Map(entries.map(({ key, modRevision }) => [key.slice(prefix.length), modRevision]));
