@@ -68,7 +68,7 @@ export function visibleStats({ permissions }: Viewer, stats: StatsResult): Stats
   const incidents = stats.incidents.filter(({ document, kind }) => {
     if (kind === 'quotas') return seesUsage(permissions, document);
     // These routine steps would tell on call for one team about every other.
-    if (kind === 'grants' || kind === 'namespaces') return permissions.allows('audit read');
+    if (kind === 'grants' || kind === 'namespaces') return permissions.allows('admin');
     return document === null || permissions.covers('keys read', document, null);
   });
   return { ...stats, incidents };
