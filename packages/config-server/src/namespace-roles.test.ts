@@ -122,7 +122,7 @@ for (const job of everyone) {
     for (const namespace of namespaces) {
       for (const [i, [action, , run]] of rows.entries()) {
         const scene = { user: user.namespace(namespace), admin: admin.namespace(namespace), namespace, name: `n${i}` };
-        await manage(scene.admin, scene.name, { approval: 'shop-reviewer' }, initialText);
+        await manage(scene.admin, scene.name, { approval: namespace.replace('/', '-reviewer') }, initialText);
         if (await isAllowed(run(scene))) done.push(`${action} in ${namespace}`);
       }
     }
