@@ -1,6 +1,6 @@
 import { type Client, ConclaveError, type WriteOptions } from '@conclave/client';
 import { listNamespaces, pickCallOptions, setNamespace } from '@conclave/client/internal';
-import { findNamespaceProblem, limits, type NamespaceRoles, namespaceRoles } from '@conclave/protocol';
+import { findNamespaceProblem, type NamespaceRoles, namespaceRoles } from '@conclave/protocol';
 
 export interface CreateNamespaceOptions extends WriteOptions {
   /** Starts the name of each role. Default: the words of the namespace, such as `prod-shop` for `prod/shop/`. */
@@ -21,12 +21,5 @@ export async function createNamespace(
   if (problem !== null) throw new ConclaveError('INVALID_ARGUMENT', `${problem}, got ${JSON.stringify(namespace)}`);
   const existing = (await listNamespaces(client, pickCallOptions(write))).find(({ prefix }) => prefix === namespace);
   const rolePrefix = chosen ?? existing?.rolePrefix ?? (namespace.match(/[\da-z]+/gi) ?? []).join('-');
-  checkRolePrefix(rolePrefix);
   return { roles: namespaceRoles(rolePrefix), changed: await setNamespace(client, namespace, rolePrefix, write) };
-}
-
-function checkRolePrefix(rolePrefix: string): void {
-  if (/^[\da-z][\w.-]*$/i.test(rolePrefix) && rolePrefix.length <= limits.maxRolePrefixBytes) return;
-  const rule = `a letter or digit followed by letters, digits and . _ -, at most ${limits.maxRolePrefixBytes} in all`;
-  throw new ConclaveError('INVALID_ARGUMENT', `the role prefix must be ${rule}, got ${JSON.stringify(rolePrefix)}`);
 }

@@ -62,6 +62,23 @@ test('namespaces cannot nest, share roles or cover records', () => {
     assert.match(refusalOf(member, namespace(prefix, 'x')), /a namespace must/, prefix);
 });
 
+test('a role prefix must make valid role names, so that one cannot pass for a list of others', () => {
+  const member = new MachineMember();
+  for (const rolePrefix of ['admin shop', '', '-shop', 'a\nb'])
+    assert.match(refusalOf(member, namespace('shop/', rolePrefix)), /the role prefix must be/, rolePrefix);
+  assert.deepEqual(list(member), []);
+});
+
+test('a namespace that is created again inherits no quota on a part of it', () => {
+  const member = new MachineMember();
+  for (const operation of [namespace('shop/'), limitKeys('shop/cache/', 1), limitKeys('shops/', 1)])
+    member.do(operation);
+  for (const operation of [namespace('shop/', null), namespace('shop/'), put('shop/cache/a', ''), put('shops/a', '')])
+    member.do(operation);
+  assert.equal(refusalOf(member, put('shop/cache/b', '')), 'accepted');
+  assert.match(refusalOf(member, put('shops/b', '')), /quota/);
+});
+
 test('namespaces have their own limit, and one person can be on call for all of them', () => {
   const member = new MachineMember();
   for (let i = 0; i < limits.maxNamespaces; i++) member.do(namespace(`${i}/`));

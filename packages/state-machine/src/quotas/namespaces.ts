@@ -55,6 +55,10 @@ function checkNew({ rules }: State, prefix: string, rolePrefix: string): void {
   const { namespaces } = rules.current.listing;
   const problem = findNamespaceProblem(prefix);
   if (problem !== null) throw invalid(`${problem}, got ${quote(prefix)}`);
+  if (!/^[\da-z][\w.-]*$/i.test(rolePrefix)) {
+    const rule = 'a letter or digit followed by letters, digits and . _ -';
+    throw invalid(`the role prefix must be ${rule}, got ${JSON.stringify(rolePrefix)}`);
+  }
   for (const other of namespaces) {
     if (other.prefix === prefix || other.rolePrefix === rolePrefix)
       throw invalid(

@@ -145,9 +145,9 @@ export class PrefixQuotas implements StoredRecord {
     this.#replace([...new Set([...this.quotas, quota])]);
   }
 
-  /** Removes a namespace together with its limits. */
+  /** Removes a namespace together with its limits, and those of the prefixes within it. */
   removeNamespace(prefix: string): void {
-    this.#replace(this.quotas.filter((quota) => quota.prefix !== prefix));
+    this.#replace(this.quotas.filter((quota) => !quota.prefix.startsWith(prefix)));
   }
 
   #replace(quotas: readonly PrefixQuota[]): void {
