@@ -19,6 +19,12 @@ export function toErrorResponse(error: ProtocolError): ErrorResponse {
   return { type: 'error', ...toErrorBody(error) };
 }
 
+/** Rethrows anything other than a `ProtocolError`. */
+export function catchProtocolError(error: unknown): ErrorResponse {
+  if (error instanceof ProtocolError) return toErrorResponse(error);
+  throw error;
+}
+
 export function toProtocolError(response: ErrorResponse): ProtocolError {
   return fromErrorBody(response);
 }

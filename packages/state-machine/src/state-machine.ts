@@ -8,7 +8,6 @@ import {
   type LockName,
   type LockRequestId,
   type Operation,
-  ProtocolError,
   type Query,
   type Result,
   type Revision,
@@ -21,7 +20,7 @@ import { flush } from './checkpoint/flush.ts';
 import type { Digest } from './encoding/digest.ts';
 import { allUserKeys, fromLatin1, prefixEnd, spanOf, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
-import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
+import { catchProtocolError, type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault } from './errors.ts';
 import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
 import { clearedUpTo } from './keys/cleared-history.ts';
@@ -495,10 +494,4 @@ export class StateMachine {
     this.#encodedBytes = 0;
     return changes;
   }
-}
-
-/** Rethrows anything other than a `ProtocolError`. */
-function catchProtocolError(error: unknown): ErrorResponse {
-  if (error instanceof ProtocolError) return toErrorResponse(error);
-  throw error;
 }

@@ -70,7 +70,7 @@ const inspect = command({
 const remove = command({
   summary: 'Delete a namespace with its roles and its quota, but none of its keys.',
   details: [
-    'The history of its keys and locks ends, so a later namespace inherits only what --keep-keys keeps.',
+    'The history of its keys and locks ends, so a later namespace inherits only held locks and kept keys.',
     'No principal or issuer may still have one of its roles.',
   ],
   json: '{prefix,deletedRoles,keptKeys}',
