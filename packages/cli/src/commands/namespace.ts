@@ -107,10 +107,10 @@ async function findNamespace({ call, client }: Connection, prefix: string): Prom
 }
 
 /** Includes the records of documents, because a document can have a proposal before it has a value. */
-async function countKeys({ call, client }: Connection, namespace: string): Promise<number> {
+async function countKeys({ call, client }: Connection, prefix: string): Promise<number> {
   let total = 0;
   for (const area of ['', configKeys.policy, configKeys.release, configKeys.instances])
-    total += (await client.list({ prefix: area + namespace }, { ...call, keysOnly: true, limit: 1 })).count;
+    total += (await client.list({ prefix: area + prefix }, { ...call, keysOnly: true, limit: 1 })).count;
   return total;
 }
 

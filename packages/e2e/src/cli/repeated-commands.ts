@@ -325,7 +325,8 @@ export function testRepetitions(group: 'data' | 'config' | 'access' | 'operation
       await before?.();
       if (removes !== undefined) await sh(removes[0]);
       const output = await (first?.() ?? sh(script));
-      if (removes !== undefined) assert.deepEqual(`${output}`.match(/removed the .*/g), [`removed the ${removes[1]}`]);
+      if (removes !== undefined)
+        assert.deepEqual(String(output).match(/removed the .*/g), [`removed the ${removes[1]}`]);
       const once = await observe();
       await sh(script, refusal);
       const twice = await observe();

@@ -89,8 +89,8 @@ test('the metrics of a namespace need the permission to read its locks', async (
 test('the metrics show on call only the quotas of its namespace', async () => {
   for (const prefix of ['bank/', 'shop/', 'café/']) await setQuota(cluster.admin, { prefix, keys: 1_000 });
   const quotasOf = async (principal: string, grant: string): Promise<string[]> => {
-    const token = await cluster.tokenFor(principal, 'cluster read', grant);
-    const { body } = await cluster.request('/metrics', { token });
+    const own = await cluster.tokenFor(principal, 'cluster read', grant);
+    const { body } = await cluster.request('/metrics', { token: own });
     return [...new Set(body.match(/(?<=^conclave_quota_\w+\{resource="(?!memory)\w+",name=")[^"]*/gm))];
   };
   assert.deepEqual(await quotasOf('shop-pager', 'locks read shop/'), ['shop/']);

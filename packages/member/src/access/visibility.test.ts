@@ -45,12 +45,12 @@ test('on call sees no quota of another namespace or principal, in the list or in
   ] as const) {
     const quotas = await client.call({ type: 'quotas', principal: null });
     assert.ok(quotas.type === 'quotas', quotas.type);
-    const listed = [
+    const listed = new Set([
       ...quotas.prefixes.map(({ prefix }) => Buffer.from(prefix).toString()),
       ...quotas.principals.map(({ principal }) => principal),
-    ];
+    ]);
     assert.deepEqual(
-      names.filter((name) => listed.includes(name)),
+      names.filter((name) => listed.has(name)),
       expected,
     );
 
