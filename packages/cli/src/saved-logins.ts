@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Credentials } from '@conclave/client';
-import { type Login, refreshLogin } from '@conclave/operator';
+import { type Login, refreshLogin } from '@conclave/operator/sign-in';
 import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
 import { AccessDenied } from './exit.ts';
 import { formatError, warnOnce } from './output.ts';

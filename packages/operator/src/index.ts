@@ -1,7 +1,6 @@
 export { namespaceRoles } from '@conclave/protocol';
 export { formatAge, formatDuration } from './durations.ts';
 export { createNamespace } from './namespaces.ts';
-export { type Attempt, beginSignIn, finishSignIn, type Login, type Provider, refreshLogin } from './sign-in.ts';
 export { keepFairShares, type TimelineEntry } from './timeline/entry.ts';
 export { describeEpisode } from './timeline/episodes.ts';
 export { describeIncident } from './timeline/incidents.ts';

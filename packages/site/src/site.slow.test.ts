@@ -27,7 +27,7 @@ const firstResults = {
   'restore backup': 'operations/disaster',
   'lost admin token': 'operations/security',
   'add a member': 'operations/upgrading',
-  'stuck lock': 'guides/locks',
+  'stuck lock': 'operations/runbooks/locks',
 };
 const contentTypes: Record<string, string> = {
   '.html': 'text/html',

@@ -1,7 +1,7 @@
 import { ConclaveError, connect } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import { isConfidential } from '@conclave/client/internal';
-import type { Provider } from '@conclave/operator';
+import type { Provider } from '@conclave/operator/sign-in';
 import { endpointFlags, parseCaFile, parseEndpoints, type Target } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, toggle, withDefault } from '../command-line/flag.ts';

@@ -1,5 +1,5 @@
 import { ConclaveError, connect } from '@conclave/client';
-import type { Provider } from '@conclave/operator';
+import type { Provider } from '@conclave/operator/sign-in';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { firstEndpoint } from '../cluster/connection.ts';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { on, once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { finished } from 'node:stream/promises';
-import { beginSignIn, finishSignIn, type Login, type Provider } from '@conclave/operator';
+import { beginSignIn, finishSignIn, type Login, type Provider } from '@conclave/operator/sign-in';
 import { AccessDenied } from '../../exit.ts';
 import { formatError, printError } from '../../output.ts';
 

@@ -1,7 +1,7 @@
 // Asks a cluster how people sign in. The cluster is not trusted yet.
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
-import type { Provider } from '@conclave/operator';
+import type { Provider } from '@conclave/operator/sign-in';
 import { checkServerIdentity, trustOptions } from '@conclave/trust';
 import { defaultTimeoutMs } from '../../client.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
