@@ -75,7 +75,7 @@ test('a revocation lists the affected holds and waits, and --now ends only those
 
   assert.match(
     await run("role set app 'locks hold kept'"),
-    /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\n$/,
+    /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\nremoved the grant locks hold \*$/,
   );
   assert.equal(await admin.tryLock('lost'), null);
   await run("role set app 'locks hold kept' --now");
