@@ -1,4 +1,4 @@
-// What on call can do to a scheduled job.
+// Operators can run, pause, resume and delete a scheduled job.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';

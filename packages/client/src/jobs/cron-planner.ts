@@ -31,7 +31,7 @@ interface CatchUp {
 export class CronPlanner {
   readonly #schedule: Schedule;
   readonly #registeredAt: Date;
-  /** Whether this instance may replace the stored schedule. If all did so at once, they would never stop. */
+  /** False once this instance has stored its schedule. Otherwise two versions would keep overwriting each other. */
   #mayReplace = true;
 
   constructor(schedule: Schedule, registeredAt: Date) {

@@ -1,4 +1,4 @@
-// What the records of all jobs have in common. Any client can write these keys, so every field is validated.
+// Parses the fields that all job records share. Any client can write these keys, so every field is validated.
 import { ConclaveError } from '../call/error.ts';
 import { findShapeProblem } from '../config/document-shape.ts';
 import type { Entry } from '../keys/entry.ts';

@@ -1,4 +1,4 @@
-// What scheduled jobs cost the cluster, and how they share the instances.
+// Scheduled jobs cost the cluster little, and spread over the instances.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';

@@ -1,4 +1,4 @@
-// What all scheduled jobs of one client share, so that an idle job costs the cluster nothing of its own.
+// The scheduled jobs of a client share one watch for each namespace, so an idle job sends no requests.
 import { jobFolders } from '@conclave/protocol';
 import { sleep } from '../call/call.ts';
 import { toLatin1 } from '../call/text.ts';
@@ -40,7 +40,7 @@ export class Scheduler {
   readonly reads: Slots = new Slots(maxConcurrentReads);
   readonly runs: Slots = new Slots(maxConcurrentRuns);
   readonly #core: ClientCore;
-  /** By the stored prefix of their records. */
+  /** The namespaces that have jobs, keyed by the full prefix of their job records. */
   readonly #namespaces = new Map<string, Namespace>();
   #watches = 0;
   #cancelClockCheck: Cancel | null = null;

@@ -1,4 +1,4 @@
-// What `once` and `cron` do while they hold a job's lock.
+// Calls a job and writes its records under its lock, for both `once` and `cron`.
 import { processName } from '@conclave/protocol';
 import { abortSignal, type Rules, shortText } from '../call/argument.ts';
 import { type CallOptions, sleep } from '../call/call.ts';
