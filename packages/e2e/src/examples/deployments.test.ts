@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { listLostLocks } from '@conclave/client/internal';
 import { setConfigs } from '@conclave/config';
 import { openBrowser } from '@conclave/harness/processes/browser';
-import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { conclave } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { readTimeline } from '@conclave/operator';
@@ -22,6 +22,8 @@ import { type Programs, type SecureShop, startSecureShop } from './secure-shop.t
 const isSoak = Boolean(process.env['CONCLAVE_TEST_SOAK']);
 const [rounds, roundMs, paymentsPerSecond] = isSoak ? [60, 60_000, 10] : [3, 0, 2];
 const timeoutMs = 60_000;
+/** The member competes for CPU time with three instances that are starting too. */
+const restartTimeoutMs = 120_000;
 const settleIntervalMs = 5_000;
 
 test('deployments and restarts cost the shop no request, lock or firing', { skip: requires('chromium') }, async () => {
@@ -108,8 +110,10 @@ async function raiseWaitLimit({ production }: SecureShop): Promise<void> {
 async function restartMember({ ca, cluster, onCall }: SecureShop, id: number): Promise<void> {
   await cluster.restart(id);
   const env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join(), CONCLAVE_CA: ca, CONCLAVE_TOKEN: onCall.token };
-  const { code, stderr, stdout } = await runConclave(['check', '--wait'], { env });
-  assert.equal(code, 0, stdout + stderr);
+  // The command must give up before the test does, because only then does it say what it was waiting for.
+  await using check = conclave(['check', '--wait', '--timeout', `${restartTimeoutMs}ms`], { env });
+  const { code } = await check.waitForExit(2 * restartTimeoutMs);
+  assert.equal(code, 0, check.output());
 }
 
 /** The dashboard polls, so it can still show a member as down when `conclave check` has passed. */
