@@ -3,7 +3,10 @@ import { runInNewContext } from 'node:vm';
 
 /** A quarter of the growth at which V8 starts a full collection. */
 const maxGrowthBytes = 16 * 2 ** 20;
+const growthPerSampleBytes = maxGrowthBytes / 4;
 const sampleMs = { min: 1, busy: 100, idle: 1_000 };
+/** Samples slow down gradually, because a load often resumes after a pause. */
+const maxSlowdown = 1.25;
 
 interface Heap {
   bufferBytes(): number;
@@ -35,7 +38,7 @@ export function scavengeBuffers(heap: Heap = v8Heap()): Disposable {
         heap.scavenge();
         lowestBytes = bytes;
       }
-      sampleAfter(nextDelayMs(delayMs, Math.abs(bytes - previousBytes)));
+      sampleAfter(nextDelayMs(delayMs, bytes - previousBytes));
       previousBytes = bytes;
     }, delayMs).unref();
   };
@@ -43,8 +46,9 @@ export function scavengeBuffers(heap: Heap = v8Heap()): Disposable {
   return { [Symbol.dispose]: () => clearTimeout(timer) };
 }
 
-function nextDelayMs(delayMs: number, changedBytes: number): number {
-  if (changedBytes > maxGrowthBytes / 4) return Math.max(sampleMs.min, Math.min(delayMs, sampleMs.busy) / 4);
-  if (delayMs >= sampleMs.busy && changedBytes < maxGrowthBytes / 16) return sampleMs.idle;
-  return Math.min(sampleMs.busy, delayMs + 1);
+function nextDelayMs(delayMs: number, grownBytes: number): number {
+  const factor = Math.min(maxSlowdown, growthPerSampleBytes / Math.max(1, grownBytes));
+  // A load may have begun just before the sample.
+  const maxMs = factor < 1 ? sampleMs.busy : sampleMs.idle;
+  return Math.max(sampleMs.min, Math.min(delayMs * factor, maxMs));
 }
