@@ -251,12 +251,26 @@ function decodeOrReject(frame: Uint8Array): void {
 
 test('a length that exceeds the frame is rejected', () => {
   const frame = inOneFrame([{ type: 'inspect', request: 1 }]);
-  new DataView(frame.buffer, frame.byteOffset).setUint32(0, 0xffff_ffff);
+  new DataView(frame.buffer, frame.byteOffset).setUint32(1, 0xffff_ffff);
   assert.throws(() => decodePeerFrame(frame, from, to), PeerProtocolError);
+});
+
+test('an append with an unknown tag, too many entries or an unknown kind of entry is rejected', () => {
+  const [zero, one] = [0 as Index, 1 as Term];
+  const entries = [{ index: 1 as Index, term: one, kind: EntryKind.Noop, data: new Uint8Array(0) }];
+  const fields = { from, to, term: one, prevIndex: zero, prevTerm: one, commit: zero, entries };
+  const frame = inOneFrame([{ type: 'raft', message: { type: 'append', ...fields } }]);
+  for (const [offset, expected] of [
+    [0, /unknown tag 3/],
+    [36, /3 items at 33, 13 bytes are left/],
+    [45, /kind must be less than 3, got 3/],
+  ] as const)
+    assert.throws(() => decodePeerFrame(frame.with(offset, 3), from, to), expected);
 });
 
 function packedFrame(messagePack: Uint8Array): Uint8Array {
   const writer = new FrameWriter();
+  writer.byte(0);
   writer.bytes(messagePack);
   return writer.take();
 }
@@ -264,17 +278,14 @@ function packedFrame(messagePack: Uint8Array): Uint8Array {
 const hex = (digits: string): Uint8Array => Buffer.from(digits, 'hex');
 const endorsement = { member: 1, key: 'k', signature: new Uint8Array(1) };
 const packRaft = (raftMessage: object): Uint8Array => pack({ type: 'raft', message: raftMessage });
-const emptyAppend = { type: 'append', from, to, term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] };
-const entry = { index: 1, term: 1, kind: EntryKind.Noop, data: new Uint8Array(0) };
+const notice = { type: 'commitNotice', from, to, term: 1, commit: 0 };
 const malformed: Readonly<Record<string, readonly [Uint8Array, RegExp]>> = {
   'no bytes': [hex(''), /invalid peer message/],
   'null in place of a message': [pack(null), /message must be an object/],
   'an inherited name as its type': [pack({ type: 'toString' }), /type must be one of .*, got toString/],
   'an unknown Raft message': [packRaft({ type: 'forward' }), /type must be one of preVote, .*, got forward/],
-  "another member's ID": [packRaft({ ...emptyAppend, from: 3 }), /from member 1 to 2, got 3 to 2/],
-  'another receiver': [packRaft({ ...emptyAppend, to: 3 }), /from member 1 to 2, got 1 to 3/],
-  'a gap in its entries': [packRaft({ ...emptyAppend, entries: [entry, entry] }), /follow index 0 without a gap/],
-  'an unknown entry kind': [packRaft({ ...emptyAppend, entries: [{ ...entry, kind: 3 }] }), /kind must be less than 3/],
+  "another member's ID": [packRaft({ ...notice, from: 3 }), /from member 1 to 2, got 3 to 2/],
+  'another receiver': [packRaft({ ...notice, to: 3 }), /from member 1 to 2, got 1 to 3/],
   'a position beyond the largest entry': [
     pack({ type: 'proposed', request: 1, index: 1, term: 1, position: maxEntryCommands }),
     /position must be less than 64, got 64/,

@@ -1,4 +1,4 @@
-import { EntryKind, type Index, type MemberId, type Message as RaftMessage, type Term } from '@conclave/core';
+import type { Index, MemberId, Message as RaftMessage, Term } from '@conclave/core';
 import { errorCodes, limits, maxEntryCommands, type Permission, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import {
@@ -50,21 +50,13 @@ const range = object({ key: bytes, end: nullable(bytes) });
 const grant = object({ permission: string as Shape<Permission>, range: nullable(range) });
 
 const envelope = { from: member, to: member, term };
-const entry = object({
-  index,
-  term,
-  kind: integerBelow(Object.keys(EntryKind).length) as Shape<EntryKind>,
-  data: view,
-});
 
-/** `@conclave/core` documents these messages. */
+/** `@conclave/core` documents these messages. The two that are missing have a fixed layout in codec.ts. */
 const raftMessage: Shape<RaftMessage> = union({
   preVote: { ...envelope, campaignTerm: term, lastIndex: index, lastTerm: term, transfer: boolean },
   preVoteResponse: { ...envelope, campaignTerm: term, granted: boolean },
   vote: { ...envelope, lastIndex: index, lastTerm: term, transfer: boolean },
   voteResponse: { ...envelope, granted: boolean },
-  append: { ...envelope, prevIndex: index, prevTerm: term, commit: index, entries: list(entry) },
-  appendAccepted: { ...envelope, match: index },
   appendRejected: { ...envelope, rejected: index, hintIndex: index, hintTerm: term },
   heartbeat: { ...envelope, commit: index, readSequence: integer },
   heartbeatResponse: { ...envelope, readSequence: integer, canLead: boolean, hasWaiters: boolean },
@@ -72,7 +64,7 @@ const raftMessage: Shape<RaftMessage> = union({
   readIndexRequest: { ...envelope, request: integer },
   readIndexResponse: { ...envelope, request: integer, index },
   timeoutNow: { ...envelope, lastIndex: index },
-} satisfies Record<RaftMessage['type'], Fields>);
+} satisfies Record<Exclude<RaftMessage['type'], 'append' | 'appendAccepted'>, Fields>);
 
 /** The messages between members, by type. All names are part of the wire format: never rename one. */
 export const packedMessages = {

@@ -16,9 +16,13 @@ export class FrameWriter {
     return this.#length;
   }
 
-  boolean(value: boolean): void {
+  byte(value: number): void {
     this.#reserve(1);
-    this.#bytes[this.#length++] = value ? 1 : 0;
+    this.#bytes[this.#length++] = value;
+  }
+
+  boolean(value: boolean): void {
+    this.byte(value ? 1 : 0);
   }
 
   number(value: number): void {
@@ -89,8 +93,12 @@ export class FrameReader {
     return this.#offset === this.#bytes.length;
   }
 
+  byte(): number {
+    return this.#bytes[this.#advance(1)] as number;
+  }
+
   boolean(): boolean {
-    return this.#bytes[this.#advance(1)] === 1;
+    return this.byte() === 1;
   }
 
   /** Reads a non-negative safe integer. */
