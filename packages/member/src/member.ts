@@ -325,7 +325,9 @@ export class Member {
 
   /** Handles a frame from an admitted peer. If it throws `PeerProtocolError`, the caller must close the connection. */
   receivePeer(from: MemberId, frame: Uint8Array): void {
-    if (!this.#isStopped) this.#peers.messenger.receive(from, frame);
+    if (this.#isStopped) return;
+    this.#peers.messenger.receive(from, frame);
+    this.#replication.driver.hurry();
   }
 
   /** Reports a broken connection. Only the control channel decides whether a peer is alive. */

@@ -1,6 +1,6 @@
 import type { PersistJob, PersistSequence } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
-import type { RaftInbox } from './raft-driver.ts';
+import type { RaftDriver } from './raft-driver.ts';
 
 /**
  * Writes Raft's log entries and voting state to disk, with group commit.
@@ -10,14 +10,14 @@ import type { RaftInbox } from './raft-driver.ts';
  */
 export class Persister {
   readonly #context: MemberContext;
-  readonly #driver: RaftInbox;
+  readonly #driver: RaftDriver;
   #waiting: PersistJob[] = [];
   #isWriting = false;
   #startedMs = 0;
   #isPaused = false;
   #isStopped = false;
 
-  constructor(context: MemberContext, driver: RaftInbox) {
+  constructor(context: MemberContext, driver: RaftDriver) {
     this.#context = context;
     this.#driver = driver;
   }
@@ -63,7 +63,9 @@ export class Persister {
     this.#context.meters.syncs.record(this.#context.clock.nowMs() - this.#startedMs);
     // Start the next write first, so that the disk is never idle.
     this.#write();
-    if (!this.#isStopped) this.#driver.push({ type: 'persisted', sequence });
+    if (this.#isStopped) return;
+    this.#driver.push({ type: 'persisted', sequence });
+    this.#driver.hurry();
   }
 
   /** A failed write is never retried, because the disk's contents are unknown (fsyncgate, google/leveldb #1180). */

@@ -22,14 +22,18 @@ const timerRoundingMs = 2;
  * The loop that steps the Raft node.
  *
  * Inputs queue up while the event loop reads sockets. One *turn* then steps them all, adds the waiting proposals and
- * takes a single output. Batches therefore grow with the load.
+ * takes a single output. Batches therefore grow with the load. Only the first input from a peer or the disk gets a turn
+ * at once (`hurry`), because a quiet member has nothing else to wait for.
  */
 export class RaftDriver {
   readonly #context: MemberContext;
   readonly #node: RaftNode;
   readonly #handler: TurnHandler;
   #inputs: Input[] = [];
+  #needsTurn = false;
   #isScheduled = false;
+  /** False from the start of a turn until a scheduled one has ended. */
+  #mayHurry = true;
   #isStopped = false;
   #timer: Cancel | null = null;
   #timerAtMs: Millis = Number.POSITIVE_INFINITY;
@@ -49,9 +53,23 @@ export class RaftDriver {
 
   /** Schedules a turn. */
   wake(): void {
+    this.#needsTurn = true;
     if (this.#isScheduled || this.#isStopped) return;
     this.#isScheduled = true;
-    this.#context.timers.soon(() => this.#turn());
+    this.#context.timers.soon(() => {
+      this.#isScheduled = false;
+      this.#turn();
+      this.#mayHurry = true;
+    });
+  }
+
+  /** Runs the scheduled turn now, at most once in each turn of the event loop. Call it last in an I/O callback. */
+  hurry(): void {
+    try {
+      if (this.#mayHurry) this.#turn();
+    } catch (error) {
+      this.#context.events.failed(error);
+    }
   }
 
   /** Reports the applied index with the next turn. It is not urgent enough to schedule one. */
@@ -66,8 +84,9 @@ export class RaftDriver {
   }
 
   #turn(): void {
-    this.#isScheduled = false;
-    if (this.#isStopped) return;
+    if (!this.#needsTurn || this.#isStopped) return;
+    this.#needsTurn = false;
+    this.#mayHurry = false;
     this.#handler.beginTurn();
     this.#step();
     this.#handler.handleOutput(this.#node.takeOutput());
