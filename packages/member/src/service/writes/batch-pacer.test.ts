@@ -28,17 +28,26 @@ test('a client that writes alone never waits', () => {
   assert.equal(pacer.isDue(1, 0), true);
 });
 
+test('one or two writes in flight hold back nothing, but three do', () => {
+  const { pacer } = proposing(1);
+  for (const index of [2, 3]) {
+    assert.equal(pacer.isDue(1, 0), true);
+    pacer.proposed(index as Index, 1);
+  }
+  assert.equal(pacer.isDue(1, 0), false);
+});
+
 test('a batch holds back the next one until its last entry is applied', () => {
-  const { pacer, wakes } = proposing(1);
+  const { pacer, wakes } = proposing(2);
   pacer.proposed(second, 1);
   pacer.appliedUpTo(first, 1);
   assert.deepEqual([pacer.isDue(3, 0), wakes], [false, []]);
   pacer.appliedUpTo(second, 1);
-  assert.deepEqual([pacer.isDue(3, 0), wakes], [true, [0]]);
+  assert.deepEqual([pacer.isDue(4, 0), wakes], [true, [0]]);
 });
 
 test('a hold times out, and later writes do not extend it', () => {
-  const { pacer, scheduler, wakes } = proposing(1);
+  const { pacer, scheduler, wakes } = proposing(3);
   assert.equal(pacer.isDue(1, 0), false);
   scheduler.runUntil(hold.minMs / 2);
   assert.equal(pacer.isDue(2, 0), false);

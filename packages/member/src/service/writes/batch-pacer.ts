@@ -5,6 +5,8 @@ import { bounds } from '../../settings.ts';
 
 /** The pacer does not wait for the last few clients, because some never return. */
 const awaitedShare = 0.85;
+/** A batch of this many writes holds back no others. It is a lock and a release rather than a load. */
+const maxQuietWrites = 2;
 
 /** A wait of `perWriteMs` for each write in a batch, clamped to `minMs` and `maxMs`. */
 interface WaitTime {
@@ -27,7 +29,8 @@ interface WaitTime {
  *
  * Both waits grow with the batch, because members and clients need longer to process it. The linger is also limited to
  * the time that the batch took, so it is long only where batches are expensive. A full batch never waits, and neither
- * does a sole client that awaits each write.
+ * does a sole client that awaits each write. A batch of one or two writes holds back nothing: new writes are
+ * proposed at once, and count as part of it.
  */
 export class BatchPacer {
   readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers' | 'tuning'>;
@@ -53,6 +56,7 @@ export class BatchPacer {
       this.reset();
       return true;
     }
+    if (this.#lastIndex !== null && this.#inFlightWrites <= maxQuietWrites) return true;
     if (this.#timer === null && this.#lastIndex === null) this.#context.meters.batches.lingers++;
     this.#timer ??= this.#context.timers.after(waitMs, () => {
       this.reset();

@@ -139,7 +139,7 @@ test('two clients that take turns, as with a contended lock, share each batch', 
   });
 });
 
-test('an occasional write costs a sequential writer at most one linger', async () => {
+test('an occasional write costs a sequential writer at most one linger and its own sync', async () => {
   const fixture = new Fixture(0.25);
   const [rounds, commitMs] = [20, 0.5 + syncMs];
   await fixture.run(async (leader) => {
@@ -149,7 +149,7 @@ test('an occasional write costs a sequential writer at most one linger', async (
       for (let round = 0; round < rounds; round++) await steady('k');
     };
     await Promise.all([
-      fixture.assertWithin(rounds * commitMs + defaultTuning.batchLinger.minMs, writeAll()),
+      fixture.assertWithin(rounds * commitMs + defaultTuning.batchLinger.minMs + syncMs, writeAll()),
       fixture.sleep(5).then(async () => occasional('other')),
     ]);
   });
@@ -159,7 +159,9 @@ test('local and forwarded puts share an entry, and each gets its own response', 
   const fixture = new Fixture(0.25);
   await fixture.run(async (leader) => {
     const clients = await concurrently(3, async (i) => connect(fixture.cluster.member(i + 1)!));
-    const inFlight = (await connect(leader))('holds the next batch');
+    const write = await connect(leader);
+    await fixture.sleep(10);
+    const inFlight = concurrently(3, async () => write('holds the next batch'));
     await fixture.sleep(0.1);
     const { lastIndex } = leader.raft;
     const revisions = await concurrently(12, async (i) => clients[i % 3]!(`k${i}`));
