@@ -345,6 +345,9 @@ importers:
       vega-lite:
         specifier: 'catalog:'
         version: 6.4.3(vega@6.4.0)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
     devDependencies:
       '@conclave/core':
         specifier: workspace:*
@@ -352,6 +355,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -25,7 +25,7 @@ test("both systems require TLS and a token, and the load's token is not an admin
   });
 });
 
-test('each selected rate is reported by itself, with the times of all four systems', { skip }, async () => {
+test('each selected rate is reported by itself, with the times of all five systems', { skip }, async () => {
   using directory = temporaryDirectory();
   const recorded: Partial<Findings>[] = [];
   await compareRandomLocks({
@@ -38,7 +38,7 @@ test('each selected rate is reported by itself, with the times of all four syste
   });
   const shapes = recorded.map(({ locks = [] }) => locks.map((row) => ({ ...row, systems: row.systems.length })));
   assert.deepEqual(shapes, [
-    [{ perSecond: 100, samples: 120, systems: 4 }],
-    [{ perSecond: 400, samples: 300, systems: 4 }],
+    [{ perSecond: 100, samples: 120, systems: 5 }],
+    [{ perSecond: 400, samples: 300, systems: 5 }],
   ]);
 });

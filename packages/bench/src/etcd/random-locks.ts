@@ -6,14 +6,15 @@ import { formatMarkdownTable, formatNumber } from '../harness/format.ts';
 import { jitSeconds } from '../harness/load.ts';
 import { randomArrivalsMs, runOpenLoop } from '../harness/open-loop.ts';
 import { median, percentile } from '../harness/statistics.ts';
+import { startBareRaft } from './bare-raft.ts';
 import { type Context, type LockTimes, withClusters } from './context.ts';
 import { type Locker, openConclaveLocker, openEtcd3Locker, openTransactionLocker, startRedlock } from './lockers.ts';
 import { atMost, evaluate } from './rows.ts';
 
 /** `target` limits Conclave's median, relative to that of etcd's one transaction. */
 const rates = [
-  { name: 'locks at 10/s', perSecond: 10, sliceSeconds: 1, target: 1.2 },
-  { name: 'locks at 100/s', perSecond: 100, sliceSeconds: 0.4, target: 1 },
+  { name: 'locks at 10/s', perSecond: 10, sliceSeconds: 1, target: 1 },
+  { name: 'locks at 100/s', perSecond: 100, sliceSeconds: 0.4, target: 0.9 },
   { name: 'locks at 400/s', perSecond: 400, sliceSeconds: 0.25, target: null },
 ] as const;
 
@@ -38,7 +39,8 @@ export async function compareRandomLocks(
     await using etcd3 = openEtcd3Locker(etcd);
     await using transaction = await openTransactionLocker(etcd);
     await using redlock = redis === undefined ? null : await startRedlock(redis, directory);
-    const lockers = [conclave, etcd3, transaction, redlock].filter((locker) => locker !== null);
+    await using bare = await startBareRaft(directory);
+    const lockers = [conclave, etcd3, transaction, redlock, bare].filter((locker) => locker !== null);
     // A second at a time, so that a system that cannot keep up builds no long queue.
     await timeSlices(lockers, warmupSeconds, warmupPerSecond, 1);
 
