@@ -473,7 +473,11 @@ export class MemberHost {
           0,
           () => `${this.id} ${write.store} durable`,
         );
-        if (!willFail) return write.complete();
+        if (!willFail) {
+          write.complete();
+          // The member can apply entries in a promise callback, and `enter` must report those to the oracle too.
+          return microtasks.settle();
+        }
         this.counts.failed++;
         this.#nextWriteError = scheduler.now + this.#random.exponential(this.#world.settings.writeErrorEveryMs);
         write.fail(new Error('injected'), this.#random.chance(0.5));
