@@ -465,14 +465,8 @@ export class MemberHost {
     this.#schedule(completionMs, () =>
       this.enter('arrivals', () => {
         microtasks.touch();
-        trace.record(
-          scheduler.now,
-          80,
-          this.id,
-          write.store === 'log' ? 1 : 2,
-          0,
-          () => `${this.id} ${write.store} durable`,
-        );
+        const storeCode = write.store === 'log' ? 1 : 2;
+        trace.record(scheduler.now, 80, this.id, storeCode, 0, () => `${this.id} ${write.store} durable`);
         if (!willFail) {
           write.complete();
           // The member can apply entries in a promise callback, and `enter` must report those to the oracle too.
