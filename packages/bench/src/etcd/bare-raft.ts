@@ -38,7 +38,7 @@ export async function connectBare(port: string): Promise<BareConnection> {
   };
 }
 
-/** Starts a leader and a follower. To acquire and to release each commit one entry, and exclude nobody. */
+/** Starts a leader and a follower. Each acquire or release commits one entry. Nothing is actually locked. */
 export async function startBareRaft(directory: string): Promise<Locker> {
   const script = scriptArguments(join(import.meta.dirname, 'bare-raft.process.ts'));
   const members: Child[] = [];

@@ -1,5 +1,6 @@
-// A frame is a sequence of messages, each after a tag. Every write waits for an append and its acceptance, so those two
-// have a fixed layout (docs/decisions/wire-encoding.md). Their sender and receiver are those of the connection.
+// A frame is a sequence of messages, and each begins with a tag. Every write waits for an append and its acceptance,
+// so those two have a fixed layout (docs/decisions/wire-encoding.md). The connection implies their sender and
+// receiver.
 //
 //     packed           length | MessagePack
 //     append           term | prevIndex | prevTerm | commit | count | entries, each: term | kind | length | data

@@ -22,8 +22,10 @@ const timerRoundingMs = 2;
  * The loop that steps the Raft node.
  *
  * Inputs queue up while the event loop reads sockets. One *turn* then steps them all, adds the waiting proposals and
- * takes a single output. Batches therefore grow with the load. Only the first input from a peer or the disk gets a turn
- * at once (`hurry`), because a quiet member has nothing else to wait for.
+ * takes a single output. Batches therefore grow with the load.
+ *
+ * The first input from a peer or the disk is stepped at once (`hurry`), because a quiet member has nothing else to
+ * wait for.
  */
 export class RaftDriver {
   readonly #context: MemberContext;

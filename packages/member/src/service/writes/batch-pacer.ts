@@ -5,7 +5,7 @@ import { bounds } from '../../settings.ts';
 
 /** The pacer does not wait for the last few clients, because some never return. */
 const awaitedShare = 0.85;
-/** A batch of this many writes holds back no others. It is a lock and a release rather than a load. */
+/** A batch of at most this many writes holds back no others. Such batches are typical of a quiet cluster. */
 const maxQuietWrites = 2;
 
 /** A wait of `perWriteMs` for each write in a batch, clamped to `minMs` and `maxMs`. */
