@@ -151,6 +151,8 @@ test('without a quorum, every timeout says so, and blames no address', async (co
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.put('k', 'v');
+  // A survivor that has applied nothing could not even show that it belongs to this cluster.
+  await harness.settled();
   for (const id of [1, 2]) await harness.cluster.kill(id);
   await assert.rejects(client.get('k', { timeoutMs: 20_000 }));
   for (let timeoutMs = 300; timeoutMs < 20_000; timeoutMs *= 2) {
@@ -163,6 +165,7 @@ test('a timeout names the lost quorum if only the refusal of a hello shows it', 
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   await client.put('k', 'v');
+  await harness.settled();
   const survivor = harness.cluster.ids.find((id) => id !== network.current?.memberId);
   network.cutOff();
   network.current?.cut();
