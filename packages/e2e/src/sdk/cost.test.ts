@@ -1,13 +1,14 @@
 // Counts the work of common requests in the recommended setup: three members, TLS and a token without admin rights.
 // Heartbeats and a slow machine can only add to a count, so each is the lowest of many attempts.
 import assert from 'node:assert/strict';
-import { createHook } from 'node:async_hooks';
+import { createHook, executionAsyncId } from 'node:async_hooks';
 import { open } from 'node:fs/promises';
 import { after, mock, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@conclave/client';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { ClientConnection } from '@conclave/member/src/gateway/connection.ts';
+import { Replication } from '@conclave/member/src/replication/replication.ts';
 import { until } from '@conclave/member/testing/until.ts';
 
 const attempts = 100;
@@ -38,6 +39,13 @@ await file.close();
 const requestFrames = mock.method(ClientConnection.prototype, 'receive').mock;
 const peerFrames = members.map((member) => mock.method(member, 'receivePeer').mock);
 
+let deferredSteps = 0;
+const { beginTurn } = Replication.prototype;
+mock.method(Replication.prototype, 'beginTurn', function (this: Replication) {
+  if (types.has(executionAsyncId())) deferredSteps++;
+  beginTurn.call(this);
+});
+
 const counters = {
   /** Those of the leader's log, and of any other file. */
   syncs: () => leader.stats.meters.syncs.count + fileSyncs.callCount(),
@@ -45,6 +53,8 @@ const counters = {
   peerFrames: () => peerFrames.reduce((sum, frames) => sum + frames.callCount(), 0),
   /** Work that any member or the client has deferred to a later turn of the event loop. */
   turns: () => callbacks.Immediate,
+  /** Steps of Raft that waited for a later turn or a timer, instead of following their input at once. */
+  deferredSteps: () => deferredSteps,
 };
 type Cost = Record<keyof typeof counters, number>;
 
@@ -69,20 +79,20 @@ async function assertCostsAtMost(limit: Cost, request: () => Promise<unknown>): 
 
 test('a lock takes one round of replication', async () => {
   let order = 0;
-  await assertCostsAtMost({ syncs: 1, requestFrames: 1, peerFrames: 4, turns: 20 }, async () =>
+  await assertCostsAtMost({ syncs: 1, requestFrames: 1, peerFrames: 4, turns: 20, deferredSteps: 1 }, async () =>
     client.lock(`orders/${order++}`),
   );
 });
 
 test('a put takes one round of replication', async () => {
-  await assertCostsAtMost({ syncs: 1, requestFrames: 1, peerFrames: 4, turns: 20 }, async () =>
+  await assertCostsAtMost({ syncs: 1, requestFrames: 1, peerFrames: 4, turns: 20, deferredSteps: 1 }, async () =>
     client.put('key', 'value'),
   );
 });
 
 test('a list of 1 MB takes no sync, and few turns', async () => {
   await Promise.all(Array.from({ length: 500 }, async (_, i) => client.put(`list/${i}`, new Uint8Array(2_000))));
-  await assertCostsAtMost({ syncs: 0, requestFrames: 1, peerFrames: 4, turns: 30 }, async () => {
+  await assertCostsAtMost({ syncs: 0, requestFrames: 1, peerFrames: 4, turns: 30, deferredSteps: 2 }, async () => {
     for await (const _ of client.list({ prefix: 'list/' }));
   });
 });
