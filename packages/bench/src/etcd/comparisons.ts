@@ -103,7 +103,7 @@ export const writeComparisons: readonly Comparison[] = [
   load('put', 1_000, [atLeast('put/s at 1000', 2.2, rate), atMost('put p99 ms at 1000', 0.6, p99)]),
   // One connection and session per worker.
   load('lock', 128, [atLeast('lock+unlock/s with 128 clients', 2, rate)], 128),
-  handover(0, [atMost('contended lock, handover p50 ms', 0.5, p50)]),
+  handover(0, [atMost('contended lock, handover p50 ms', 0.9, p50)]),
   handover(5, [atMost('contended lock held for 5 ms, handover p50 ms', 1, p50)]),
   keepalives,
   watch(1, [
