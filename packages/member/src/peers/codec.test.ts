@@ -268,6 +268,13 @@ test('an append with an unknown tag, too many entries or an unknown kind of entr
     assert.throws(() => decodePeerFrame(frame.with(offset, 3), from, to), expected);
 });
 
+test('an append with a gap in its entries is never sent', () => {
+  const [zero, one] = [0 as Index, 1 as Term];
+  const entries = [{ index: 2 as Index, term: one, kind: EntryKind.Noop, data: new Uint8Array(0) }];
+  const fields = { from, to, term: one, prevIndex: zero, prevTerm: one, commit: zero, entries };
+  assert.throws(() => inOneFrame([{ type: 'raft', message: { type: 'append', ...fields } }]), /without a gap/);
+});
+
 function packedFrame(messagePack: Uint8Array): Uint8Array {
   const writer = new FrameWriter();
   writer.byte(0);

@@ -37,6 +37,9 @@ export function encodePeerFrames(messages: readonly PeerMessage[], targetBytes: 
 function write(message: PeerMessage): void {
   const raft = message.type === 'raft' ? message.message : null;
   if (raft?.type === 'append') {
+    // The receiver numbers the entries itself, so it could not notice a gap.
+    if (raft.entries.some(({ index }, i) => index !== raft.prevIndex + 1 + i))
+      throw new RangeError(`the entries of an append must follow index ${raft.prevIndex} without a gap`);
     writer.byte(tags.append);
     for (const field of [raft.term, raft.prevIndex, raft.prevTerm, raft.commit]) writer.number(field);
     writer.count(raft.entries.length);
