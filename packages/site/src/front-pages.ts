@@ -9,8 +9,8 @@ const uses = [
     ['guides/locks', 'guides/fencing', 'guides/sessions'],
   ],
   [
-    'Leader election',
-    'One instance of your service does the work. It learns that it has lost before the next one takes over.',
+    'Leaders and cron jobs',
+    'One instance of your service does the work, all the time or on a schedule. If it dies, another takes over.',
     ['guides/elections', 'guides/jobs'],
   ],
   [
@@ -24,28 +24,29 @@ const uses = [
 const nextSteps = {
   Decide: ['limitations', 'operations/performance', 'reference/stability'],
   Build: ['guides/getting-started', 'guides/testing-your-code', 'etcd'],
-  Deploy: ['operations/production', 'operations/kubernetes', 'operations/docker'],
+  Deploy: ['operations/one-server', 'operations/production', 'operations/kubernetes'],
 };
 
 /** The parts of the repository that the landing page is made of. */
 interface Sources {
   /** The README, with its links resolved. */
   readonly readme: string;
+  /** The page on the guarantees, likewise. */
+  readonly guarantees: string;
   readonly example: string;
   /** Returns the title and URL of a Markdown file. */
   readonly page: (path: string) => { text: string | undefined; link: string };
 }
 
 /**
- * Returns the page that `Landing.vue` shows. Its headline, the note below it and the promises are the README's, so they
- * change with it.
+ * Returns the page that `Landing.vue` shows. Its headline and the note below it are the README's, and its promises are
+ * those of the guarantees, so they change with their sources.
  */
-export function landingPage({ example, page, readme }: Sources): string {
+export function landingPage({ example, guarantees, page, readme }: Sources): string {
   const marked = new Marked();
-  const tokens = marked.lexer(readme);
-  const introduction = sectionOf(tokens, 'Conclave');
+  const introduction = sectionOf(marked.lexer(readme), 'Conclave');
   const [headline, ...tagline] = (find<Tokens.Paragraph>(introduction, 'paragraph')?.text ?? '').split(/\.\s/);
-  const promises = sectionOf(tokens, 'Promises');
+  const promises = sectionOf(marked.lexer(guarantees), 'Promises');
   const html = (markdown = '') => marked.parseInline(markdown, { async: false });
   const pages = (names: readonly string[]) => names.map((name) => page(`docs/${name}.md`));
   const frontMatter = {
@@ -72,7 +73,7 @@ export function playgroundPage(markdown: string): string {
 /** Returns the blocks between a heading and the next one. */
 function sectionOf(tokens: readonly Token[], heading: string): Token[] {
   const start = tokens.findIndex((token) => token.type === 'heading' && token.text === heading);
-  if (start === -1) throw new Error(`README.md needs the heading "${heading}" for the landing page`);
+  if (start === -1) throw new Error(`the landing page needs a section with the heading "${heading}"`);
   const end = tokens.findIndex(({ type }, index) => index > start && type === 'heading');
   return tokens.slice(start + 1, end === -1 ? undefined : end);
 }

@@ -56,6 +56,7 @@ export class Pages {
     this.#addPage('index', () =>
       landingPage({
         readme: String(this.files.get('overview.md')),
+        guarantees: String(this.files.get('docs/reference/guarantees.md')),
         example: this.#read('docs/examples/ten-lines.ts').toString(),
         page: (path) => ({ link: this.link('.', path), text: this.outlines.get(path)?.title }),
       }),

@@ -232,6 +232,38 @@ test('the guides lead from empty servers through failures, an upgrade, a replace
   });
 });
 
+test('one-server.md leads to a member that keeps a lock through a crash, and while it grows to three', {
+  skip: requires(...sandboxFacilities, 'systemd-nspawn', 'ssh', 'iptables'),
+}, async () => {
+  await using registry = new PackageRegistry();
+  await using sandbox = await Sandbox.start();
+  const machine = (host: number): Machine => new Machine(sandbox, `10.0.0.${host}`);
+  const [first, workstation] = [machine(1), machine(100)];
+  await bootMachines(sandbox, [first, machine(2), machine(3), workstation], await registry.listen());
+  const [createVariables = '', grow = ''] = shellBlocks('one-server.md');
+  await workstation.run(createVariables, ...shellBlocks('production.md').slice(1, -1));
+  const setLimit = async (limit: number): Promise<string> =>
+    workstation.run(loadVariables, `conclave put payments/config/limits '{"limit":${limit}}'`);
+  await setLimit(1);
+  const billing = new Billing(workstation, loadVariables);
+  await billing.waitFor({ limit: 1, restores: 0 });
+
+  await first.run('systemctl kill --signal KILL conclave');
+  await waitForJournal(first, /member is running.*member is running/s);
+  await setLimit(2);
+  await billing.waitFor({ limit: 2, restores: 0 });
+
+  const members = await workstation.run(grow);
+  assert.equal(members.match(/^\d.* voter /gm)?.length, 3, members);
+  await loseDisk(first);
+  await workstation.run(
+    loadVariables,
+    `conclave put payments/config/limits '{"limit":3}' --endpoints wss://10.0.0.2:7400`,
+  );
+  await billing.waitFor({ limit: 3, restores: 0 });
+  await billing.assertUndisturbed();
+});
+
 async function property(server: Machine, name: string): Promise<string> {
   return server.run(`systemctl show --value --property ${name} conclave`);
 }

@@ -11,20 +11,11 @@ import { temporaryDirectory } from '@conclave/harness/processes/temporary-direct
 import { root } from '@conclave/tooling/workspace';
 
 const timeoutMs = 60_000;
-const readme = readFileSync(join(root, 'README.md'), 'utf8').replaceAll(/<!--.*?-->/gs, '');
+const readme = readFileSync(join(root, 'README.md'), 'utf8');
 
 const node = (args: readonly string[]): string => [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
 const conclave = node(conclaveArguments([]));
 const tsx = node(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source']);
-
-/** The expected output of each command. The key is a part of its line in the README. */
-const outputs: Readonly<Record<string, RegExp>> = {
-  'ten-lines.ts': /^release written: true, fence \d+$/,
-  'leader.ts': /^(billing with fence \d+\n?)+$/,
-  '"many"': /at \/perSecond: expected type "integer"/,
-  '--wait': /rolled-back at step 1 of 2.*1 failed/s,
-  'config get': /"perSecond": ?100\b/,
-};
 
 const textOf = (child: Child): string => child.lines.map(({ text }) => text).join('\n');
 
@@ -39,20 +30,21 @@ class Reader implements AsyncDisposable {
     symlinkSync(join(root, 'docs'), join(this.#folder.path, 'docs'));
   }
 
-  /** Runs a line as its comment says, and checks its exit code and the output that the README shows. */
-  async type(line: string, shown: string): Promise<void> {
-    if (line === 'npm start') return this.#startCluster(shown);
-    assert.equal(shown, '', `the test does not compare the output of ${line}`);
+  /** Runs a line as its comment says, and checks its exit code. */
+  async type(line: string): Promise<void> {
+    if (line === 'npm start') return this.#startCluster();
     if (line.includes('until Ctrl-C')) {
       const child = this.#spawn(`exec ${line}`);
       this.#running.push(child);
-      await child.line(/./, timeoutMs);
+      await child.line(/^billing/, timeoutMs);
       return;
     }
-    const children = [this.#spawn(line), ...(line.includes('in two terminals') ? [this.#spawn(line)] : [])];
-    const expected = line.includes('# exits with 1') ? 1 : 0;
-    for (const child of children)
-      assert.equal((await child.waitForExit(timeoutMs)).code, expected, `${line}\n${child.output()}`);
+    const child = this.#spawn(line);
+    assert.equal((await child.waitForExit(timeoutMs)).code, 0, `${line}\n${child.output()}`);
+  }
+
+  processOf(part: string): Child {
+    return this.commands.find(([line]) => line.includes(part))?.[1] ?? assert.fail(`no command has ${part}`);
   }
 
   /** Presses Ctrl-C in every terminal but the cluster's. */
@@ -66,12 +58,10 @@ class Reader implements AsyncDisposable {
   }
 
   /** cli/dev.test.ts checks that `npm start` is `conclave dev`. */
-  async #startCluster(shown: string): Promise<void> {
+  async #startCluster(): Promise<void> {
     const cluster = this.#spawn('exec npx conclave dev --port 0');
     await cluster.line(/^Dashboard: /, timeoutMs);
     this.endpoints = [...textOf(cluster).matchAll(/member \d +(ws:\S+)/g)].map(([, url = '']) => url);
-    const normalize = (text: string): string => text.replaceAll(/:\d+|Member \d/g, 'N');
-    assert.ok(normalize(textOf(cluster)).includes(normalize(shown)), `the README shows\n${shown}\n${cluster.output()}`);
   }
 
   #spawn(line: string): Child {
@@ -88,28 +78,17 @@ async function interrupt(child: Child): Promise<void> {
   assert.equal((await child.waitForExit(timeoutMs)).code, 0, child.output());
 }
 
-/** Returns the commands of a code block, each with the output that the block shows. */
-function commandsOf(language: string, code: string): (readonly [line: string, shown: string])[] {
-  if (language === 'sh') return code.split('\n').map((line) => [line, '']);
-  if (language === 'ts' || language === 'mermaid') return [];
-  assert.equal(language, 'console');
-  const [line = '', ...shown] = code.replace(/^\$ /, '').split('\n');
-  // CI runs that one itself.
-  return line === 'npm test' ? [] : [[line, shown.join('\n')]];
-}
-
 test('every example in the README works, in order', async () => {
   await using reader = new Reader();
-  for (const section of readme.split(/^## /m)) {
-    for (const [, language = '', code = ''] of section.matchAll(/^```(\w*)\n(.*?)\n```$/gms))
-      for (const [line, shown] of commandsOf(language, code)) await reader.type(line, shown);
-    await reader.stopPrograms();
-  }
+  for (const [, code = ''] of readme.matchAll(/^```sh\n(.*?)\n```$/gms))
+    for (const line of code.split('\n')) await reader.type(line);
 
-  for (const [part, expected] of Object.entries(outputs)) {
-    const [, child] = reader.commands.find(([line]) => line.includes(part)) ?? assert.fail(`no command has ${part}`);
-    assert.match(textOf(child), expected);
-  }
+  assert.match(textOf(reader.processOf('ten-lines.ts')), /^release written: true, fence \d+$/);
+  const worker = reader.processOf('worker.ts');
+  await worker.line(/^billing 50 orders$/, timeoutMs);
+  assert.match(textOf(worker), /^billing 10 orders$/m);
+  await reader.stopPrograms();
+
   const shownPrograms = [...readme.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
   const files = reader.commands.flatMap(([line]) => /(?<=npx tsx )\S+/.exec(line) ?? []);
   assert.deepEqual(

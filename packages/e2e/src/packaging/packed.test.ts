@@ -447,6 +447,11 @@ test('the programs in getting-started.md do what the page says', async () => {
   await successor.line(/^waiting/, readyTimeoutMs);
   await leader.kill();
 
+  await using report = start('report.ts');
+  await report.line(/^sending the report$/, readyTimeoutMs);
+  report.signal('SIGINT');
+  assert.equal((await report.waitForExit(readyTimeoutMs)).code, 0, report.output());
+
   runCommands(guide, 'config policy', shop);
   await using first = start('api.ts');
   await using second = start('api.ts');

@@ -9,7 +9,7 @@ import type { Child } from '@conclave/harness/processes/child';
 import { requires } from '@conclave/harness/processes/requires';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { root } from '@conclave/tooling/workspace';
-import { stop, transform } from 'esbuild';
+import { build, stop } from 'esbuild';
 import { timeoutMs, WindowsMachine } from './wine.ts';
 
 const windows = new WindowsMachine();
@@ -29,7 +29,16 @@ async function startDev(flags = '--members 3'): Promise<Child> {
 
 /** Saves a TypeScript program in the project, and returns the arguments that run it. */
 async function compile(source: string): Promise<string[]> {
-  writeFileSync(inProject('program.js'), (await transform(source, { loader: 'ts', target: 'node22' })).code);
+  await build({
+    stdin: { contents: source, loader: 'ts', resolveDir: root },
+    outfile: inProject('program.js'),
+    // The project has our packages, but not the libraries that an example uses.
+    bundle: true,
+    external: ['@conclave/*'],
+    platform: 'node',
+    format: 'esm',
+    target: 'node22',
+  });
   await stop();
   return ['program.js'];
 }
@@ -52,7 +61,7 @@ describe('on Windows', { skip: requires('wine', 'npm') }, () => {
       readFileSync(join(root, 'README.md'), 'utf8').match(/(?<=```ts\n)[^]*?(?=```)/g) ?? [];
     assert.match(await windows.run(await compile(lock)), /^release written: true, fence \d+$/);
     await using instance = windows.start(await compile(leader));
-    await instance.line(/^billing with fence \d+$/, timeoutMs);
+    await instance.line(/^billing 10 orders$/, timeoutMs);
   });
 
   test('the test kit runs', async () => {

@@ -104,7 +104,7 @@ export const suites = [
       'packages/cli/src/commands/service/',
       ...sandbox,
       ...e2e('deploy/machines.'),
-      ...docs('operations/disaster', 'operations/production', 'operations/upgrading'),
+      ...docs('operations/disaster', 'operations/one-server', 'operations/production', 'operations/upgrading'),
     ],
   },
   {

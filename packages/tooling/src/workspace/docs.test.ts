@@ -11,8 +11,10 @@ const readme = read('README.md');
 test("the README's comparison has the measured time for a lock in each system", () => {
   const results = read('docs/operations/performance.md').split('\n');
   for (const rate of [10, 400]) {
-    const medians = results.find((row) => row.startsWith(`| ${rate} |`))?.match(/[\d.]+(?= \/)/g);
-    const quoted = readme.split('\n').find((row) => row.includes(`a lock, at ${rate} per second`));
+    const row = results.find((line) => line.startsWith(`| ${rate} |`));
+    // The last column is the bare floor, which is no system to choose.
+    const medians = row?.match(/[\d.]+(?= \/)/g)?.slice(0, -1);
+    const quoted = readme.split('\n').find((line) => line.includes(`a lock, at ${rate} per second`));
     assert.equal(medians?.length, 4);
     assert.deepEqual(quoted?.match(/[\d.]+(?= ms)/g), medians);
   }
