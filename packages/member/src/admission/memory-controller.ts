@@ -19,7 +19,7 @@ export const memoryLevels: Readonly<Record<Level, Readonly<Record<Measure, numbe
   evict: { heap: heapShares.critical, resident: 0 },
   /** Half of all connections are closed, but no quiet lock holder. Validators and the leader's own clients stop. */
   shed: { heap: 0.76, resident: 0.02 },
-  /** Quiet lock holders make up what is missing from that half. */
+  /** Quiet lock holders are closed too, if closing the others does not reach half of the connections. */
   shedHolders: { heap: 0.78, resident: 0.06 },
 };
 

@@ -28,7 +28,7 @@ export function findExtendedPrefix(prefixes: ExtendedPrefixes, key: string): Ext
     if (position === 0) return null;
     const before = prefixes[position - 1]!;
     if (start.startsWith(before.text)) return before;
-    // Any prefix of the key is also one of its predecessor.
+    // A matching prefix must sort before this entry, so the entry starts with it too. Search their common start.
     start = commonStart(start, before.text);
   }
   return null;
