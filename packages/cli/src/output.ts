@@ -1,20 +1,10 @@
 import { once } from 'node:events';
 import { styleText } from 'node:util';
 import type { Entry } from '@conclave/client';
+import { toExactText } from '@conclave/client/internal';
 import { type Flag, toggle } from './command-line/flag.ts';
 
 // Keys, names and values are bytes. They are printed as text if they are valid UTF-8, and as base64 otherwise.
-
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-
-/** Returns `null` if the bytes are not UTF-8. */
-function decodeUtf8(bytes: Uint8Array): string | null {
-  try {
-    return utf8.decode(bytes);
-  } catch {
-    return null;
-  }
-}
 
 /** Returns `{[field]: text}`, or `{[field]: base64, [encoding]: 'base64'}` if the bytes are not UTF-8. */
 export function jsonBytes(
@@ -22,7 +12,7 @@ export function jsonBytes(
   bytes: Uint8Array,
   encoding: string = `${field}Encoding`,
 ): Readonly<Record<string, string>> {
-  const text = decodeUtf8(bytes);
+  const text = toExactText(bytes);
   return text === null ? { [field]: toBase64(bytes), [encoding]: 'base64' } : { [field]: text };
 }
 
@@ -35,7 +25,7 @@ const ambiguousBackslash = /\\(?=[\\ntu\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}])/gu;
 
 /** Formats a key or name unambiguously: as text with control characters escaped, or as `base64:…`. */
 export function formatKey(bytes: Uint8Array): string {
-  const text = decodeUtf8(bytes);
+  const text = toExactText(bytes);
   if (text === null) return `base64:${toBase64(bytes)}`;
   return escapeControls(text.replace(ambiguousBackslash, String.raw`\\`)).replace(/^base64:/, String.raw`base64\u003a`);
 }
@@ -46,7 +36,7 @@ export function formatCount(count: number, noun: string): string {
 
 /** Formats a value as text or `base64:…`. Does not escape control characters. */
 export function formatValue(bytes: Uint8Array): string {
-  return decodeUtf8(bytes) ?? `base64:${toBase64(bytes)}`;
+  return toExactText(bytes) ?? `base64:${toBase64(bytes)}`;
 }
 
 export function jsonEntry({ createRevision, keyBytes, modRevision, value, version }: Entry): JsonFields {

@@ -81,7 +81,7 @@ export function beginCall<Options extends CallOptions>(
 }
 
 /** The internals with which `@conclave/config` reaches keys outside a client's namespace. */
-export interface Unwrapped {
+interface Unwrapped {
   /** The same connection without a namespace. */
   readonly root: Client;
   /** The same object for all namespaces of one connection. */

@@ -55,7 +55,7 @@ export interface ConnectOptions extends CallOptions {
   readonly credentials?: Credentials | undefined;
   /**
    * Labels for the client's connection and sessions that operators see, up to 1,024 bytes in total. They are merged
-   * over the defaults, and an empty value removes one. See docs/guides/sessions.md.
+   * over the defaults, and an empty value removes one. See docs/reference/locks.md.
    * Default: `host`, `pid` and `program`, but none in a browser.
    */
   readonly metadata?: Readonly<Record<string, string>>;

@@ -20,11 +20,9 @@ export {
   lockStatsLimits,
   type MemberDetails,
   type MemberSample,
-  type MemberStats,
   originalClusterId,
   type SnapshotDelivery,
   type StatsSpan,
-  type StatsUpdate,
   statsSpans,
   suggestName,
   type Timings,
@@ -84,7 +82,7 @@ export {
 } from './call/call.ts';
 export { asConclaveError, ConclaveError, withUnknownOutcome } from './call/error.ts';
 export { parseJson, toExactText, toValue } from './call/text.ts';
-export { beginCall, checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
+export { beginCall, getCore, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, parseDocument, readDocument, standardSchema } from './config/document.ts';
 export { findShapeProblem } from './config/document-shape.ts';
@@ -102,15 +100,6 @@ export { rangeOperation } from './keys/read.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { sharedWeakMap } from './platform/copies.ts';
-export type {
-  Cancel,
-  Clock,
-  Environment,
-  OpenSocket,
-  Random,
-  Socket,
-  SocketEvents,
-  Timers,
-} from './platform/environment.ts';
+export type { Environment, OpenSocket, Socket, SocketEvents, Timers } from './platform/environment.ts';
 export { realEnvironment } from './platform/real-environment.ts';
 export { ttlRule } from './session/session.ts';

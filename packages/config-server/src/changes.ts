@@ -1,4 +1,5 @@
 // Turns the writes of a command into the state of each affected document before and after it.
+import { toExactText } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
 import { configKeys, policyKey, type ReleaseRecord, releaseKey, supersedes } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
@@ -29,7 +30,6 @@ export interface DocumentChanges {
 }
 
 const recordPrefixes = [configKeys.policy, configKeys.release];
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
 /** Leaves room for the longest key of an instance's report. */
@@ -43,7 +43,7 @@ export async function changesOf(
   { inTurn, isEmergency, stored, writes, writtenValue }: ReviewRequest,
   authorize: (key: Uint8Array) => void,
 ): Promise<ReadonlyMap<string, DocumentChanges>> {
-  const entries = new Map(stored.map((entry) => [textOf(entry.key), entry]));
+  const entries = new Map(stored.map((entry) => [toExactText(entry.key), entry]));
   const written = new Map<string, Put | null>();
   const keys = new Set<string>();
   for (const write of writes) {
@@ -52,7 +52,7 @@ export async function changesOf(
       throw violation('range-delete', printable(write.range.key), message);
     }
     const bytes = write.type === 'put' ? write.key : write.range.key;
-    const key = textOf(bytes);
+    const key = toExactText(bytes);
     const prefix = recordPrefixes.find((item) => printable(bytes).startsWith(item));
     if (prefix !== undefined) {
       authorize(bytes.subarray(prefix.length));
@@ -123,7 +123,7 @@ function changeOf<Value>(entry: KeyValue | null, write: Put | null | undefined, 
 }
 
 function checkDocumentKey(bytes: Uint8Array): void {
-  const key = textOf(bytes) ?? '';
+  const key = toExactText(bytes) ?? '';
   const isReserved = key.startsWith('conclave/') || key.startsWith('\0');
   if (key.includes(configKeys.document) && !key.includes('@') && !isReserved && bytes.length <= maxDocumentKeyBytes)
     return;
@@ -132,19 +132,11 @@ function checkDocumentKey(bytes: Uint8Array): void {
   throw violation('record', shown, `the key of a managed document must be ${expected}, got "${shown}"`);
 }
 
-function textOf(bytes: Uint8Array): string | null {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    return null;
-  }
-}
-
 export function bytesOf(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
 /** Returns `null` for a missing document. */
 export function documentText(bytes: Uint8Array | null): string | null {
-  return bytes === null ? null : textOf(bytes);
+  return bytes === null ? null : toExactText(bytes);
 }

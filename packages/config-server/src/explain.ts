@@ -1,6 +1,6 @@
 // Turns the validator's list of errors into one sentence that names a field and a constraint, but never a value.
 import type { OutputUnit } from '@cfworker/json-schema';
-import { pointerTo } from './json.ts';
+import { pointer } from '@conclave/config/internal';
 import type { Problem } from './review.ts';
 import type { Subschemas } from './schema.ts';
 
@@ -19,7 +19,7 @@ export function explain(errors: readonly OutputUnit[], subschemas: Subschemas, j
   const constraint = constraintAt(keywordLocation, subschemas);
   if (keyword === 'required') {
     const object = path.split('/').slice(1).reduce(childOf, json) as object;
-    const missing = pointerTo(path, (constraint as string[]).find((name) => !Object.hasOwn(object, name)) as string);
+    const missing = pointer(path, (constraint as string[]).find((name) => !Object.hasOwn(object, name)) as string);
     return { ...problem, path: missing, message: `lacks the required field ${missing}` };
   }
   const quoted = JSON.stringify(constraint) ?? '';

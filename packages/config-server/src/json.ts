@@ -27,11 +27,6 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Returns the JSON Pointer to the field `name` of the object at `path`. */
-export function pointerTo(path: string, name: string): string {
-  return `${path}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
-}
-
 function decode(bytes: Uint8Array): string {
   try {
     return decoder.decode(bytes);

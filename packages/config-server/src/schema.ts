@@ -1,8 +1,9 @@
 // Reads a JSON Schema. The standard tells a validator to ignore what it does not understand, so a typo would leave a
 // document unprotected. Here a keyword is enforced, is an annotation, or makes the whole schema invalid.
 import type { Schema } from '@cfworker/json-schema';
+import { pointer } from '@conclave/config/internal';
 import { formats } from './formats.ts';
-import { isObject, pointerTo } from './json.ts';
+import { isObject } from './json.ts';
 
 /** Every subschema by its JSON Pointer, without annotations. The root is `''`, and each `$ref` is such a pointer. */
 export type Subschemas = Record<string, Schema>;
@@ -42,7 +43,7 @@ function mapOf(read: Read): Read {
   return (operand, path, subschema) => {
     if (!isObject(operand)) throw new SchemaError(path, 'must be an object');
     const fields = Object.entries(operand);
-    return Object.fromEntries(fields.map(([name, item]) => [name, read(item, pointerTo(path, name), subschema)]));
+    return Object.fromEntries(fields.map(([name, item]) => [name, read(item, pointer(path, name), subschema)]));
   };
 }
 
@@ -75,7 +76,7 @@ const pattern: Read = (operand, path, subschema) => {
 
 const patternMap: Read = (operand, path, subschema) => {
   const fields = Object.entries(mapOf(schema)(operand, path, subschema) as Subschemas);
-  return Object.fromEntries(fields.map(([name, item]) => [pattern(name, pointerTo(path, name), subschema), item]));
+  return Object.fromEntries(fields.map(([name, item]) => [pattern(name, pointer(path, name), subschema), item]));
 };
 
 /** The keywords of drafts 7 and 2020-12, by the type that they constrain. Generators mix both, so all of them count. */
@@ -196,7 +197,7 @@ export function readSchema(root: unknown): Subschemas {
     const target = `${first}${isPointer ? decodePercents(hash.slice(1)) : ''}`;
     if (first === undefined || subschemas[target] === undefined)
       throw new SchemaError(`${path}/$ref`, 'must point to a part of this schema');
-    const other = others.find((pointer) => JSON.stringify(subschemas[pointer]) !== JSON.stringify(subschemas[first]));
+    const other = others.find((each) => JSON.stringify(subschemas[each]) !== JSON.stringify(subschemas[first]));
     if (other !== undefined) throw new SchemaError(`${path}/$ref`, `could mean ${first || 'the root'} or ${other}`);
     if (secrets.some((secret) => `${secret}/`.startsWith(`${target}/`)))
       throw new SchemaError(`${path}/$ref`, 'must not lead to a secret field, which would not be secret there');
@@ -224,7 +225,7 @@ function readKeywords(source: Readonly<Record<string, unknown>>, path: string, s
   const result: Schema = {};
   const names = Object.keys(source).filter((name) => !annotation.test(name));
   for (const name of names) {
-    const at = pointerTo(path, name);
+    const at = pointer(path, name);
     const read = keywords.get(name)?.read;
     if (read === undefined) throw new SchemaError(at, 'is not a supported keyword. Begin an annotation with x-');
     result[name] = read(source[name], at, subschema);

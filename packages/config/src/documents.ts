@@ -1,14 +1,6 @@
 // Writing documents and their policies.
 
-import {
-  type Client,
-  ConclaveError,
-  type Entry,
-  type Revision,
-  type TxnCompare,
-  type TxnStep,
-  type WriteOptions,
-} from '@conclave/client';
+import { type Client, ConclaveError, type Entry, type Revision, type WriteOptions } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import {
   beginCall,
@@ -50,7 +42,7 @@ import {
 import { findCopiedSecret, secretsIn } from './secrets/secret-text.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
 import { supersede, untilSuperseded } from './supersede.ts';
-import { replacedBy, transition } from './transition.ts';
+import { replacedBy, type Transaction, transition } from './transition.ts';
 
 /** A new value for one document. */
 export interface DocumentChange {
@@ -86,9 +78,7 @@ interface Planned extends DocumentChange {
 }
 
 /** The conditions and writes of one transaction. */
-interface Plan {
-  readonly if: readonly TxnCompare[];
-  readonly then: readonly TxnStep[];
+interface Plan extends Transaction {
   readonly proposed: readonly string[];
 }
 

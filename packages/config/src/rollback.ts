@@ -119,6 +119,7 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
   if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
   if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
   const { value } = old;
+  const text = toExactText(value);
   const restoration = { documents: [key], restored: old.modRevision, ended: [], previous: null };
   if (to !== undefined && !force && current !== null && compareBytes(current.value, value) === 0) {
     // The document has this value, but an open release is about to replace it.
@@ -132,12 +133,11 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     force || !requiresRelease(stored?.policy ?? null)
       ? null
       : await findLiveRelease(client, name, pickCallOptions(call));
-  if (live !== null && live.revision === current?.modRevision && live.release.text === toExactText(value)) {
+  if (live !== null && live.revision === current?.modRevision && live.release.text === text) {
     const result = await undoLiveRelease(client, name, live.revision, call);
     const undone = { documents: live.release.documents, restored: null, previous: 'completed' } as const;
     return result.ok ? { ...result, changed: true, proposed: false, ...undone } : result;
   }
-  const text = toExactText(value);
   if (!force && stored?.release?.text === text && isOpen(stored.release) && stored.release.documents.length === 1)
     return { ok: true, revision: stored.revisions.release, changed: false, proposed: true, ...restoration };
   const reason = call.reason ?? `rollback to revision ${old.modRevision}`;

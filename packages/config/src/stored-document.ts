@@ -6,7 +6,7 @@ import {
   type Revision,
   type TxnCompare,
 } from '@conclave/client';
-import { beginCall, callRules, checkArgumentCount, documentKey, unwrap } from '@conclave/client/internal';
+import { beginCall, callRules, checkArgumentCount, documentKey, toExactText, unwrap } from '@conclave/client/internal';
 import { type Policy, policyKey, type ReleaseRecord, releaseKey } from './records.ts';
 
 /** A document, its policy and its latest release, all at one revision. */
@@ -37,12 +37,9 @@ export async function inspectConfig(client: Client, name: string, options: CallO
 
 /** Returns the whole key of the document `name` in the client's namespace. */
 export function keyOf(client: Client, name: string): string {
-  const key = unwrap(client).storedKey(documentKey(name));
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(key);
-  } catch {
-    throw new ConclaveError('INVALID_ARGUMENT', `the namespace of document ${name} must be valid UTF-8`);
-  }
+  const key = toExactText(unwrap(client).storedKey(documentKey(name)));
+  if (key !== null) return key;
+  throw new ConclaveError('INVALID_ARGUMENT', `the namespace of document ${name} must be valid UTF-8`);
 }
 
 /** Reads the parts one by one, because together they may not fit into a response. */

@@ -18,13 +18,12 @@ export function TargetDialog({ children, target, ...dialog }: DialogProps & Targ
 export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'>, TargetProps {
   readonly change: (options: { readonly reason?: string }) => Promise<unknown>;
   readonly needsReason?: boolean;
-  readonly defaultReason?: string;
 }
 
 /** Confirms a change to the cluster, and asks for the reason to record with it. */
 export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
-  const { change, children, defaultReason = '', disabled = false, needsReason = false, ...dialog } = props;
-  const [reason, setReason] = useEdit(`reason ${location.hash} ${dialog.title}`, defaultReason);
+  const { change, children, disabled = false, needsReason = false, ...dialog } = props;
+  const [reason, setReason] = useEdit(`reason ${location.hash} ${dialog.title}`, '');
   const submit = async (): Promise<void> => {
     await change(toReasonOption(reason));
     refreshNow();

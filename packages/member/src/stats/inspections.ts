@@ -29,6 +29,7 @@ interface InspectionSources {
   readonly replication: Replication;
   readonly service: Pick<RequestService, 'clients'>;
   readonly locks: LockStats;
+  readonly alarmMonitor: Pick<AlarmMonitor, 'alarms'>;
 }
 
 type Inspection = Packed<'inspect' | 'inspectSnapshots' | 'inspectLocks'>;
@@ -44,7 +45,6 @@ export class Inspections {
   readonly #context: MemberContext;
   readonly #sources: InspectionSources;
   readonly #id: MemberId;
-  readonly #alarmMonitor: Pick<AlarmMonitor, 'alarms'>;
   readonly #startedMs: number;
   /** Monotonic time by which all peers that are up have reported. */
   readonly #reportsDueMs: number;
@@ -58,11 +58,10 @@ export class Inspections {
   /** Cached, because collecting details is slow with thousands of connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
-  constructor(context: MemberContext, sources: InspectionSources, alarmMonitor: Pick<AlarmMonitor, 'alarms'>) {
+  constructor(context: MemberContext, sources: InspectionSources) {
     this.#context = context;
     this.#sources = sources;
     this.#id = context.settings.id;
-    this.#alarmMonitor = alarmMonitor;
     this.#startedMs = context.clock.wallMs();
     this.#reportsDueMs = context.clock.nowMs() + bounds.inspectionTimeoutMs;
     const { messenger } = sources.peers;
@@ -221,7 +220,7 @@ export class Inspections {
       startedMs: this.#startedMs,
       connections: clients.length,
       clients: clients.toSorted(byRelevance).slice(0, statsLimits.maxClientDetails),
-      alarms: this.#alarmMonitor.alarms,
+      alarms: this.#sources.alarmMonitor.alarms,
     };
   }
 }

@@ -103,7 +103,7 @@ export class Stats implements Component, StatsService {
       proposer: sources.service.writes,
       leaderChanges: this.leaderChanges,
     });
-    this.#inspections = new Inspections(context, { ...sources, locks: this.locks }, this.alarmMonitor);
+    this.#inspections = new Inspections(context, { ...sources, locks: this.locks, alarmMonitor: this.alarmMonitor });
     this.#sender = sources.admission.scheduler.background(() => this.#sendNext());
     const nowMs = context.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, context.meters, nowMs)]));
@@ -117,9 +117,8 @@ export class Stats implements Component, StatsService {
   }
 
   start(): void {
-    const { host } = this.#context;
+    const { clock, host, timers } = this.#context;
     if (host === undefined) return;
-    const { clock, timers } = this.#context;
     const { periodMs } = statsSpans.minutes;
     let dueMs = clock.nowMs() + periodMs;
     const tick = (): void => {

@@ -1,5 +1,6 @@
 import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } from '@conclave/protocol';
-import { selectsAny, toLatin1 } from './watch-index.ts';
+import { toLatin1 } from '@conclave/state-machine';
+import { selectsAny } from './watch-index.ts';
 
 /** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */
 export class WatchFilter {

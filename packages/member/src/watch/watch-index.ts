@@ -1,10 +1,6 @@
 import { compareBytes, type KeyRange, TextMap } from '@conclave/protocol';
+import { toLatin1 } from '@conclave/state-machine';
 import { afterAllKeys, RangeIndex } from './range-index.ts';
-
-/** Converts a key to Latin-1, one character per byte, so that it can be compared and used as a map key. */
-export function toLatin1(key: Uint8Array): string {
-  return Reflect.apply(String.fromCharCode, null, key);
-}
 
 export function selects({ end, key: from }: KeyRange, key: Uint8Array): boolean {
   if (end === null) return compareBytes(from, key) === 0;

@@ -180,11 +180,6 @@ export function electionKey(name: Uint8Array): Key {
   return key;
 }
 
-/** Returns the name of the election that publishes under `key`, or `null` for any other key. */
-export function electionOf(key: Key): Uint8Array | null {
-  return key.length > 2 && key[0] === reservedByte && key[1] === electionByte ? key.subarray(2) : null;
-}
-
 /** Returns the names of the elections whose keys are in the range, or `null` if it can contain any other key. */
 export function electionsIn({ end, key }: KeyRange): KeyRange | null {
   if (key[0] !== reservedByte || key[1] !== electionByte) return null;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { encodeOperation } from '../codec.ts';
-import { compareBytes, type Delete, electionKey, electionOf, isReservedKey, type KeyRange } from './keys.ts';
+import { compareBytes, type Delete, electionKey, electionsIn, isReservedKey, type KeyRange } from './keys.ts';
 
 const bound = fc.uint8Array({ min: 1, max: 4, maxLength: 3 });
 const range: fc.Arbitrary<KeyRange> = fc
@@ -50,7 +50,7 @@ test('an election key is reserved and maps back to its name', () => {
   const name = new Uint8Array(Buffer.from('scheduler'));
   const key = electionKey(name);
   assert.equal(isReservedKey(key), true);
-  assert.deepEqual(electionOf(key), name);
-  assert.equal(electionOf(name), null);
+  assert.deepEqual(electionsIn({ key, end: null }), { key: name, end: null });
+  assert.equal(electionsIn({ key: name, end: null }), null);
   assert.equal(isReservedKey(name), false);
 });

@@ -9,10 +9,9 @@ import { text } from 'node:stream/consumers';
 import { after, afterEach, test } from 'node:test';
 import { AsyncClient, admissionLimits, RequestScope } from '@conclave/member';
 import { until } from '@conclave/member/testing/until.ts';
-import { limits, ProtocolError, type Put } from '@conclave/protocol';
+import { endOfPrefix, limits, ProtocolError, type Put } from '@conclave/protocol';
 import { memoryBudgetsMib } from '../config/memory-budget.ts';
 import { startMember } from '../start-member.ts';
-import { prefixRange } from './prefix-range.ts';
 
 const directory = await mkdtemp(join(tmpdir(), 'conclave-http-'));
 const running = await startMember({
@@ -162,7 +161,7 @@ async function deleteManyKeys(prefix: string): Promise<string> {
   }
   const { revision } = await scope.mutate({
     type: 'delete',
-    range: prefixRange(Buffer.from(prefix)),
+    range: { key: Buffer.from(prefix), end: endOfPrefix(Buffer.from(prefix)) },
     returnPrevious: false,
   });
   client.close();

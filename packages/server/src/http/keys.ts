@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import {
   type Compare,
   type ErrorCode,
+  endOfPrefix,
   type Identity,
   type LeaseId,
   limits,
@@ -24,7 +25,6 @@ import {
   sizedText,
   text,
 } from './fields.ts';
-import { prefixRange } from './prefix-range.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
 import { longPoll, readKey } from './watch.ts';
@@ -77,7 +77,7 @@ const list = route({
     // Appending a zero byte yields the smallest key after the last one.
     const key = suffix === undefined ? prefix : Buffer.concat([prefix, Buffer.from(suffix, 'base64url'), Buffer.of(0)]);
     const page = { limit: query.limit ?? 0, revision: at === undefined ? null : Number(at) };
-    const read = rangeQuery({ ...prefixRange(prefix), key }, page);
+    const read = rangeQuery({ key, end: endOfPrefix(prefix) }, page);
     return http.query(read, { consistency: query.consistency }, ({ entries, more, revision: listed }) => {
       const last = Buffer.from(entries.at(-1)?.key.subarray(prefix.length) ?? []);
       const next = more ? `${listed}.${last.toString('base64url')}` : null;

@@ -3,6 +3,7 @@ import type { WatchNotice, WatchOptions } from '@conclave/member';
 import {
   type Consistency,
   decodeEntries,
+  endOfPrefix,
   fromErrorBody,
   type KeyRange,
   type KeyValue,
@@ -16,7 +17,6 @@ import { Change, renderChanges } from './changes.ts';
 import type { HttpContext } from './context.ts';
 import type { HttpResponse, StreamEnd } from './exchange.ts';
 import { Entry, ErrorResponse, jsonEntry, keyEncoding, revision, text, waitMs } from './fields.ts';
-import { prefixRange } from './prefix-range.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
 
@@ -105,7 +105,7 @@ function selectorOf(query: z.output<z.ZodObject<typeof selector>>): KeyRange {
   if (bytes.length < min || bytes.length > limits.maxKeyBytes) {
     throw invalid(`${name} must have ${min} to ${limits.maxKeyBytes} bytes, got ${bytes.length}`);
   }
-  return key === undefined ? prefixRange(bytes) : { key: bytes, end: null };
+  return { key: bytes, end: key === undefined ? endOfPrefix(bytes) : null };
 }
 
 function startOf(after: number | undefined, current: number, wantsSnapshot: boolean): WatchOptions['from'] {

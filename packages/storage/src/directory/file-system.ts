@@ -1,4 +1,4 @@
-import { readdir, realpath, stat } from 'node:fs/promises';
+import { open, readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { resolveDestination } from '@conclave/trust/files';
 import { isErrno, StorageError } from '../storage-error.ts';
@@ -22,12 +22,23 @@ export async function assertOwnDirectory(directory: string): Promise<void> {
 
 /** Unlike `existsSync`, this rejects if the disk fails. */
 export async function exists(path: string): Promise<boolean> {
+  return (await stat(path).catch(nullIfMissing)) !== null;
+}
+
+/** A rejection handler that returns `null` for a missing file, and rethrows any other error. */
+export function nullIfMissing(error: unknown): null {
+  if (isErrno(error, 'ENOENT')) return null;
+  throw error;
+}
+
+/** Creates or overwrites a file, and syncs it. The caller must sync the directory. */
+export async function writeSyncedFile(path: string, contents: string | Uint8Array): Promise<void> {
+  const file = await open(path, 'w', fileMode);
   try {
-    await stat(path);
-    return true;
-  } catch (error) {
-    if (isErrno(error, 'ENOENT')) return false;
-    throw error;
+    await file.writeFile(contents);
+    await file.sync();
+  } finally {
+    await file.close();
   }
 }
 

@@ -1,12 +1,12 @@
-import { open, readdir, readFile, rename } from 'node:fs/promises';
+import { readdir, readFile, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { syncDirectory } from '@conclave/trust/files';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
 import type { Identity, QuarantineCause } from '../storage.ts';
-import { assertUse, isErrno, StorageError } from '../storage-error.ts';
-import { fileMode } from './file-system.ts';
+import { assertUse, StorageError } from '../storage-error.ts';
+import { nullIfMissing, writeSyncedFile } from './file-system.ts';
 
 /** Paths in a member's data directory. */
 export interface Layout {
@@ -110,12 +110,8 @@ export async function classifyDirectory(layout: Layout): Promise<DirectoryStatus
 }
 
 async function listDirectory(directory: string): Promise<string[] | null> {
-  try {
-    return (await readdir(directory)).filter((name) => !ignoredNames.has(name)).toSorted();
-  } catch (error) {
-    if (isErrno(error, 'ENOENT')) return null;
-    throw error;
-  }
+  const names = await readdir(directory).catch(nullIfMissing);
+  return names?.filter((name) => !ignoredNames.has(name)).toSorted() ?? null;
 }
 
 /** The newest cluster level whose directories this release can open. It equals the protocol's `maxLevel`. */
@@ -135,13 +131,7 @@ export interface MemberFile extends StoreIdentity {
 export async function writeMemberFile(path: string, contents: MemberFile): Promise<void> {
   const { clusterId, level, memberId, storeUuid } = contents;
   assertUse(level <= maxLevel, `level must be at most ${maxLevel}, got ${level}`);
-  const file = await open(path, 'w', fileMode);
-  try {
-    await file.writeFile(`${JSON.stringify({ level, clusterId, memberId, storeUuid }, null, 2)}\n`);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await writeSyncedFile(path, `${JSON.stringify({ level, clusterId, memberId, storeUuid }, null, 2)}\n`);
 }
 
 /** Replaces member.json atomically and durably. */

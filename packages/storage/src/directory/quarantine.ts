@@ -2,8 +2,8 @@ import { open, readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { syncDirectory } from '@conclave/trust/files';
 import type { Quarantine, QuarantineCause } from '../storage.ts';
-import { isErrno, StorageError } from '../storage-error.ts';
-import { fileMode } from './file-system.ts';
+import { StorageError } from '../storage-error.ts';
+import { fileMode, nullIfMissing } from './file-system.ts';
 import { type Layout, layoutOf } from './layout.ts';
 
 /**
@@ -27,13 +27,8 @@ export async function quarantineDirectory(directory: string, { atMs, cause, find
 /** Returns the error that a quarantined directory is rejected with, or `null` if there is no quarantine. */
 export async function readQuarantine({ directory, quarantined }: Layout): Promise<StorageError | null> {
   for (const [cause, path] of Object.entries(quarantined) as [QuarantineCause, string][]) {
-    let text: string;
-    try {
-      text = await readFile(path, 'utf8');
-    } catch (error) {
-      if (isErrno(error, 'ENOENT')) continue;
-      throw error;
-    }
+    const text = await readFile(path, 'utf8').catch(nullIfMissing);
+    if (text === null) continue;
     // The marker counts even if its content is unreadable.
     const details = /^([\d:.TZ-]+) ([\x20-\x7e]+)\n$/.exec(text);
     const since = details === null ? '' : ` since ${details[1]}: ${details[2]}`;

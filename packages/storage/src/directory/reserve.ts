@@ -3,7 +3,7 @@
 import { randomFillSync } from 'node:crypto';
 import { open, rm, stat, statfs } from 'node:fs/promises';
 import { isErrno } from '../storage-error.ts';
-import { fileMode } from './file-system.ts';
+import { fileMode, nullIfMissing } from './file-system.ts';
 
 const chunkBytes = 1024 * 1024;
 
@@ -15,12 +15,8 @@ export async function freeBytes(directory: string): Promise<number> {
 
 export async function reserveIntact(path: string, bytes: number): Promise<boolean> {
   if (bytes === 0) return true;
-  try {
-    return (await stat(path)).size >= bytes;
-  } catch (error) {
-    if (isErrno(error, 'ENOENT')) return false;
-    throw error;
-  }
+  const status = await stat(path).catch(nullIfMissing);
+  return status !== null && status.size >= bytes;
 }
 
 /** Creates the reserve. Returns `false` and leaves no file if the disk is too full. */

@@ -3,8 +3,8 @@
 import { type FileHandle, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tableReaders } from '../bounds.ts';
+import { nullIfMissing } from '../directory/file-system.ts';
 import type { Pace } from '../storage.ts';
-import { isErrno } from '../storage-error.ts';
 import { type BlockLogEnd, readBlockLog } from './block-log.ts';
 import { findTableDamage } from './table.ts';
 import { replayVersionEdits, type Version } from './version-edit.ts';
@@ -239,9 +239,4 @@ function fileName(number: number, suffix: string): string {
 
 async function readOptional(path: string): Promise<Buffer | null> {
   return readFile(path).catch(nullIfMissing);
-}
-
-function nullIfMissing(error: unknown): null {
-  if (isErrno(error, 'ENOENT')) return null;
-  throw error;
 }

@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import type { Index, MemberId, Term } from '@conclave/core';
-import { fileMode } from '../directory/file-system.ts';
+import { writeSyncedFile } from '../directory/file-system.ts';
 import { FieldReader, FieldWriter, uuidBytes } from '../encoding.ts';
 import type { Identity } from '../storage.ts';
 import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
@@ -20,13 +20,7 @@ export async function createAnchor(path: string, owner: Identity & { readonly st
   for (const [sequence, offset] of slotOffsets.entries()) {
     bytes.set(encodeSlot({ ...owner, sequence, votingState: initialVotingState }), offset);
   }
-  const file = await open(path, 'w', fileMode);
-  try {
-    await file.writeFile(bytes);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await writeSyncedFile(path, bytes);
 }
 
 /** The open anchor file. Calls to `write` and `sync` must not overlap. */

@@ -1,10 +1,10 @@
-import { ConclaveError, type KeyEntry } from '@conclave/client';
-import { assessJob, findFailure, type Job, runsForStatus } from '@conclave/client/internal';
+import type { KeyEntry } from '@conclave/client';
+import { assessJob, findFailure, runsForStatus } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { coveredPrefixes } from '../../namespaces/coverage.ts';
 import { hrefTo } from '../../router.ts';
-import { type JobId, parseJobKey } from '../jobs/job.ts';
-import { fetchJob, withoutResults } from '../jobs/queries.ts';
+import { parseJobKey } from '../jobs/job.ts';
+import { fetchListedJob, type ListedJob } from '../jobs/queries.ts';
 import { findPlainPrefixes } from '../keys/queries.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
@@ -13,11 +13,8 @@ const maxJobsPerKind = 1_000;
 const maxErrorLength = 1_024;
 const searchIntervalMs = 60_000;
 
-interface Stored {
-  readonly id: JobId;
+interface Stored extends ListedJob {
   readonly revision: number;
-  /** `null` if the record is invalid. */
-  readonly job: Job | null;
 }
 
 /** Finds the jobs whose latest run has failed, and those that hang or are overdue. */
@@ -49,13 +46,8 @@ export function jobScanner(signal: AbortSignal): Scanner {
 async function readJob({ key, modRevision: revision }: KeyEntry, signal: AbortSignal): Promise<Stored | null> {
   const id = parseJobKey(key);
   if (id === null) return null;
-  try {
-    const job = await fetchJob(id, runsForStatus, signal);
-    return job && { id, revision, job: withoutResults(job) };
-  } catch (error) {
-    if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
-    return { id, revision, job: null };
-  }
+  const listed = await fetchListedJob(id, runsForStatus, signal);
+  return listed && { ...listed, revision };
 }
 
 function toItem({ id, job, revision }: Stored, nowMs: number): Item | null {

@@ -87,8 +87,8 @@ const status: JobColumn = {
 const lastRun: JobColumn = {
   name: 'Last run',
   width: '132px',
-  cell: ({ running, runs }) => {
-    const run = latestRun({ running, runs });
+  cell: (job) => {
+    const run = latestRun(job);
     return run === undefined ? '–' : <Ago timeMs={run.startedAt.getTime()} />;
   },
   sortValue: (job) => latestRun(job)?.startedAt.getTime() ?? null,

@@ -49,15 +49,7 @@ export function useAllJobs(
   async function* listJobs(signal: AbortSignal): AsyncGenerator<ListedJob, void, void> {
     const ids: JobId[] = [];
     for await (const id of listJobIds(namespaces, kind, null)) if (ids.push(id) === maxMatches) break;
-    yield* await readEach(ids, async (id) => {
-      try {
-        const job = await fetchJob(id, maxRuns, signal);
-        return job && { id, job: withoutResults(job) };
-      } catch (error) {
-        if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
-        return { id, job: null };
-      }
-    });
+    yield* await readEach(ids, async (id) => fetchListedJob(id, maxRuns, signal));
   }
   return useScan(isEnabled ? 'jobs' : null, listJobs, () => true);
 }
@@ -81,12 +73,23 @@ export function useJob(id: JobId, maxRuns: number): QueryResult<Job | null> {
   return useQuery(jobKey(id), async (signal) => fetchJob(id, maxRuns, signal));
 }
 
-export async function fetchJob(id: JobId, maxRuns: number, signal: AbortSignal): Promise<Job | null> {
+async function fetchJob(id: JobId, maxRuns: number, signal: AbortSignal): Promise<Job | null> {
   const mayReadLock = may.peek().readLock('lock', jobKey(id));
   return readJob(clientIn(id.namespace), id, { maxRuns, mayReadLock, signal });
 }
 
+/** Returns `null` if the job has no record. */
+export async function fetchListedJob(id: JobId, maxRuns: number, signal: AbortSignal): Promise<ListedJob | null> {
+  try {
+    const job = await fetchJob(id, maxRuns, signal);
+    return job && { id, job: withoutResults(job) };
+  } catch (error) {
+    if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
+    return { id, job: null };
+  }
+}
+
 /** The result of a one-time job can take 64 KiB, which is too much to keep for every job of a list. */
-export function withoutResults(job: Job): Job {
+function withoutResults(job: Job): Job {
   return { ...job, runs: job.runs.map((run) => ('result' in run ? { ...run, result: undefined } : run)) };
 }
