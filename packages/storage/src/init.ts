@@ -5,14 +5,7 @@ import type { Configuration, Index, LogPosition, Term } from '@conclave/core';
 import { makeDirectory, syncDirectory } from '@conclave/trust/files';
 import { defaultReserveBytes } from './bounds.ts';
 import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
-import {
-  classifyDirectory,
-  type Layout,
-  layoutOf,
-  type StoreIdentity,
-  stateDatabase,
-  writeMemberFile,
-} from './directory/layout.ts';
+import { classifyDirectory, type Layout, layoutOf, stateDatabase, writeMemberFile } from './directory/layout.ts';
 import { fillReserve } from './directory/reserve.ts';
 import { assertIdentity } from './identity.ts';
 import { assertUnlocked, createLevel, type Level, type LevelOptions } from './leveldb/open-level.ts';
@@ -23,7 +16,7 @@ import { initialVotingState } from './log/voting-state.ts';
 import { encodeCheckpoint } from './state/checkpoint-record.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import type { Identity, StateStore } from './storage.ts';
+import type { Identity, StateStore, StoreIdentity } from './storage.ts';
 import { asStorageError, assertUse, StorageError } from './storage-error.ts';
 
 export interface InitOptions extends Identity {

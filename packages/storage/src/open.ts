@@ -10,7 +10,6 @@ import {
   type MemberFile,
   readMemberFile,
   replaceMemberFile,
-  type StoreIdentity,
   stateDatabase,
 } from './directory/layout.ts';
 import { readQuarantine } from './directory/quarantine.ts';
@@ -39,7 +38,7 @@ import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import type { Identity, Pace, RecoveredLog, Space, Storage } from './storage.ts';
+import type { Identity, Pace, RecoveredLog, Space, Storage, StoreIdentity } from './storage.ts';
 import { asStorageError, isErrno, StorageError } from './storage-error.ts';
 
 export interface OpenOptions extends Identity {
@@ -155,7 +154,7 @@ export async function hasMemberFile(directory: string): Promise<boolean> {
  * Reads the identity from member.json without opening the databases. Rejects with `not-initialized`, `half-restored`,
  * `unknown-format` or `corrupt`.
  */
-export async function readIdentity(directory: string): Promise<Identity & { readonly storeUuid: string }> {
+export async function readIdentity(directory: string): Promise<StoreIdentity> {
   return readMember(layoutOf(resolve(directory)));
 }
 

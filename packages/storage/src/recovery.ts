@@ -1,22 +1,17 @@
 // Startup checks that the log, the state and the anchor agree. Shared by the LevelDB and memory stores.
 import type { Index, TermRun } from '@conclave/core';
-import type { StoreIdentity } from './directory/layout.ts';
 import { describeIdentity, sameIdentity } from './identity.ts';
 import { termAt } from './log/changes.ts';
 import type { LogMeta } from './log/meta.ts';
 import { findRegression, type VotingState } from './log/voting-state.ts';
 import type { CheckpointRecord } from './state/checkpoint-record.ts';
-import type { Identity, RecoveredLog } from './storage.ts';
+import type { RecoveredLog, StoreIdentity } from './storage.ts';
 import { StorageError } from './storage-error.ts';
 
 type LogSummary = Pick<LogMeta, 'base' | 'tail' | 'hardState' | 'acknowledged' | 'configuration' | 'stateGeneration'>;
 
 /** Throws `wrong-member` unless a part of the directory has the identity in member.json. */
-export function assertSameOwner(
-  part: string,
-  owner: Identity & { readonly storeUuid: string },
-  member: StoreIdentity,
-): void {
+export function assertSameOwner(part: string, owner: StoreIdentity, member: StoreIdentity): void {
   if (!sameIdentity(owner, member)) {
     throw new StorageError(
       'wrong-member',

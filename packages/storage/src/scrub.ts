@@ -1,12 +1,12 @@
 import { readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { type Layout, readMemberFile, type StoreIdentity, stateDatabase } from './directory/layout.ts';
+import { type Layout, readMemberFile, stateDatabase } from './directory/layout.ts';
 import { uuidBytes } from './encoding.ts';
 import { scrubLevel } from './leveldb/inspect.ts';
 import { AnchorFile } from './log/anchor.ts';
 import { assertSameOwner } from './recovery.ts';
 import type { LevelState } from './state/level-state.ts';
-import type { Pace } from './storage.ts';
+import type { Pace, StoreIdentity } from './storage.ts';
 import { isErrno, StorageError } from './storage-error.ts';
 
 /**

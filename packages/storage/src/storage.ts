@@ -17,6 +17,10 @@ export interface Identity {
   readonly memberId: MemberId;
 }
 
+export interface StoreIdentity extends Identity {
+  readonly storeUuid: string;
+}
+
 /**
  * The log's part of core's `BootState`, as found at startup. `configuration` is the one at the last checkpoint, where
  * replay starts, or the initial one if there is no checkpoint.

@@ -4,7 +4,7 @@ import { syncDirectory } from '@conclave/trust/files';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
-import type { Identity, QuarantineCause } from '../storage.ts';
+import type { QuarantineCause, StoreIdentity } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
 import { nullIfMissing, writeSyncedFile } from './file-system.ts';
 
@@ -116,10 +116,6 @@ async function listDirectory(directory: string): Promise<string[] | null> {
 
 /** The newest cluster level whose directories this release can open. It equals the protocol's `maxLevel`. */
 const maxLevel = 1;
-
-export interface StoreIdentity extends Identity {
-  readonly storeUuid: string;
-}
 
 /** The contents of member.json. */
 export interface MemberFile extends StoreIdentity {

@@ -24,7 +24,7 @@ export interface BlockLog {
   readonly end: BlockLogEnd;
 }
 
-export type BlockLogEnd =
+type BlockLogEnd =
   | { readonly kind: 'clean' }
   | { readonly kind: 'torn'; readonly offset: number; readonly bytes: number }
   | { readonly kind: 'damaged'; readonly offset: number; readonly reason: string };

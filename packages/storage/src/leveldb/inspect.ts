@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { tableReaders } from '../bounds.ts';
 import { nullIfMissing } from '../directory/file-system.ts';
 import type { Pace } from '../storage.ts';
-import { type BlockLogEnd, readBlockLog } from './block-log.ts';
+import { readBlockLog } from './block-log.ts';
 import { findTableDamage } from './table.ts';
 import { replayVersionEdits, type Version } from './version-edit.ts';
 
@@ -38,23 +38,22 @@ const sequenceBytes = 8;
 /** A batch starts with its sequence number and its number of operations. */
 export const batchHeaderBytes = 12;
 
-/** Inspects a closed database. `name` labels it in messages. See `readBlockLog` for `marker`. */
-export async function inspectLevel(directory: string, name: string, marker: Buffer): Promise<Inspection> {
-  const version = await readVersion(directory, name);
+/** Inspects a closed database. See `readBlockLog` for `marker`. */
+export async function inspectLevel(database: Database, marker: Buffer): Promise<Inspection> {
+  const version = await readVersion(database);
   if ('damage' in version) return damaged(version.damage);
   // The readers share one iterator, so that each table goes to one of them.
   const tables = version.tables.entries();
-  const results = await Promise.all(
-    Array.from({ length: tableReaders }, async () => checkTables(directory, name, tables)),
-  );
+  const results = await Promise.all(Array.from({ length: tableReaders }, async () => checkTables(database, tables)));
   const damage = results.find((result) => result !== null);
   if (damage !== undefined) return damaged(damage);
-  return inspectLogs(directory, name, version, marker);
+  return inspectLogs(database, version, marker);
 }
 
 /** Like `inspectLevel`, for a database that is in use. Returns the first damage, or `null`. */
-export async function scrubLevel({ directory, name }: Database, marker: Buffer, pace: Pace): Promise<string | null> {
-  const version = await readVersion(directory, name, pace);
+export async function scrubLevel(database: Database, marker: Buffer, pace: Pace): Promise<string | null> {
+  const { directory, name } = database;
+  const version = await readVersion(database, pace);
   const deleted: number[] = [];
   for (const [number, bytes] of 'damage' in version ? [] : version.tables) {
     const damage = await confirm(async () => {
@@ -66,13 +65,13 @@ export async function scrubLevel({ directory, name }: Database, marker: Buffer, 
     if (damage !== null) return damage;
   }
   return confirm(async () => {
-    const latest = await readVersion(directory, name, pace);
+    const latest = await readVersion(database, pace);
     if ('damage' in latest) return latest.damage;
     // A compaction removes a table from the MANIFEST before it deletes the file.
     for (const number of deleted.filter((table) => latest.tables.has(table))) {
       if ((await readOptional(join(directory, fileName(number, 'ldb')))) === null) return missingTable(name, number);
     }
-    const logs = await inspectLogs(directory, name, latest, marker, pace).catch(nullIfMissing);
+    const logs = await inspectLogs(database, latest, marker, pace).catch(nullIfMissing);
     return logs?.damage ?? null;
   });
 }
@@ -85,8 +84,7 @@ async function confirm(check: () => Promise<string | null>): Promise<string | nu
 
 /** Reads the database's current set of files from its MANIFEST, which grows for as long as the database is open. */
 async function readVersion(
-  directory: string,
-  name: string,
+  { directory, name }: Database,
   pace?: Pace,
 ): Promise<CurrentVersion | { readonly damage: string }> {
   const current = await readOptional(join(directory, 'CURRENT'));
@@ -115,8 +113,7 @@ function damaged(damage: string): Inspection {
 
 /** Verifies the write-ahead logs that LevelDB will replay. Like LevelDB, it finds them by listing the directory. */
 async function inspectLogs(
-  directory: string,
-  name: string,
+  { directory, name }: Database,
   version: CurrentVersion,
   marker: Buffer,
   pace?: Pace,
@@ -129,7 +126,7 @@ async function inspectLogs(
     .toSorted((a, b) => a - b);
   const batchesByLog: (readonly Buffer[])[] = [];
   let logBytes = 0;
-  let torn: { readonly text: string } | null = null;
+  let torn: string | null = null;
   let emptyFile: string | null = null;
   let nextSequence: bigint | null = null;
 
@@ -147,7 +144,7 @@ async function inspectLogs(
     }
     if (emptyFile !== null) return damaged(`${emptyFile} is empty, but ${file} follows it`);
     // A log is complete before the next one starts. Only an empty log, from an interrupted open, may follow a torn one.
-    if (torn !== null) return damaged(`${torn.text}, but ${file} follows it`);
+    if (torn !== null) return damaged(`${torn}, but ${file} follows it`);
     const log = await readBlockLog(bytes, marker, pace);
     if (log.end.kind === 'damaged') return damaged(`${file} is damaged at byte ${log.end.offset}: ${log.end.reason}`);
     for (const record of log.records) {
@@ -161,31 +158,26 @@ async function inspectLogs(
       nextSequence = sequence + BigInt(record.readUInt32LE(sequenceBytes));
     }
     batchesByLog.push(log.records);
-    if (log.end.kind === 'torn') torn = { text: describeTorn(file, log.end) };
+    if (log.end.kind === 'torn') torn = `${file} ends with ${log.end.bytes} bytes of an unfinished batch`;
   }
   // After an error, LevelDB goes on with the next log. It also takes over the sequence number of the MANIFEST.
   const lastSequence = Number(nextSequence ?? 0) - 1;
   const provingSequence = batchesByLog.length === 1 && lastSequence > version.lastSequence ? lastSequence : null;
   const tables = [...version.tables.keys()].map((number) => fileName(number, 'ldb'));
   const files = ['CURRENT', version.manifestName, ...tables, ...numbers.map((number) => fileName(number, 'log'))];
-  return { damage: null, torn: torn?.text ?? null, files, logBytes, batches: batchesByLog.flat(), provingSequence };
+  return { damage: null, torn, files, logBytes, batches: batchesByLog.flat(), provingSequence };
 }
 
 /** Resolves to true if the MANIFEST of a database that was just opened proves that LevelDB has read all batches. */
-export async function hasReadAllBatches({ directory, name }: Database, inspection: Inspection): Promise<boolean> {
+export async function hasReadAllBatches(database: Database, inspection: Inspection): Promise<boolean> {
   if (inspection.batches.length === 0) return true;
-  const version = await readVersion(directory, name).catch(() => null);
+  const version = await readVersion(database).catch(() => null);
   return version !== null && 'lastSequence' in version && version.lastSequence === inspection.provingSequence;
-}
-
-function describeTorn(file: string, end: BlockLogEnd & { readonly kind: 'torn' }): string {
-  return `${file} ends with ${end.bytes} bytes of an unfinished batch`;
 }
 
 /** Returns the first problem, or `null`. Reuses one buffer, because fresh memory costs more than verifying. */
 async function checkTables(
-  directory: string,
-  name: string,
+  { directory, name }: Database,
   tables: Iterable<[number: number, bytes: number]>,
 ): Promise<string | null> {
   let buffer = Buffer.alloc(0);

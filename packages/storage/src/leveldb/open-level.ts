@@ -1,7 +1,7 @@
 // Opens LevelDB databases. A database is never created implicitly and never opened before its files are verified.
 import { access } from 'node:fs/promises';
 import type { MemberId } from '@conclave/core';
-import { ClassicLevel } from 'classic-level';
+import { ClassicLevel, type OpenOptions } from 'classic-level';
 import { tableBlockBytes } from '../bounds.ts';
 import { asStorageError, isErrno, StorageError } from '../storage-error.ts';
 import { batchHeaderBytes, hasReadAllBatches, type Inspection, inspectLevel } from './inspect.ts';
@@ -19,7 +19,7 @@ export interface LevelOptions {
 
 /** Verifies a closed database without changing it. Rejects with `corrupt`. Call `assertUnlocked` first. */
 export async function verifyLevel(options: LevelOptions, marker: Buffer): Promise<Inspection> {
-  const inspection = await inspectLevel(options.directory, options.name, marker);
+  const inspection = await inspectLevel(options, marker);
   if (inspection.damage === null) return inspection;
   // Another process may have opened it meanwhile, which would explain missing files.
   await assertUnlocked(options);
@@ -33,8 +33,7 @@ export async function verifyLevel(options: LevelOptions, marker: Buffer): Promis
  * no option against that. So unless LevelDB has provably read all batches, we write them again from memory.
  */
 export async function openLevel(options: LevelOptions, inspection: Inspection): Promise<Level> {
-  const level = newLevel(options);
-  await open(level, options, { createIfMissing: false, errorIfExists: false });
+  const level = await open(options, { createIfMissing: false, errorIfExists: false });
   try {
     if (!(await hasReadAllBatches(options, inspection))) await repeatBatches(level, inspection.batches);
     return level;
@@ -52,8 +51,8 @@ async function repeatBatches(level: Level, batches: readonly Buffer[]): Promise<
   for (const batch of batches) {
     for (const cursor = new VarintCursor(batch.subarray(batchHeaderBytes)); !cursor.atEnd; ) {
       const isPut = cursor.varint() === putTag;
-      const key = cursor.take(cursor.varint());
-      if (isPut) all.put(key, cursor.take(cursor.varint()));
+      const key = cursor.takePrefixed();
+      if (isPut) all.put(key, cursor.takePrefixed());
       else all.del(key);
     }
   }
@@ -62,9 +61,7 @@ async function repeatBatches(level: Level, batches: readonly Buffer[]): Promise<
 
 /** Creates a database. Rejects if one exists. */
 export async function createLevel(options: LevelOptions): Promise<Level> {
-  const level = newLevel(options);
-  await open(level, options, { createIfMissing: true, errorIfExists: true });
-  return level;
+  return open(options, { createIfMissing: true, errorIfExists: true });
 }
 
 /**
@@ -102,13 +99,11 @@ function newLevel(options: LevelOptions): Level {
   });
 }
 
-async function open(
-  level: Level,
-  options: LevelOptions,
-  flags: { readonly createIfMissing: boolean; readonly errorIfExists: boolean },
-): Promise<void> {
+async function open(options: LevelOptions, flags: OpenOptions): Promise<Level> {
+  const level = newLevel(options);
   try {
     await level.open(flags);
+    return level;
   } catch (error) {
     if (isLocked(error)) throw lockedError(options, error);
     // classic-level wraps every failure in "not open".

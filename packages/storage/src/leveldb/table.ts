@@ -75,7 +75,7 @@ function* handlesOfIndex(block: Buffer): Generator<BlockHandle> {
     cursor.varint();
     const unshared = cursor.varint();
     const length = cursor.varint();
-    cursor.skip(unshared);
+    cursor.take(unshared);
     yield readHandle(new VarintCursor(cursor.take(length)));
   }
 }

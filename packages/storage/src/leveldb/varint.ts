@@ -28,11 +28,7 @@ export class VarintCursor {
     return this.#bytes.subarray(this.#offset - length, this.#offset);
   }
 
-  skip(length: number): void {
-    this.take(length);
-  }
-
-  skipPrefixed(): void {
-    this.skip(this.varint());
+  takePrefixed(): Buffer {
+    return this.take(this.varint());
   }
 }

@@ -40,7 +40,7 @@ function* applyEdits(records: readonly Buffer[]): Steps<Version> {
       const tag = cursor.varint();
       switch (tag) {
         case Tag.Comparator:
-          cursor.skipPrefixed();
+          cursor.takePrefixed();
           break;
         case Tag.LogNumber:
           logNumber = cursor.varint();
@@ -54,7 +54,7 @@ function* applyEdits(records: readonly Buffer[]): Steps<Version> {
           break;
         case Tag.CompactPointer:
           cursor.varint();
-          cursor.skipPrefixed();
+          cursor.takePrefixed();
           break;
         case Tag.DeletedFile:
           cursor.varint();
@@ -64,8 +64,8 @@ function* applyEdits(records: readonly Buffer[]): Steps<Version> {
           cursor.varint();
           const number = cursor.varint();
           added.push([number, cursor.varint()]);
-          cursor.skipPrefixed();
-          cursor.skipPrefixed();
+          cursor.takePrefixed();
+          cursor.takePrefixed();
           break;
         }
         default:

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import type { Index, MemberId, Term } from '@conclave/core';
 import { writeSyncedFile } from '../directory/file-system.ts';
 import { FieldReader, FieldWriter, uuidBytes } from '../encoding.ts';
-import type { Identity } from '../storage.ts';
+import type { StoreIdentity } from '../storage.ts';
 import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
 import { initialVotingState, type VotingState } from './voting-state.ts';
 
@@ -15,7 +15,7 @@ const slotOffsets = [0, 4096] as const;
 const fileBytes = 8192;
 
 /** Creates or overwrites the anchor file and syncs it. The caller must sync the directory. */
-export async function createAnchor(path: string, owner: Identity & { readonly storeUuid: string }): Promise<void> {
+export async function createAnchor(path: string, owner: StoreIdentity): Promise<void> {
   const bytes = Buffer.alloc(fileBytes);
   for (const [sequence, offset] of slotOffsets.entries()) {
     bytes.set(encodeSlot({ ...owner, sequence, votingState: initialVotingState }), offset);
@@ -124,8 +124,7 @@ const magic = Buffer.from('CCLA', 'latin1');
 const format = 1;
 const crcOffset: number = slotBytes - 4;
 
-export interface Slot extends Identity {
-  readonly storeUuid: string;
+export interface Slot extends StoreIdentity {
   /** The slot with the higher sequence is newer. */
   readonly sequence: number;
   readonly votingState: VotingState;
@@ -159,18 +158,15 @@ export function decodeSlot(bytes: Buffer): Slot | null {
   const reader = new FieldReader(bytes, magic.length);
   checkFormat('anchor file', reader.u8(), format);
   const clusterIdBytes = reader.u8();
-  const memberId = reader.u32() as MemberId;
-  const storeUuid = reader.uuid();
-  const sequence = reader.u64();
-  const term = reader.u64() as Term;
-  const vote = reader.u32() as MemberId | 0;
-  const acknowledged = { term: reader.u64() as Term, index: reader.u64() as Index };
-  const clusterId = reader.bytes(clusterIdBytes).toString('latin1');
   return {
-    clusterId,
-    memberId,
-    storeUuid,
-    sequence,
-    votingState: { term, vote: vote === 0 ? null : vote, acknowledged },
+    memberId: reader.u32() as MemberId,
+    storeUuid: reader.uuid(),
+    sequence: reader.u64(),
+    votingState: {
+      term: reader.u64() as Term,
+      vote: (reader.u32() as MemberId) || null,
+      acknowledged: { term: reader.u64() as Term, index: reader.u64() as Index },
+    },
+    clusterId: reader.bytes(clusterIdBytes).toString('latin1'),
   };
 }

@@ -136,7 +136,7 @@ export class LevelLog implements LogStore {
    * the log, or an acknowledgement ahead of the anchor.
    */
   async #write(write: LogWrite, generation: number | null): Promise<void> {
-    const { head, entries, snapshot } = write;
+    const { head, from, entries, snapshot } = write;
     const { hardState, acknowledged, base } = head;
     const previousMeta =
       snapshot === null || generation === null ? this.#meta : this.#metaAfterSnapshot(snapshot, generation);
@@ -144,9 +144,12 @@ export class LevelLog implements LogStore {
       base.index === previousMeta.base.index
         ? previousMeta.chainAtBase
         : await chainAt(this.#level, this.#records, base);
-    const truncation = isAppendOnly(write, previousMeta)
-      ? noTruncation(previousMeta)
-      : await this.#planTruncation(write, previousMeta);
+    const replaced = snapshot === null ? [] : takeRecordsPast(this.#records, previousMeta.base.index);
+    // A write that only appends needs no read, and reaches LevelDB before `persist` returns.
+    const truncation: Truncation =
+      from === null || from > previousMeta.tail
+        ? { remove: replaced, rewrite: [], chain: previousMeta.chainAtTail }
+        : await truncate(this.#level, this.#records, previousMeta, from);
     const { records, chain } = packEntries(entries, truncation.chain);
     for (const { first } of records) this.#records.append(first);
     const operations: Operation[] = [];
@@ -180,18 +183,6 @@ export class LevelLog implements LogStore {
     const chain = chainAfterSnapshot(this.#meta.storeUuid, stateGeneration, position);
     const empty = { base: position, chainAtBase: chain, tail: position.index, chainAtTail: chain };
     return { ...this.#meta, ...empty, configuration, stateGeneration };
-  }
-
-  async #planTruncation({ from, snapshot }: LogWrite, previousMeta: LogMeta): Promise<Truncation> {
-    if (snapshot !== null) {
-      return {
-        remove: takeRecordsPast(this.#records, previousMeta.base.index),
-        rewrite: [],
-        chain: previousMeta.chainAtBase,
-      };
-    }
-    if (from === null) return noTruncation(previousMeta);
-    return truncate(this.#level, this.#records, previousMeta, from);
   }
 
   /**
@@ -232,15 +223,6 @@ export class LevelLog implements LogStore {
     if (this.#closed) throw new StorageError('closed', 'The log is closed');
     this.#poison.check();
   }
-}
-
-/** Returns whether the write only appends. It then needs no read, and reaches LevelDB before `persist` returns. */
-function isAppendOnly({ from, snapshot }: LogWrite, { tail }: LogMeta): boolean {
-  return snapshot === null && (from === null || from > tail);
-}
-
-function noTruncation({ chainAtTail }: LogMeta): Truncation {
-  return { remove: [], rewrite: [], chain: chainAtTail };
 }
 
 /** Returns whether the write removes entries that a concurrent read may expect. */

@@ -10,14 +10,13 @@ import { crc32 } from 'node:zlib';
 import type { Configuration, Index, LogPosition, MemberId, Term } from '@conclave/core';
 import { maxMembers } from '../bounds.ts';
 import { crcBytes, type FieldReader, FieldWriter, unseal, uuidBytes, uuidLength } from '../encoding.ts';
-import type { Identity } from '../storage.ts';
+import type { StoreIdentity } from '../storage.ts';
 import { assertUse, checkFormat } from '../storage-error.ts';
 import type { LogHead } from './changes.ts';
 
 const format = 1;
 
-export interface LogMeta extends Identity, Omit<LogHead, 'terms'> {
-  readonly storeUuid: string;
+export interface LogMeta extends StoreIdentity, Omit<LogHead, 'terms'> {
   /** Seed for the CRC of the first entry after `base`. */
   readonly chainAtBase: number;
   /** CRC of the last entry. */
@@ -90,36 +89,19 @@ export function encodeMeta(meta: LogMeta): Buffer {
 export function decodeMeta(value: Uint8Array): LogMeta {
   const reader = unseal(value, "the log's meta record");
   checkFormat('log', reader.u8(), format);
-  const clusterId = reader.bytes(reader.u8()).toString('latin1');
-  const memberId = reader.u32() as MemberId;
-  const storeUuid = reader.uuid();
-  const term = reader.u64() as Term;
-  const vote = reader.u32() as MemberId | 0;
-  const hardState = { term, vote: vote === 0 ? null : vote, commit: reader.u64() as Index };
-  const acknowledged = { term: reader.u64() as Term, index: reader.u64() as Index };
-  const base: LogPosition = { index: reader.u64() as Index, term: reader.u64() as Term };
-  const chainAtBase = reader.u32();
-  const tail = reader.u64() as Index;
-  const chainAtTail = reader.u32();
-  const stateGeneration = reader.u32();
-  const configuration = readConfiguration(reader);
-  const peerStores = new Map<MemberId, string>();
-  for (let left = reader.u16(); left > 0; left--) {
-    peerStores.set(reader.u32() as MemberId, reader.uuid());
-  }
   return {
-    clusterId,
-    memberId,
-    storeUuid,
-    hardState,
-    acknowledged,
-    base,
-    chainAtBase,
-    tail,
-    chainAtTail,
-    stateGeneration,
-    configuration,
-    peerStores,
+    clusterId: reader.bytes(reader.u8()).toString('latin1'),
+    memberId: reader.u32() as MemberId,
+    storeUuid: reader.uuid(),
+    hardState: { term: reader.u64() as Term, vote: (reader.u32() as MemberId) || null, commit: reader.u64() as Index },
+    acknowledged: { term: reader.u64() as Term, index: reader.u64() as Index },
+    base: { index: reader.u64() as Index, term: reader.u64() as Term },
+    chainAtBase: reader.u32(),
+    tail: reader.u64() as Index,
+    chainAtTail: reader.u32(),
+    stateGeneration: reader.u32(),
+    configuration: readConfiguration(reader),
+    peerStores: new Map(Array.from({ length: reader.u16() }, () => [reader.u32() as MemberId, reader.uuid()])),
   };
 }
 

@@ -72,51 +72,33 @@ function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
  * concurrent truncation.
  */
 export async function readEntries(level: Level, from: Index, to: Index, maxBytes: number): Promise<readonly Entry[]> {
-  const snapshot = level.snapshot();
-  try {
-    const first = await recordAtOrBefore(level, from, snapshot);
-    if (first === null || first.first + first.entries.length <= from) throw missingEntry(from);
-    const collector = new EntryCollector(from, to, maxBytes);
-    let previous: StoredRecord = first;
-    let needsMore = collector.take(first);
-    if (!needsMore) return collector.entries;
-    for await (const record of recordsBetween(level, (first.first + 1) as Index, to, snapshot)) {
-      const expected = (previous.first + previous.entries.length) as Index;
-      if (record.first !== expected) throw missingEntry(expected);
-      const continues =
-        record.chainBefore === previous.chain.at(-1) && record.entries[0]!.term >= previous.entries.at(-1)!.term;
-      if (!continues) throw corrupt(`entry ${expected} is inconsistent with the previous entry`);
-      needsMore = collector.take(record);
-      if (!needsMore) return collector.entries;
-      previous = record;
+  await using snapshot = level.snapshot();
+  const entries: Entry[] = [];
+  let bytesLeft = maxBytes;
+  for await (const record of chainedRecords(level, from, to, snapshot)) {
+    for (const entry of record.entries.slice(Math.max(0, from - record.first))) {
+      bytesLeft -= entry.data.length;
+      if (bytesLeft < 0 && entries.length > 0) return entries;
+      entries.push(entry);
+      if (entry.index === to) return entries;
     }
-    throw missingEntry((previous.first + previous.entries.length) as Index);
-  } finally {
-    await snapshot.close();
   }
+  throw missingEntry((from + entries.length) as Index);
 }
 
-class EntryCollector {
-  readonly entries: Entry[] = [];
-  readonly #from: Index;
-  readonly #to: Index;
-  #bytesLeft: number;
-
-  constructor(from: Index, to: Index, maxBytes: number) {
-    this.#from = from;
-    this.#to = to;
-    this.#bytesLeft = maxBytes;
-  }
-
-  /** Collects a record's entries. Returns `false` once the last index or the byte limit is reached. */
-  take(record: StoredRecord): boolean {
-    for (const entry of record.entries.slice(Math.max(0, this.#from - record.first))) {
-      this.#bytesLeft -= entry.data.length;
-      if (this.#bytesLeft < 0 && this.entries.length > 0) return false;
-      this.entries.push(entry);
-      if (entry.index === this.#to) return false;
-    }
-    return true;
+/** Yields the records that hold entries `from` to `to`, and verifies that each one continues the previous one. */
+async function* chainedRecords(level: Level, from: Index, to: Index, snapshot: Snapshot): AsyncGenerator<StoredRecord> {
+  let previous = await recordAtOrBefore(level, from, snapshot);
+  if (previous === null || previous.first + previous.entries.length <= from) throw missingEntry(from);
+  yield previous;
+  for await (const record of recordsBetween(level, (previous.first + 1) as Index, to, snapshot)) {
+    const expected = (previous.first + previous.entries.length) as Index;
+    if (record.first !== expected) throw missingEntry(expected);
+    const continues =
+      record.chainBefore === previous.chain.at(-1) && record.entries[0]!.term >= previous.entries.at(-1)!.term;
+    if (!continues) throw corrupt(`entry ${expected} is inconsistent with the previous entry`);
+    yield record;
+    previous = record;
   }
 }
 
@@ -197,6 +179,6 @@ async function assertNoForeignKeys(level: Level): Promise<void> {
   if (before.length > 0 || after.length > 1) throw corrupt('it contains unexpected keys');
 }
 
-function corrupt(problem: string): StorageError {
+export function corrupt(problem: string): StorageError {
   return new StorageError('corrupt', `The log is damaged: ${problem}`);
 }

@@ -8,12 +8,11 @@
 import type { Entry, EntryKind, Index, Term } from '@conclave/core';
 import { crc32 } from '@node-rs/crc32';
 import { maxRecordBytes } from '../bounds.ts';
-import { FieldReader, FieldWriter } from '../encoding.ts';
+import { crcBytes, FieldReader, FieldWriter } from '../encoding.ts';
 
 const format = 1;
 const recordHeaderBytes = 5;
 const entryHeaderBytes = 25;
-const crcBytes = 4;
 
 export interface PackedRecord {
   readonly first: Index;

@@ -1,8 +1,7 @@
 import type { Index, LogPosition } from '@conclave/core';
 import type { Level } from '../leveldb/open-level.ts';
-import { StorageError } from '../storage-error.ts';
 import type { LogMeta } from './meta.ts';
-import { missingEntry, readRecord, recordAtOrBefore } from './read.ts';
+import { corrupt, missingEntry, readRecord, recordAtOrBefore } from './read.ts';
 import { cutRecord, type PackedRecord } from './record.ts';
 
 export interface Truncation {
@@ -42,12 +41,7 @@ export async function chainAt(level: Level, records: RecordIndex, base: LogPosit
   const position = record === null ? -1 : base.index - record.first;
   const entry = record?.entries[position];
   if (record === null || entry === undefined) throw missingEntry(base.index);
-  if (entry.term !== base.term) {
-    throw new StorageError(
-      'corrupt',
-      `The log is damaged: entry ${base.index} has term ${entry.term}, expected ${base.term}`,
-    );
-  }
+  if (entry.term !== base.term) throw corrupt(`entry ${base.index} has term ${entry.term}, expected ${base.term}`);
   return record.chain[position]!;
 }
 

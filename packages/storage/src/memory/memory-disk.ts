@@ -2,7 +2,7 @@
 // and injects faults. This folder must not import Node.js modules, even indirectly (portable.test.ts).
 import type { Acknowledged, Configuration, Entry, HardState, Index, LogPosition, MemberId } from '@conclave/core';
 import type { VotingState } from '../log/voting-state.ts';
-import type { Checkpoint, Identity, Quarantine, Space } from '../storage.ts';
+import type { Checkpoint, Quarantine, Space, StoreIdentity } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 
 /** The target of a write. `staging` is an incoming snapshot, which never survives a crash. */
@@ -30,7 +30,7 @@ export interface Cut {
 
 /** The durable contents of the disk. @internal */
 export interface DiskImage {
-  readonly owner: Identity & { readonly storeUuid: string };
+  readonly owner: StoreIdentity;
   level: number;
   readonly log: LogImage;
   /** Replaced when the log switches to a snapshot. */

@@ -21,7 +21,6 @@ export type ChunkKind = (typeof ChunkKind)[keyof typeof ChunkKind];
 
 export interface Chunk {
   readonly kind: ChunkKind;
-  readonly number: number;
   readonly payload: Uint8Array;
   readonly crc: number;
 }
@@ -58,7 +57,7 @@ export function readChunk(frame: Uint8Array, expected: number, crcBefore: number
     throw badChunk(expected, 'its length does not match its header');
   const crc = view.getUint32(crcOffset);
   if (crcOf(frame, crcBefore, crc32) !== crc) throw badChunk(expected, 'its checksum does not match');
-  return { kind: view.getUint8(5) as ChunkKind, number, payload: frame.subarray(chunkHeaderBytes), crc };
+  return { kind: view.getUint8(5) as ChunkKind, payload: frame.subarray(chunkHeaderBytes), crc };
 }
 
 export function badChunk(number: number, problem: string): StorageError {

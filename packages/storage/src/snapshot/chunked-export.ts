@@ -129,9 +129,14 @@ export class ChunkedExport implements SnapshotExport {
     let { records, bytes } = totals;
     let next = from;
     let valueOffset = sent;
+    const finish = (sentBytes: number): UnsealedChunk => ({
+      kind: ChunkKind.Records,
+      frame: chunk.frame,
+      next: { from: next, sent: sentBytes, totals: { records, bytes } },
+    });
     for (;;) {
       const batch = await this.#read(next);
-      if (batch.length === 0) return chunk.empty ? null : chunkOf(chunk, { from: next, sent: 0, records, bytes });
+      if (batch.length === 0) return chunk.empty ? null : finish(0);
       for (const [i, { key, value }] of batch.entries()) {
         const endOffset = chunk.add(key, value, valueOffset);
         // A split record is counted in the chunk where it starts.
@@ -146,7 +151,7 @@ export class ChunkedExport implements SnapshotExport {
         if (endOffset !== null) next = key;
         else if (i > 0) next = keyAfter(batch[i - 1]!.key);
         this.#readAhead = { from: next, records: i === 0 ? batch : batch.slice(i) };
-        return chunkOf(chunk, { from: next, sent: endOffset ?? valueOffset, records, bytes });
+        return finish(endOffset ?? valueOffset);
       }
       next = keyAfter(batch.at(-1)!.key);
     }
@@ -159,20 +164,11 @@ export class ChunkedExport implements SnapshotExport {
   }
 }
 
-interface NextChunkStart extends SnapshotTrailer {
-  readonly from: Uint8Array;
-  readonly sent: number;
-}
-
 /** A chunk whose header is not written yet, and the start of the next chunk. */
 interface UnsealedChunk {
   readonly kind: ChunkKind;
   readonly frame: Uint8Array;
   readonly next: Omit<Cursor, 'crc'>;
-}
-
-function chunkOf(chunk: RecordsChunk, { from, sent, records, bytes }: NextChunkStart): UnsealedChunk {
-  return { kind: ChunkKind.Records, frame: chunk.frame, next: { from, sent, totals: { records, bytes } } };
 }
 
 /** Returns the smallest key greater than `key`. */

@@ -34,8 +34,8 @@ export interface OutputFile extends AsyncDisposable {
 export async function openOutputFile(path: string, { mode = 0o600 }: { mode?: number } = {}): Promise<OutputFile> {
   if (/[/\\]$/.test(path)) throw systemError('EISDIR', `a file name is missing, open '${path}'`);
   const destination = await resolveDestination(path);
-  if (destination.descriptor !== null) return new Descriptor(destination.descriptor);
-  if (destination.stats !== null && !destination.stats.isFile()) return new Stream(await openInPlace(destination, 0));
+  if (destination.descriptor !== null) return descriptorOutput(destination.descriptor);
+  if (destination.stats !== null && !destination.stats.isFile()) return streamOutput(await openInPlace(destination, 0));
   // Check the permission explicitly, because a rename would replace even a read-only file.
   if (destination.stats !== null) await access(destination.path, constants.W_OK);
   const temporary = temporaryPath(join(dirname(destination.path), `.conclave-${randomUUID()}.partial`));
@@ -143,29 +143,28 @@ export async function moveOver(source: string, path: string): Promise<boolean> {
   return true;
 }
 
-/** A pipe or a device. */
-class Stream implements OutputFile {
-  readonly isPlainFile = false;
-  readonly #file: FileHandle;
+/** Writes to a pipe or a device. */
+function streamOutput(file: FileHandle): OutputFile {
+  return {
+    isPlainFile: false,
+    write: async (bytes) => file.writeFile(bytes),
+    commit: async () =>
+      file.sync().catch((error: NodeJS.ErrnoException) => {
+        // Pipes and terminals cannot be synced.
+        if (error.code !== 'EINVAL' && error.code !== 'ENOTSUP' && error.code !== 'EROFS') throw error;
+      }),
+    [Symbol.asyncDispose]: async () => file.close(),
+  };
+}
 
-  constructor(file: FileHandle) {
-    this.#file = file;
-  }
-
-  async write(bytes: Uint8Array): Promise<void> {
-    await this.#file.writeFile(bytes);
-  }
-
-  async commit(): Promise<void> {
-    await this.#file.sync().catch((error: NodeJS.ErrnoException) => {
-      // Pipes and terminals cannot be synced.
-      if (error.code !== 'EINVAL' && error.code !== 'ENOTSUP' && error.code !== 'EROFS') throw error;
-    });
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#file.close();
-  }
+/** Writes to a descriptor and leaves it open, because the output does not own it. */
+function descriptorOutput(descriptor: number): OutputFile {
+  return {
+    isPlainFile: false,
+    write: async (bytes) => writeAll(descriptor, bytes),
+    commit: async () => {},
+    [Symbol.asyncDispose]: async () => {},
+  };
 }
 
 const writeAsync = promisify(writeDescriptor);
@@ -185,22 +184,4 @@ export async function writeAll(descriptor: number, bytes: Uint8Array, maxStallMs
       stalledMs += fullPipeRetryMs;
     }
   }
-}
-
-class Descriptor implements OutputFile {
-  readonly isPlainFile = false;
-  readonly #descriptor: number;
-
-  constructor(descriptor: number) {
-    this.#descriptor = descriptor;
-  }
-
-  async write(bytes: Uint8Array): Promise<void> {
-    await writeAll(this.#descriptor, bytes);
-  }
-
-  async commit(): Promise<void> {}
-
-  /** Leaves the descriptor open, because this object does not own it. */
-  async [Symbol.asyncDispose](): Promise<void> {}
 }
