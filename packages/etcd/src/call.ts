@@ -7,6 +7,8 @@ export type Call = Omit<CallContext, 'close' | 'end' | 'isPending' | 'release' |
 /** A message that is already encoded. Protobuf messages can be concatenated, so a large one stays in pieces. */
 export type Encoded = readonly Uint8Array[];
 
+export const sizeOfEncoded = (pieces: Encoded): number => pieces.reduce((sum, { length }) => sum + length, 0);
+
 /** Serves a call with one request and one response. It may reject with `StatusError` or `ProtocolError`. */
 export type UnaryHandler<Request, Response> = (call: Call, request: Request) => Promise<Response | Encoded>;
 

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cancel, Logger } from '@conclave/member';
 import { EtcdConnection, type Peer } from './connection.ts';
 import { type JsonRequest, serveJson } from './gateway.ts';
-import { GrpcConnection, type GrpcSocket, type Liveness } from './grpc-connection.ts';
+import { type GrpcClient, GrpcConnection, type GrpcSocket, type Liveness } from './grpc-connection.ts';
 import type { Host } from './host.ts';
 import { etcdLimits } from './limits.ts';
 
@@ -35,11 +35,11 @@ export class EtcdApi {
   }
 
   /** Takes over a connection. */
-  serveGrpc(socket: GrpcSocket): void {
+  serveGrpc(socket: GrpcSocket, client: GrpcClient): void {
     // A client balances its calls over all endpoints that accept its connection, even if every call fails there.
     // A probe of `/livez` must still get its response.
-    if (this.#isDraining || (this.#host.member.unready !== null && !socket.isGeneral)) return void socket.destroy();
-    const grpc = new GrpcConnection(socket, (peer) => this.connect(peer));
+    if (this.#isDraining || (this.#host.member.unready !== null && !client.isGeneral)) return void socket.destroy();
+    const grpc = new GrpcConnection(socket, client, (peer) => this.connect(peer));
     this.#grpc.add(grpc);
     socket.once('close', () => this.#grpc.delete(grpc));
   }

@@ -1,6 +1,6 @@
 // etcd's JSON gateway: each HTTP request is one call.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Encoded } from './call.ts';
+import { type Encoded, sizeOfEncoded } from './call.ts';
 import { etcdVersion } from './calls/cluster.ts';
 import type { EtcdConnection, Peer } from './connection.ts';
 import { readMetadata } from './grpc-call.ts';
@@ -149,10 +149,9 @@ class JsonCall implements Wire {
     return done === true ? 'end' : this.#method.request.decode(value, this.#limits.maxFields);
   }
 
-  frame(response: object | Encoded): Encoded {
-    const pieces: Encoded = Array.isArray(response) ? response : [this.#method.response.encode(response)];
-    this.#responses.push(pieces);
-    return pieces;
+  frame(response: Encoded): Encoded {
+    this.#responses.push(response);
+    return response;
   }
 
   /** Ignores the bytes, and sends the responses that they were made from. */
@@ -168,7 +167,7 @@ class JsonCall implements Wire {
     const { scheduler } = this.#connection.host.member.admission;
     for (const pieces of responses) {
       const chunks = this.#toChunks(pieces);
-      const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
+      const bytes = sizeOfEncoded(pieces);
       for (let isLast = false; !isLast && !response.destroyed; ) {
         const { done, value } = await scheduler.inTurn(this.#connection.peer.flow, bytes, () => chunks.next());
         isLast = done === true;

@@ -149,8 +149,8 @@ class GrpcCall implements Wire {
     return this.#hasInputEnded ? 'end' : null;
   }
 
-  frame(response: object | Encoded): Encoded {
-    return frameMessage(Array.isArray(response) ? response : [this.#method.response.encode(response)]);
+  frame(response: Encoded): Encoded {
+    return frameMessage(response);
   }
 
   write(pieces: Encoded, done: () => void): void {

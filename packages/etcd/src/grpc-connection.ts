@@ -11,9 +11,13 @@ import { isGrpc, serveCall, sizeOfHeaders } from './grpc-call.ts';
 import { etcdLimits } from './limits.ts';
 
 /** A connection that starts with the preface of HTTP/2. The port paces its input, and its `closing` event. */
-export interface GrpcSocket extends Duplex, Omit<Peer, 'redirected'> {
+export interface GrpcSocket extends Duplex, Pick<Peer, 'verifying'> {
   /** Bytes that this stream has delivered. */
   readonly bytesRead: number;
+}
+
+/** The port's knowledge of the client at the other end of a `GrpcSocket`. */
+export interface GrpcClient extends Omit<Peer, 'redirected' | 'verifying'> {
   /** Whether the client is known to send more than gRPC. */
   readonly isGeneral: boolean;
   /** Takes over a stream that is not gRPC. */
@@ -55,14 +59,10 @@ export class GrpcConnection {
   #silentMs = 0;
   #unaryCalls = 0;
 
-  constructor(socket: GrpcSocket, connect: (peer: Peer) => EtcdConnection) {
-    const { address, certificate, flow, hasCertificate } = socket;
+  constructor(socket: GrpcSocket, client: GrpcClient, connect: (peer: Peer) => EtcdConnection) {
+    const { address, flow, hasCertificate } = client;
     const connection = connect({
-      address,
-      certificate,
-      hasCertificate,
-      flow,
-      welcomed: () => socket.welcomed?.(),
+      ...client,
       verifying: (isVerifying) => socket.verifying?.(isVerifying),
       redirected: () => this.goAway(),
     });
@@ -99,7 +99,7 @@ export class GrpcConnection {
       // With header compression, a hundred bytes can stand for half a megabyte.
       if (isHttp && sizeOfHeaders(rawHeaders) > etcdLimits.maxMetadataBytes)
         return this.#session.destroy(new Error(`the headers of a request exceed ${etcdLimits.maxMetadataBytes} bytes`));
-      if (isHttp) socket.serveHttp(stream, headers, rawHeaders);
+      if (isHttp) client.serveHttp(stream, headers, rawHeaders);
       const method = isOpen && !isHttp ? serveCall(connection, socket, stream, headers, rawHeaders) : null;
       // Only a new connection can present a renewed certificate.
       if (isHttp && hasCertificate) stream.on('close', () => stream.sentHeaders?.[':status'] === 401 && this.goAway());

@@ -1,5 +1,5 @@
 // gRPC's framing: each message starts with a byte that says whether it is compressed, and its length in four bytes.
-import type { Encoded } from './call.ts';
+import { type Encoded, sizeOfEncoded } from './call.ts';
 import { etcdLimits } from './limits.ts';
 import type { RequestLimits } from './request-limits.ts';
 import { codes, errors, StatusError } from './status.ts';
@@ -12,10 +12,7 @@ export const compressionError: StatusError = new StatusError(codes.unimplemented
 export function frameMessage(pieces: Encoded): Encoded {
   // A prefix from Node's buffer pool would keep a whole slab for as long as its message waits.
   const prefix = Buffer.alloc(prefixBytes);
-  prefix.writeUInt32BE(
-    pieces.reduce((bytes, { length }) => bytes + length, 0),
-    1,
-  );
+  prefix.writeUInt32BE(sizeOfEncoded(pieces), 1);
   return [prefix, ...pieces];
 }
 

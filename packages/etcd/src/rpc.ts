@@ -1,6 +1,6 @@
 import { type Account, type Task } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
-import type { Encoded, Requests, Responses, UnaryHandler } from './call.ts';
+import { type Encoded, type Requests, type Responses, sizeOfEncoded, type UnaryHandler } from './call.ts';
 import { CallContext, type CallOwner, responseHeader } from './call-context.ts';
 import type { ConnectionCall, EtcdConnection } from './connection.ts';
 import { etcdLimits } from './limits.ts';
@@ -27,7 +27,7 @@ export interface Wire {
   /** Decodes the next request. Returns `null` if it has not arrived yet, and `'end'` once after the last one. */
   read(): object | 'end' | null;
   /** Returns the bytes to send for one response. */
-  frame(response: object | Encoded): Encoded;
+  frame(response: Encoded): Encoded;
   /** Only one write is in progress at a time. `done` need not be called if the client is gone. */
   write(pieces: Encoded, done: () => void): void;
   /** Ends the response after the write in progress. The transport then calls `Rpc.closed`, or has already. */
@@ -48,8 +48,7 @@ function countObjects(value: unknown): number {
 
 /** Copies a small response that has to wait. Each of its pieces could keep a whole slab of Node's buffer pool. */
 function withoutSlabs(pieces: Encoded): Encoded {
-  const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
-  return bytes < Buffer.poolSize ? [new Uint8Array(Buffer.concat(pieces))] : pieces;
+  return sizeOfEncoded(pieces) < Buffer.poolSize ? [new Uint8Array(Buffer.concat(pieces))] : pieces;
 }
 
 /** Runs one call from its metadata to its status, for any transport. */
@@ -216,7 +215,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
   #respond(response: object | Encoded): void {
     if (this.#status !== undefined) return;
     try {
-      const pieces = this.#wire.frame(response);
+      const pieces = this.#wire.frame(this.#encode(response));
       this.#call?.close('finished');
       this.#sendInParts(pieces);
     } catch (error) {
@@ -240,8 +239,12 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
   #send(response: object | Encoded, onWritten: (() => void) | undefined): void {
     if (this.#status !== undefined) return;
     if (this.#unsent.length === 0 && !this.#isWriting) queueMicrotask(() => this.#flush());
-    const pieces: Encoded = Array.isArray(response) ? response : [this.#method.response.encode(response)];
+    const pieces = this.#encode(response);
     this.#enqueue(this.#wire.frame(this.#isWriting ? withoutSlabs(pieces) : pieces), onWritten);
+  }
+
+  #encode(response: object | Encoded): Encoded {
+    return Array.isArray(response) ? response : [this.#method.response.encode(response)];
   }
 
   #enqueue(pieces: Encoded, onWritten: (() => void) | undefined): void {

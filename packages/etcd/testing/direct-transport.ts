@@ -1,7 +1,6 @@
 // Stands in for gRPC in the simulator. It needs no sockets, streams or real timers.
 import type { Logger, Member } from '@conclave/member';
 import { noConnection } from '@conclave/protocol';
-import type { Encoded } from '../src/call.ts';
 import type { EtcdConnection } from '../src/connection.ts';
 import { EtcdApi } from '../src/etcd-api.ts';
 import { methodsByGrpcPath } from '../src/methods.ts';
@@ -53,8 +52,7 @@ export class DirectTransport {
       backlogBytes: 0,
       read: () => (requests.length === 0 ? null : method.request.decode(requests.shift()!)),
       // A response leaves at once, so that the simulator knows when the adapter produced it.
-      frame: (response) => {
-        const pieces: Encoded = Array.isArray(response) ? response : [method.response.encode(response)];
+      frame: (pieces) => {
         replies.send(method.response.decode(Buffer.concat(pieces)));
         return pieces;
       },

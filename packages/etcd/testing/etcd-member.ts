@@ -39,9 +39,8 @@ export async function startEtcd(access: 'open' | 'enforced' = 'open'): Promise<E
   const dial = (metadata: OutgoingHttpHeaders = {}): EtcdClient => {
     const [near, far] = socketPair();
     const flow = { client: 'test', connection: sockets.push(near) };
-    api.serveGrpc(
-      Object.assign(far, { address: '127.0.0.1', flow, bytesRead: 0, isGeneral: false, serveHttp: ignore }),
-    );
+    const client = { address: '127.0.0.1', flow, isGeneral: false, serveHttp: ignore };
+    api.serveGrpc(Object.assign(far, { bytesRead: 0 }), client);
     return new EtcdClient(connect('http://member', { createConnection: () => near }).on('error', ignore), metadata);
   };
   return { api, cluster, dial, etcd: dial() };

@@ -331,9 +331,6 @@ function createRunningMember(
     closing ??= close().finally(resolveStopped);
     await closing;
   };
-  const retireAndStop = async (): Promise<void> => {
-    await prepare();
-    await stop();
-  };
-  return { ...parts, stopped, stop, retire: retireAndStop, [Symbol.asyncDispose]: stop };
+  const retire = async (): Promise<void> => prepare().then(stop);
+  return { ...parts, stopped, stop, retire, [Symbol.asyncDispose]: stop };
 }

@@ -1,7 +1,7 @@
 // The RangeStream call of etcd 3.7. Merging its responses gives the response of Range.
 import { sizeOfEntries, sizeOfEntry } from '@conclave/member';
 import { type KeyValue as Entry, limits } from '@conclave/protocol';
-import type { Call, Responses, StreamHandler } from '../call.ts';
+import { type Call, type Responses, type StreamHandler, sizeOfEncoded } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
 import { messageType } from '../schema/codec.ts';
 import { type RangeRequest, type RangeResponse, sortOrders, sortTargets } from '../schema/kv.ts';
@@ -48,7 +48,7 @@ async function sendRange(call: Call, request: RangeRequest, responses: Responses
     const summary = more && left > 0 ? {} : { header, more, count: first.count };
     const chunks = await call.inTurn(sizeOfEntries(entries), () => encodeChunks(call, entries, summary));
     discard(page);
-    const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
+    const bytes = sizeOfEncoded(chunks);
     if (bytes > reservedBytes) call.reserve(bytes - reservedBytes);
     reservedBytes = Math.max(reservedBytes, bytes);
     for (const chunk of chunks) await new Promise<void>((written) => responses.send([chunk], written));

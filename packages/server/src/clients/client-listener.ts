@@ -4,7 +4,7 @@ import type { EtcdApi } from '@conclave/etcd';
 import { clientIdentity, type HostConnections, type Member } from '@conclave/member';
 import { noConnection, statsLimits, subprotocol, wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
-import { type WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
 import type { OriginPolicy } from '../config/origin-policy.ts';
@@ -17,13 +17,7 @@ import { type HttpStream, keepOpen } from '../net/http-stream.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { refuseGrpc } from '../net/refuse-grpc.ts';
 import { RelayedStream } from '../net/relayed-stream.ts';
-import {
-  closeWebSocket,
-  failWebSocket,
-  policyViolation,
-  sendFrame,
-  webSocketServerOptions,
-} from '../net/web-socket.ts';
+import { closeWebSocket, createWebSocketServer, failWebSocket, policyViolation, sendFrame } from '../net/web-socket.ts';
 import { MetricsPage } from '../telemetry/metrics.ts';
 import { readClientCertificate } from '../tls/client-certificate.ts';
 import { isGeneralClient } from '../tls/protocol-choice.ts';
@@ -74,9 +68,7 @@ export class ClientListener {
     this.#policy = policy;
     this.#log = log;
     this.#isHostAdmin = isHostAdmin;
-    this.#sockets = new WebSocketServer({
-      ...webSocketServerOptions,
-      noServer: true,
+    this.#sockets = createWebSocketServer({
       autoPong: false,
       maxPayload: wireLimits.maxClientFrameBytes,
       handleProtocols: (offered) => (offered.has(subprotocol) ? subprotocol : false),
@@ -120,7 +112,10 @@ export class ClientListener {
       this.#port.logRefusal(address, etcdDisabled);
       return refuseGrpc(transport, head, etcdDisabled);
     }
-    const stream = new GrpcStream(transport, head, this.#member.admission, {
+    const stream = new GrpcStream(transport, head, this.#member.admission);
+    etcd.serveGrpc(stream, {
+      address,
+      flow: flowOf(transport),
       ...readClientCertificate(transport, this.#log),
       isGeneral: isGeneralClient(transport),
       serveHttp: (...request) => this.#port.relay(transport, ...request),
@@ -128,7 +123,6 @@ export class ClientListener {
         if (!this.#port.connections.establish(transport)) stream.destroy(new Error(this.#describeLimit()));
       },
     });
-    etcd.serveGrpc(stream);
   }
 
   #serveJson(etcd: EtcdApi | null, path: string, request: IncomingMessage, response: ServerResponse): boolean {

@@ -10,7 +10,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { clientAdmission } from '../../testing/admission.ts';
 import { bounds } from '../bounds.ts';
 import { flowOf } from '../net/flow.ts';
-import { webSocketServerOptions } from '../net/web-socket.ts';
+import { createWebSocketServer } from '../net/web-socket.ts';
 import { respondToPings, SocketReader } from './input.ts';
 
 /** A masked binary message without payload. */
@@ -37,7 +37,7 @@ interface Connection {
 async function listen(context: TestContext) {
   const admission = clientAdmission();
   const port = createServer({ highWaterMark: admissionLimits.smallBytes }).listen(0, '127.0.0.1');
-  const server = new WebSocketServer({ ...webSocketServerOptions, server: port });
+  const server = createWebSocketServer({ noServer: false, server: port });
   await once(server, 'listening');
   const connections: Connection[] = [];
   context.after(async () => {

@@ -93,7 +93,10 @@ async function route(
   if (/^\/(?:v3(?:alpha|beta)?\/|version$)/.test(path)) return refuse(404, etcdDisabled);
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
   if (path === '/readyz') return sendReadiness(member, request, response);
-  if (path.startsWith('/v1/') && !publicPaths.includes(path)) return sendApiResponse(member, request, response, signal);
+  if (path.startsWith('/v1/') && !publicPaths.includes(path)) {
+    const result = await serveApi({ member, randomBytes }, toExchange(request, response, signal));
+    return 'events' in result ? void response.end(result.events) : sendJson(response, result);
+  }
   const file = dashboard?.get(path);
   if (file === undefined && !['/', '/metrics', ...publicPaths].includes(path)) {
     return refuse(404, `not found: ${JSON.stringify(path)}. /v1/openapi.json lists the paths of the HTTP API`);
@@ -148,17 +151,6 @@ function sendSignIn({ issuers }: Member, response: ServerResponse): void {
     scope === null ? [] : { name, issuer, clientId, scope },
   );
   send(response, 200, jsonType, `${JSON.stringify({ providers })}\n`);
-}
-
-async function sendApiResponse(
-  member: Member,
-  request: IncomingMessage,
-  response: ServerResponse,
-  signal: AbortSignal,
-): Promise<void> {
-  const result = await serveApi({ member, randomBytes }, toExchange(request, response, signal));
-  if ('events' in result) response.end(result.events);
-  else sendJson(response, result);
 }
 
 function toExchange(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): HttpExchange {

@@ -12,12 +12,11 @@ import { HttpStream } from './http-stream.ts';
 
 /** A whole TLS record, which the other streams treat as any other bytes. */
 const input = Buffer.from([0x17, 3, 3, 0, 2, 0xaa, 0xbb]);
-const client = {} as ConstructorParameters<typeof GrpcStream>[3];
 
 const streams: Readonly<Record<string, (socket: Socket, admission: PortAdmission) => Duplex>> = {
   HTTP: (socket, admission) => new HttpStream(socket, admission, () => true),
   TLS: (socket, admission) => new RecordStream(socket, admission, Buffer.alloc(0), input.length),
-  gRPC: (socket, admission) => new GrpcStream(socket, input, admission, client),
+  gRPC: (socket, admission) => new GrpcStream(socket, input, admission),
 };
 
 for (const [protocol, wrap] of Object.entries(streams))

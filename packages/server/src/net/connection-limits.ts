@@ -111,7 +111,8 @@ export class ConnectionTable implements HostConnections {
       this.#established > this.establishedLimit
         ? this.#largest(client, connections, sizeOf)
         : this.#largest(oldestClient, this.#clients.get(oldestClient) ?? connections, pendingOf);
-    const victim = oldest(candidates.pending) ?? newest(candidates.established) ?? socket;
+    const [oldest] = candidates.pending;
+    const victim = oldest ?? newest(candidates.established) ?? socket;
     this.#close(largest, victim);
     return victim;
   }
@@ -215,11 +216,6 @@ function sizeOf({ established, pending }: ClientConnections): number {
 
 function pendingOf({ pending }: ClientConnections): number {
   return pending.size;
-}
-
-function oldest(sockets: ReadonlySet<Socket>): Socket | undefined {
-  for (const socket of sockets) return socket;
-  return undefined;
 }
 
 /** Returns the newest connection, which is the most likely to be part of a flood. */

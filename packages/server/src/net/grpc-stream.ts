@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { GrpcSocket } from '@conclave/etcd';
-import type { Account, Admission, ClientCertificate, Task } from '@conclave/member';
+import type { Account, Admission, Task } from '@conclave/member';
 import { bounds } from '../bounds.ts';
 import { AuthorityRepair } from './authority-repair.ts';
 import { flowOf, openInput } from './flow.ts';
@@ -18,13 +18,6 @@ const headerExpansion = 3;
  * the client's task, so a flood of pings, resets or any other frame takes only that client's time.
  */
 export class GrpcStream extends Duplex implements GrpcSocket {
-  readonly address: string | undefined;
-  readonly flow: GrpcSocket['flow'];
-  readonly certificate: ClientCertificate | undefined;
-  readonly hasCertificate: boolean;
-  readonly isGeneral: boolean;
-  readonly welcomed: () => void;
-  readonly serveHttp: GrpcSocket['serveHttp'];
   bytesRead = 0;
   readonly #transport: Socket;
   readonly #scheduler: Admission['scheduler'];
@@ -37,23 +30,11 @@ export class GrpcStream extends Duplex implements GrpcSocket {
   #isVerifying = false;
 
   /** `head` is the input that the port has already read. */
-  constructor(
-    transport: Socket,
-    head: Buffer,
-    admission: Admission,
-    client: Pick<GrpcStream, 'certificate' | 'hasCertificate' | 'isGeneral' | 'serveHttp' | 'welcomed'>,
-  ) {
+  constructor(transport: Socket, head: Buffer, admission: Admission) {
     super();
-    this.address = transport.remoteAddress;
-    this.flow = flowOf(transport);
-    this.certificate = client.certificate;
-    this.hasCertificate = client.hasCertificate;
-    this.isGeneral = client.isGeneral;
-    this.welcomed = client.welcomed;
-    this.serveHttp = client.serveHttp;
     this.#transport = transport;
     this.#scheduler = admission.scheduler;
-    this.#task = admission.scheduler.task(this.flow, 'input', () => this.#passOn());
+    this.#task = admission.scheduler.task(flowOf(transport), 'input', () => this.#passOn());
     this.#input = openInput(admission, transport, (reason) => this.destroy(new Error(reason)));
     this.#received = head;
     transport.on('data', (chunk: Buffer) => {
@@ -131,6 +112,6 @@ export class GrpcStream extends Duplex implements GrpcSocket {
       done(error);
       return false;
     };
-    this.#scheduler.task(this.flow, 'input', finish).run(0);
+    this.#scheduler.task(this.#task.flow, 'input', finish).run(0);
   }
 }

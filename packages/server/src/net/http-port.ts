@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
@@ -80,16 +81,11 @@ export class HttpPort {
 
   /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
   async listen(endpoint: Endpoint | { readonly path: string }): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#listener.once('error', reject);
-      this.#listener.listen({ ...endpoint, backlog: bounds.listenBacklog }, () => {
-        this.#listener.off('error', reject);
-        this.#listener.on('error', ({ message }) => this.#log.error({ reason: message }, 'cannot accept a connection'));
-        const address = this.#listener.address();
-        this.#port = typeof address === 'object' && address !== null ? address.port : 0;
-        resolve(this.#port);
-      });
-    });
+    await once(this.#listener.listen({ ...endpoint, backlog: bounds.listenBacklog }), 'listening');
+    this.#listener.on('error', ({ message }) => this.#log.error({ reason: message }, 'cannot accept a connection'));
+    const address = this.#listener.address();
+    this.#port = typeof address === 'object' && address !== null ? address.port : 0;
+    return this.#port;
   }
 
   /** Stops listening, gives WebSockets `closeTimeoutMs` to close cleanly, and destroys all connections. */

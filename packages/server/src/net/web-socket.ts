@@ -1,7 +1,7 @@
 // Sends frames, closes WebSockets and rejects upgrades, for both clients and peers.
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
-import type { WebSocket } from 'ws';
+import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 
 /** Up to this size, copying the payload is cheaper than a second write. */
@@ -40,19 +40,12 @@ export function sendFrame(socket: WebSocket, transport: Socket, payload: Uint8Ar
   transport.write(frame);
 }
 
-/**
- * Options for every WebSocketServer. The type definitions of ws lack `closeTimeout`, the time for a closing handshake,
- * and `maxFragments`.
- */
-export const webSocketServerOptions: {
-  readonly perMessageDeflate: false;
-  readonly closeTimeout: number;
-  readonly maxFragments: number;
-} = {
-  perMessageDeflate: false,
-  closeTimeout: bounds.closeTimeoutMs,
-  maxFragments: bounds.maxMessageFragments,
-};
+/** Creates a server without a port of its own. Its caller passes it each upgrade. */
+export function createWebSocketServer(options: ServerOptions): WebSocketServer {
+  // The type definitions of ws lack `closeTimeout`, the time for a closing handshake, and `maxFragments`.
+  const limits = { closeTimeout: bounds.closeTimeoutMs, maxFragments: bounds.maxMessageFragments };
+  return new WebSocketServer({ ...limits, noServer: true, perMessageDeflate: false, ...options });
+}
 
 /** RFC 6455 §7.4.1: a policy forbids the connection. */
 export const policyViolation = 1008;

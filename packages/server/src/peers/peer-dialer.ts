@@ -13,6 +13,7 @@ import {
 import type { Logger } from 'pino';
 import { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
+import { parseEndpoint } from '../config/options.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { describeNetworkError } from '../net/network-error.ts';
 import { closeWebSocket, failWebSocket, policyViolation, sendFrame } from '../net/web-socket.ts';
@@ -25,7 +26,7 @@ import {
   repairSubprotocol,
   verdictCodes,
 } from './peer-listener.ts';
-import { lookupOf, type PeerLocation, PeerLocator, type PeerSource, parseEndpoint, secureUrl } from './peer-locator.ts';
+import { lookupOf, type PeerLocation, PeerLocator, type PeerSource, secureUrl } from './peer-locator.ts';
 import { type DialerOptions, describeConnection, dial } from './peer-tls.ts';
 
 /** State that the connections to one peer share. */
@@ -128,16 +129,10 @@ function closeAll(connections: ConnectionsToPeer): void {
 
 /** The outgoing WebSocket for one channel to one peer. It connects, handshakes, and reconnects with backoff. */
 export class OutboundConnection {
-  readonly #peer: MemberId;
+  readonly #context: ConnectionContext;
   readonly #channel: Channel;
   /** Tried in turn, most likely first. */
   #urls: readonly string[] = [];
-  readonly #member: () => Member;
-  readonly #log: Logger;
-  readonly #liveness: LivenessMonitor;
-  readonly #tls: DialerOptions;
-  readonly #failures: DialFailures;
-  readonly #locator: PeerLocator;
   /** The lookup that the current attempt is waiting for. */
   #locating: Promise<PeerLocation> | null = null;
   #socket: WebSocket | null = null;
@@ -156,15 +151,9 @@ export class OutboundConnection {
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
-  constructor(channel: Channel, { failures, liveness, locator, log, member, peer, tls }: ConnectionContext) {
-    this.#tls = tls;
-    this.#liveness = liveness;
-    this.#peer = peer;
+  constructor(channel: Channel, context: ConnectionContext) {
     this.#channel = channel;
-    this.#member = member;
-    this.#log = log;
-    this.#failures = failures;
-    this.#locator = locator;
+    this.#context = context;
   }
 
   /** The peer's most likely URL. */
@@ -175,7 +164,7 @@ export class OutboundConnection {
   /** Updates the peer's addresses. An open connection is kept, unless it uses the wrong key. */
   setRoute({ key, urls }: PeerRoute): void {
     if (key !== null && this.#socket !== null && this.#connection !== null && key !== this.#connection.key) {
-      failWebSocket(this.#socket, `the cluster has recorded another key for member ${this.#peer}`);
+      failWebSocket(this.#socket, `the cluster has recorded another key for member ${this.#context.peer}`);
     }
     const hasChanged = urls.join() !== this.#urls.join();
     this.#urls = urls;
@@ -220,7 +209,7 @@ export class OutboundConnection {
     this.#retryTimer = null;
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
     if (this.#isClosed || url === undefined) return;
-    const locating = this.#locator.locate(url);
+    const locating = this.#context.locator.locate(url);
     this.#locating = locating;
     locating.then(
       (location) => {
@@ -228,18 +217,23 @@ export class OutboundConnection {
       },
       (error: unknown) => {
         if (locating !== this.#locating) return;
-        this.#failures.record(url, { kind: 'unreachable', reason: describeNetworkError(error) }, performance.now());
+        this.#context.failures.record(
+          url,
+          { kind: 'unreachable', reason: describeNetworkError(error) },
+          performance.now(),
+        );
         this.#backOff();
       },
     );
   }
 
   #connect(url: string, location: PeerLocation): void {
+    const { liveness, member, peer, tls } = this.#context;
     // A repair requires that the URL itself leads to the damaged member.
     const subprotocols = location.isSource ? [peerSubprotocol] : [peerSubprotocol, repairSubprotocol];
     const isAdmitted = (): boolean => socket === this.#socket && this.#isReady;
     const socket: WebSocket = new WebSocket(new URL(`/${this.#channel}`, secureUrl(url)).href, subprotocols, {
-      createConnection: () => dial(this.#tls, { ...parseEndpoint(url), lookup: lookupOf(location), isAdmitted }),
+      createConnection: () => dial(tls, { ...parseEndpoint(url), lookup: lookupOf(location), isAdmitted }),
       perMessageDeflate: false,
       // The peer sends only its hello or its request for a repair on this connection.
       maxPayload: bounds.maxPeerHelloBytes,
@@ -258,7 +252,7 @@ export class OutboundConnection {
     socket.on('upgrade', ({ socket: transport }) => {
       // ws does not pass on the errors of an open connection.
       this.#transport = transport.on('error', onError);
-      this.#liveness.watch(socket, transport);
+      liveness.watch(socket, transport);
     });
     socket.on('open', () =>
       socket.protocol === repairSubprotocol ? this.#answerRepair(socket, url) : this.#sendHello(socket),
@@ -267,7 +261,7 @@ export class OutboundConnection {
     socket.on('close', (code, reason) => {
       for (const verdict of ['removed', 'lost'] as const) {
         if (code !== verdictCodes[verdict] || this.#connection === null) continue;
-        this.#member().rejectedBy(this.#peer, verdict, this.#connection);
+        member().rejectedBy(peer, verdict, this.#connection);
       }
       if (socket === this.#socket && !this.#isClosed) this.#onClose(url, location, code, reason.toString());
     });
@@ -276,7 +270,7 @@ export class OutboundConnection {
   #sendHello(socket: WebSocket): void {
     try {
       const connection = describeConnection(this.#transport as TLSSocket);
-      socket.send(this.#member().hello(this.#peer, connection));
+      socket.send(this.#context.member().hello(this.#context.peer, connection));
       this.#connection = connection;
       onFirstMessage(socket, 'hello', (data) => {
         this.#onHello(socket, connection, data).catch((error: unknown) => this.#refuse(socket, error));
@@ -291,7 +285,7 @@ export class OutboundConnection {
     onFirstMessage(socket, 'repair request', (request) => {
       try {
         const connection = describeConnection(this.#transport as TLSSocket);
-        socket.send(this.#member().answerRepair(request, { ...connection, peer: this.#peer, url }));
+        socket.send(this.#context.member().answerRepair(request, { ...connection, peer: this.#context.peer, url }));
         this.#failure = { kind: 'damaged', reason: 'it has asked for a repair' };
         socket.close();
       } catch (error) {
@@ -314,7 +308,7 @@ export class OutboundConnection {
     if (socket === null || transport === null || !this.#isReady) return false;
     if (socket.bufferedAmount > bounds.maxPeerBufferedBytes) return false;
     sendFrame(socket, transport, frame, true);
-    this.#liveness.sent(socket);
+    this.#context.liveness.sent(socket);
     return true;
   }
 
@@ -337,22 +331,23 @@ export class OutboundConnection {
 
   /** Verifies the peer's hello, which also means that it accepted this member. No frame is sent before that. */
   async #onHello(socket: WebSocket, connection: PeerConnection, data: Buffer): Promise<void> {
+    const { failures, locator, log, member, peer } = this.#context;
     const hello = decodeHello(data);
-    if (hello.memberId !== this.#peer) {
-      throw new Error(`expected member ${this.#peer} at this address, found member ${hello.memberId}`);
+    if (hello.memberId !== peer) {
+      throw new Error(`expected member ${peer} at this address, found member ${hello.memberId}`);
     }
-    await this.#member().admit(hello, connection);
+    await member().admit(hello, connection);
     if (socket !== this.#socket || socket.readyState !== WebSocket.OPEN) return;
     this.#isReady = true;
-    this.#member().acceptedBy(this.#peer);
+    member().acceptedBy(peer);
     this.#attempts = 0;
-    this.#failures.connected();
-    if (this.#location?.isSource === false) this.#locator.reset();
-    const address = this.#transport?.remoteAddress;
-    this.#log.info({ peer: this.#peer, channel: this.#channel, address }, 'connected to a peer');
+    failures.connected();
+    if (this.#location?.isSource === false) locator.reset();
+    log.info({ peer, channel: this.#channel, address: this.#transport?.remoteAddress }, 'connected to a peer');
   }
 
   #onClose(url: string, location: PeerLocation, code: number, closeReason: string): void {
+    const { failures, locator, log, member, peer } = this.#context;
     const wasReady = this.#isReady;
     const hasMoved = location.isSource && this.#connection === null;
     const failure = this.#failure ?? describeClose(code, closeReason);
@@ -361,12 +356,12 @@ export class OutboundConnection {
     this.#connection = null;
     this.#isReady = false;
     if (wasReady) {
-      const fields = { peer: this.#peer, channel: this.#channel, reason: failure.reason };
-      if (code === leftClusterCode) this.#log.info(fields, 'the peer closed the connection');
-      else this.#log.warn(fields, 'lost a peer connection');
-      this.#member().peerLost(this.#peer, this.#channel);
-    } else if (hasMoved) this.#locator.forget(location);
-    else this.#failures.record(url, failure, performance.now());
+      const fields = { peer, channel: this.#channel, reason: failure.reason };
+      if (code === leftClusterCode) log.info(fields, 'the peer closed the connection');
+      else log.warn(fields, 'lost a peer connection');
+      member().peerLost(peer, this.#channel);
+    } else if (hasMoved) locator.forget(location);
+    else failures.record(url, failure, performance.now());
     this.#backOff();
   }
 

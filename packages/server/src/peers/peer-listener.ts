@@ -11,13 +11,13 @@ import {
   type Verdict,
 } from '@conclave/member';
 import type { Logger } from 'pino';
-import { type WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
 import { portAdmission } from '../net/flow.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
-import { closeWebSocket, failWebSocket, policyViolation, webSocketServerOptions } from '../net/web-socket.ts';
+import { closeWebSocket, createWebSocketServer, failWebSocket, policyViolation } from '../net/web-socket.ts';
 import type { KeyedCertificate } from '../tls/certificates.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import type { PeerSource } from './peer-locator.ts';
@@ -43,6 +43,7 @@ const wrongPort = 'this port is for the other members';
 
 interface AdmittedConnection {
   readonly peer: MemberId;
+  readonly bootId: number;
   readonly connection: PeerConnection;
 }
 
@@ -57,7 +58,6 @@ export class PeerListener {
   readonly #admitted = new Map<WebSocket, AdmittedConnection>();
   readonly #addresses = new WeakMap<WebSocket, string | undefined>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
-  readonly #duplicates = new DuplicateDetector();
 
   /** `onConnected` is called for each accepted connection. */
   constructor(
@@ -70,9 +70,7 @@ export class PeerListener {
     this.#member = member;
     this.#log = log;
     this.#onConnected = onConnected;
-    this.#sockets = new WebSocketServer({
-      ...webSocketServerOptions,
-      noServer: true,
+    this.#sockets = createWebSocketServer({
       maxPayload: bounds.maxPeerFrameBytes,
       handleProtocols: (offered) => (offered.has(peerSubprotocol) ? peerSubprotocol : false),
     });
@@ -157,7 +155,7 @@ export class PeerListener {
       clearTimeout(timer);
       // Pause until the handshake is decided. The peer's store UUID must be durable before its messages count.
       socket.pause();
-      this.#admit(socket, transport, data)
+      this.#admit(transport, data)
         .then((admitted) => {
           if (socket.readyState !== socket.OPEN) return;
           socket.send(this.#member.hello(admitted.peer, admitted.connection));
@@ -173,13 +171,22 @@ export class PeerListener {
     });
   }
 
-  async #admit(socket: WebSocket, transport: TLSSocket, data: Buffer): Promise<AdmittedConnection> {
+  async #admit(transport: TLSSocket, data: Buffer): Promise<AdmittedConnection> {
     const connection = describeConnection(transport);
     const hello = decodeHello(data);
-    await this.#duplicates.rejectDuplicate(hello, connection);
+    await this.#rejectDuplicate(hello, connection);
     await this.#member.admit(hello, connection);
-    this.#duplicates.connected(socket, hello, connection);
-    return { peer: hello.memberId, connection };
+    return { peer: hello.memberId, bootId: hello.bootId, connection };
+  }
+
+  /**
+   * Rejects with PeerRefusedError if another process runs as the same member, as happens when a copied data directory
+   * is started. It pings the connections of the old process, and a pong proves that both are alive.
+   */
+  async #rejectDuplicate({ bootId, memberId }: PeerHello, { key }: PeerConnection): Promise<void> {
+    const others = [...this.#admitted].filter(([, other]) => other.connection.key === key && other.bootId !== bootId);
+    const responses = await Promise.all(others.map(async ([socket]) => respondsToPing(socket)));
+    if (responses.includes(true)) throw new PeerRefusedError(describeDuplicate(memberId));
   }
 
   #receive(socket: WebSocket, from: MemberId, data: Buffer): void {
@@ -200,30 +207,6 @@ export class PeerListener {
   #drop(socket: WebSocket, reason: string, code = policyViolation): void {
     this.#log.warn({ address: this.#addresses.get(socket), reason }, 'dropped a connection from a peer');
     closeWebSocket(socket, code, reason);
-  }
-}
-
-/**
- * Detects two processes running as the same member, as happens when a copied data directory is started.
- *
- * When a new process sends its hello, the old process's connections are pinged. A pong proves that both are alive, and
- * the new process is rejected.
- */
-class DuplicateDetector {
-  readonly #connections = new Map<WebSocket, { readonly bootId: number; readonly key: string }>();
-
-  /** Rejects with PeerRefusedError if another process with the same key is alive. */
-  async rejectDuplicate({ bootId, memberId }: PeerHello, { key }: PeerConnection): Promise<void> {
-    const others = [...this.#connections].filter(([, other]) => other.key === key && other.bootId !== bootId);
-    const responses = await Promise.all(others.map(async ([socket]) => respondsToPing(socket)));
-    if (responses.includes(true)) throw new PeerRefusedError(describeDuplicate(memberId));
-  }
-
-  /** Remembers the connection until it closes. */
-  connected(socket: WebSocket, { bootId }: PeerHello, { key }: PeerConnection): void {
-    if (socket.readyState !== socket.OPEN) return;
-    this.#connections.set(socket, { bootId, key });
-    socket.once('close', () => this.#connections.delete(socket));
   }
 }
 

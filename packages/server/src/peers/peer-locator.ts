@@ -2,6 +2,7 @@ import { ADDRCONFIG, type LookupAddress, lookup } from 'node:dns';
 import { isIP, isIPv4, type LookupFunction } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { bounds } from '../bounds.ts';
+import { parseEndpoint } from '../config/options.ts';
 import { presentedCertificate } from '../tls/presented-certificate.ts';
 import { encodePublicKey } from './member-key.ts';
 import { type DialerOptions, dial } from './peer-tls.ts';
@@ -102,11 +103,6 @@ async function lookUp(host: string): Promise<LookupAddress[]> {
 /** Connections use TLS whatever the scheme of the peer URL. */
 export function secureUrl(url: string): URL {
   return new URL(url.replace(/^ws:/i, 'wss:'));
-}
-
-export function parseEndpoint(url: string): { readonly host: string; readonly port: number } {
-  const { hostname, port } = secureUrl(url);
-  return { host: hostname.replace(/^\[(.*)]$/, '$1'), port: port === '' ? 443 : Number(port) };
 }
 
 /** A port that listens on `::` reports an IPv4 address as `::ffff:10.0.0.1`. */

@@ -2,14 +2,14 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { createAdmission, type DamagedMember, memoryBudgets } from '@conclave/member';
 import type { Logger } from 'pino';
-import { type WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { certificateOptions } from '../config/exposure.ts';
 import { listenAddresses, type MemberOptions, type ServerUrls } from '../config/options.ts';
 import { portAdmission } from '../net/flow.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { describeNetworkError } from '../net/network-error.ts';
-import { closeWebSocket, policyViolation, webSocketServerOptions } from '../net/web-socket.ts';
+import { closeWebSocket, createWebSocketServer, policyViolation } from '../net/web-socket.ts';
 import { repairSubprotocol } from '../peers/peer-listener.ts';
 import { describeConnection, listenerOptions } from '../peers/peer-tls.ts';
 import { clock, timers } from '../system-time.ts';
@@ -39,9 +39,7 @@ export class RepairPorts implements AsyncDisposable {
     this.#certificate = files === null ? null : new CertificateFiles(files, () => own.clientUrl, log);
     const admission = createAdmission({ clock, timers }, memoryBudgets.min);
     const createPort = (name: 'clients' | 'peers', tls: TlsAcceptor | null): HttpPort => {
-      const sockets = new WebSocketServer({
-        ...webSocketServerOptions,
-        noServer: true,
+      const sockets = createWebSocketServer({
         maxPayload: bounds.maxRepairAnswerBytes,
         handleProtocols: () => repairSubprotocol,
       });

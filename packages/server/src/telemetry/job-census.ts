@@ -7,7 +7,6 @@ import {
   jobFolders,
   parseJobName,
   parseStoredJob,
-  rangeOperation,
   runsForStatus,
   runsPrefix,
 } from '@conclave/client/internal';
@@ -20,6 +19,7 @@ import {
   noConnection,
   ProtocolError,
   type RangeResult,
+  rangeQuery,
 } from '@conclave/protocol';
 
 export interface JobCounts {
@@ -161,8 +161,8 @@ class Scan {
     return this.#read({ key, end: endOfPrefix(key) }, { order: 'descending', limit: runsForStatus }).entries;
   }
 
-  #read(...query: Parameters<typeof rangeOperation>): RangeResult {
-    const result = this.#member.queryLocally(rangeOperation(...query)) as RangeResult;
+  #read(...query: Parameters<typeof rangeQuery>): RangeResult {
+    const result = this.#member.queryLocally(rangeQuery(...query)) as RangeResult;
     for (const { value } of result.entries) this.#bytes += value?.length ?? 0;
     return result;
   }

@@ -1,6 +1,6 @@
 // Assembles the response to a transaction. A large read arrives encoded, and stays in pieces all the way out.
 import protobuf from 'protobufjs';
-import type { Encoded } from '../../call.ts';
+import { type Encoded, sizeOfEncoded } from '../../call.ts';
 import { messageType } from '../../schema/codec.ts';
 import type { ResponseOp, TxnResponse } from '../../schema/kv.ts';
 
@@ -35,6 +35,5 @@ export function toTxnOp(response: TxnResponse | Encoded): Response {
 function embed(parent: protobuf.Type, field: string, message: Encoded): Encoded {
   const lengthDelimited = 2;
   const tag = (parent.fields[field]!.id << 3) | lengthDelimited;
-  const length = message.reduce((sum, piece) => sum + piece.length, 0);
-  return [protobuf.Writer.create().uint32(tag).uint32(length).finish(), ...message];
+  return [protobuf.Writer.create().uint32(tag).uint32(sizeOfEncoded(message)).finish(), ...message];
 }
