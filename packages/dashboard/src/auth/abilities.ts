@@ -1,5 +1,5 @@
 import type { AccessInfo, LockListing } from '@conclave/client/admin';
-import { compareKeys } from '../pages/keys/folder-listing.ts';
+import { compareBytes } from '@conclave/client/internal';
 import { formatKey, parseKey } from '../pages/keys/key-name.ts';
 
 type LockKind = LockListing['kind'];
@@ -115,8 +115,8 @@ function isPrefix(range: KeyRange): boolean {
 
 /** Returns those of the sorted and disjoint ranges that overlap `range`. */
 function overlapping(sorted: readonly KeyRange[], { from, to }: KeyRange): readonly KeyRange[] {
-  const start = countLeading(sorted, (each) => each.to !== undefined && compareKeys(each.to, from) <= 0);
-  const end = countLeading(sorted, (each) => to === undefined || compareKeys(each.from, to) < 0);
+  const start = countLeading(sorted, (each) => each.to !== undefined && compareBytes(each.to, from) <= 0);
+  const end = countLeading(sorted, (each) => to === undefined || compareBytes(each.from, to) < 0);
   return sorted.slice(start, end);
 }
 
@@ -132,14 +132,14 @@ function countLeading(sorted: readonly KeyRange[], matches: (range: KeyRange) =>
 }
 
 function contains(outer: KeyRange, inner: KeyRange): boolean {
-  return compareKeys(outer.from, inner.from) <= 0 && endsNoLater(inner, outer);
+  return compareBytes(outer.from, inner.from) <= 0 && endsNoLater(inner, outer);
 }
 
 function intersect(a: KeyRange, b: KeyRange): KeyRange | null {
-  const range = { ...(endsNoLater(a, b) ? a : b), from: compareKeys(a.from, b.from) > 0 ? a.from : b.from };
-  return range.to === undefined || compareKeys(range.from, range.to) < 0 ? range : null;
+  const range = { ...(endsNoLater(a, b) ? a : b), from: compareBytes(a.from, b.from) > 0 ? a.from : b.from };
+  return range.to === undefined || compareBytes(range.from, range.to) < 0 ? range : null;
 }
 
 function endsNoLater(a: KeyRange, b: KeyRange): boolean {
-  return b.to === undefined || (a.to !== undefined && compareKeys(a.to, b.to) <= 0);
+  return b.to === undefined || (a.to !== undefined && compareBytes(a.to, b.to) <= 0);
 }

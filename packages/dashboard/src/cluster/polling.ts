@@ -42,6 +42,16 @@ export function skipWhileRunning(work: () => Promise<void>): () => void {
   };
 }
 
+/** Calls `refresh` on every `tick` while the tab is visible, one call at a time. Returns a function that aborts it. */
+export function poll(refresh: (signal: AbortSignal) => Promise<void>): () => void {
+  const abort = new AbortController();
+  const stop = tick.subscribe(skipWhileRunning(async () => (document.hidden ? undefined : refresh(abort.signal))));
+  return () => {
+    stop();
+    abort.abort();
+  };
+}
+
 export interface QueryResult<T> {
   /** The latest result for the current query key, or `undefined` while loading. */
   readonly value: T | undefined;
@@ -64,26 +74,20 @@ export function useQuery<T>(
     queryKey,
   });
   useEffect(() => {
-    const abort = new AbortController();
     let [startedMs, dueMs] = [0, 0];
-    const refresh = async (): Promise<void> => {
-      if (document.hidden || (performance.now() < dueMs && !isOutdated(startedMs))) return;
+    return poll(async (stopped) => {
+      if (performance.now() < dueMs && !isOutdated(startedMs)) return;
       startedMs = performance.now();
       try {
-        const value = await fetchValue(abort.signal);
+        const value = await fetchValue(stopped);
         dueMs = performance.now() + idleMs;
-        if (!abort.signal.aborted) setResult({ value, error: null, queryKey });
+        if (!stopped.aborted) setResult({ value, error: null, queryKey });
       } catch (error) {
-        if (!abort.signal.aborted) {
+        if (!stopped.aborted) {
           setResult((last) => ({ value: last.queryKey === queryKey ? last.value : undefined, error, queryKey }));
         }
       }
-    };
-    const stop = tick.subscribe(skipWhileRunning(refresh));
-    return () => {
-      stop();
-      abort.abort();
-    };
+    });
   }, [queryKey]);
   return result.queryKey === queryKey ? result : { value: undefined, error: null };
 }
@@ -111,7 +115,7 @@ const initialState = { found: [], scanned: 0, isDone: false, error: null } as co
  */
 export function useScan<T>(
   queryKey: string | null,
-  listAll: (signal: AbortSignal) => AsyncIterable<T>,
+  listAll: (signal: AbortSignal) => AsyncIterable<T> | Promise<readonly T[]>,
   predicate: (item: T) => boolean,
   { once = false }: { readonly once?: boolean } = {},
 ): Scan<T> {
@@ -130,7 +134,7 @@ export function useScan<T>(
       let scanned = 0;
       const show = (isDone: boolean): void => setScan({ queryKey, found: [...found], scanned, isDone, error: null });
       try {
-        for await (const item of listAll(abort.signal)) {
+        for await (const item of await listAll(abort.signal)) {
           if (abort.signal.aborted) return;
           if (predicate(item)) found.push(item);
           if (++scanned % progressInterval === 0 && isFirst) show(false);

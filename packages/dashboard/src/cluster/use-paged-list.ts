@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type ListFrom, PagedList } from './paged-list.ts';
-import { skipWhileRunning, tick } from './polling.ts';
+import { poll } from './polling.ts';
 
 const prefetchRows = 500;
 
@@ -43,17 +43,12 @@ export function useLiveList<T>(
     if (!list.isComplete && list.rows.length < count) await list.readTo(count);
   };
   useEffect(() => {
-    const abort = new AbortController();
-    const update = async (): Promise<void> => {
-      await refresh(viewport.current.first, viewport.current.last, abort.signal);
+    const update = async (signal: AbortSignal): Promise<void> => {
+      await refresh(viewport.current.first, viewport.current.last, signal);
       await loadMore();
     };
     void attempt(loadMore);
-    const stop = tick.subscribe(skipWhileRunning(async () => (document.hidden ? undefined : attempt(update))));
-    return () => {
-      stop();
-      abort.abort();
-    };
+    return poll(async (signal) => attempt(async () => update(signal)));
   }, []);
   const onViewportChange = useRef((first: number, last: number): void => {
     viewport.current = { first, last };

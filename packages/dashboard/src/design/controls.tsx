@@ -29,8 +29,6 @@ export interface TextFieldProps {
   readonly placeholder?: string;
   readonly maxLength?: number;
   readonly required?: boolean;
-  readonly autocapitalize?: 'off';
-  readonly onPaste?: (event: ClipboardEvent) => void;
   readonly onInput: (value: string) => void;
 }
 

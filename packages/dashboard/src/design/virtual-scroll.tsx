@@ -1,24 +1,31 @@
-import type { JSX, RefObject } from 'preact';
+import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type Sort, SortHeader } from './sortable.tsx';
 
 /** Called with the first and last rendered row whenever they change. */
 export type OnViewportChange = (first: number, last: number) => void;
 
-export interface Viewport {
-  /** The scroll container. */
-  readonly element: RefObject<HTMLDivElement | null>;
-  /** The inclusive range of rows to render. */
-  readonly first: number;
-  readonly last: number;
-  readonly measure: () => void;
+interface VirtualRowsProps<T> {
+  readonly label: string;
+  readonly items: readonly T[];
+  /** A table row needs `aria-rowindex={index + 2}`. ARIA counts from 1 and includes the header. */
+  readonly row: (item: T, index: number) => JSX.Element;
+  readonly onViewportChange: OnViewportChange | undefined;
+}
+
+interface Viewport {
+  /** The props of the scroll container. */
+  readonly container: JSX.IntrinsicElements['div'];
+  readonly rows: readonly JSX.Element[];
+  /** The CSS length that stands in for the rows above them. */
+  readonly paddingTop: string;
 }
 
 /** Extra rows rendered on each side, so that scrolling does not reveal a gap. */
 const overscanRows = 12;
 
-/** Tracks which rows of a fixed-row-height list are visible. */
-function useViewport(count: number, rowHeight: number, onViewportChange: OnViewportChange | undefined): Viewport {
+/** Renders the visible rows of a list whose rows have a fixed height. */
+function useViewport<T>({ items, onViewportChange, row }: VirtualRowsProps<T>, rowHeight: number): Viewport {
   const element = useRef<HTMLDivElement>(null);
   const [viewport, setViewport] = useState({ first: 0, last: 60 });
   const measure = (): void => {
@@ -32,7 +39,12 @@ function useViewport(count: number, rowHeight: number, onViewportChange: OnViewp
     () => onViewportChange?.(viewport.first, viewport.last),
     [viewport.first, viewport.last, onViewportChange],
   );
-  return { element, first: Math.min(viewport.first, count), last: Math.min(viewport.last, count - 1), measure };
+  const first = Math.min(viewport.first, items.length);
+  return {
+    container: { ref: element, role: 'presentation', onScroll: measure, onKeyDown: moveFocus },
+    rows: items.slice(first, viewport.last + 1).map((item, offset) => row(item, first + offset)),
+    paddingTop: `${first * rowHeight}px`,
+  };
 }
 
 /** Moves focus between row links with the arrow keys. */
@@ -47,29 +59,13 @@ function moveFocus(event: KeyboardEvent): void {
   link.focus();
 }
 
-export interface VirtualListProps<T> {
-  readonly label: string;
-  readonly items: readonly T[];
-  readonly rowHeight: number;
-  readonly row: (item: T, index: number) => JSX.Element;
-  readonly onViewportChange: OnViewportChange | undefined;
-}
-
 /** A list that renders only its visible rows. */
-export function VirtualList<T>({ items, label, onViewportChange, row, rowHeight }: VirtualListProps<T>): JSX.Element {
-  const count = items.length;
-  const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
-  const rows = items.slice(first, last + 1).map((item, offset) => row(item, first + offset));
+export function VirtualList<T>(props: VirtualRowsProps<T> & { readonly rowHeight: number }): JSX.Element {
+  const { items, label, rowHeight } = props;
+  const { container, paddingTop, rows } = useViewport(props, rowHeight);
   return (
-    <div
-      ref={element}
-      role="presentation"
-      class="virtual-list"
-      style={{ '--rows': `${count}` }}
-      onScroll={measure}
-      onKeyDown={moveFocus}
-    >
-      <ul aria-label={label} style={{ height: `${count * rowHeight}px`, paddingTop: `${first * rowHeight}px` }}>
+    <div {...container} class="virtual-list" style={{ '--rows': `${items.length}` }}>
+      <ul aria-label={label} style={{ height: `${items.length * rowHeight}px`, paddingTop }}>
         {rows}
       </ul>
     </div>
@@ -84,15 +80,10 @@ export interface Column {
   readonly class?: string;
 }
 
-export interface VirtualTableProps<T> {
-  readonly label: string;
+export interface VirtualTableProps<T> extends VirtualRowsProps<T> {
   readonly columns: readonly Column[];
   /** Lets the user sort by each column, under its name. */
   readonly sort?: Sort<string>;
-  readonly items: readonly T[];
-  /** Renders a `tr` with `aria-rowindex={index + 2}`. ARIA counts from 1 and includes the header. */
-  readonly row: (item: T, index: number) => JSX.Element;
-  readonly onViewportChange: OnViewportChange | undefined;
 }
 
 /** These heights must match components.css. */
@@ -101,22 +92,13 @@ const headerHeight = 30;
 
 /** A table that renders only its visible rows. */
 export function VirtualTable<T>(props: VirtualTableProps<T>): JSX.Element {
-  const { columns, items, label, onViewportChange, row, sort } = props;
-  const count = items.length;
-  const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
-  const rows = items.slice(first, last + 1).map((item, offset) => row(item, first + offset));
-  const height = headerHeight + count * rowHeight;
+  const { columns, items, label, sort } = props;
+  const { container, paddingTop, rows } = useViewport(props, rowHeight);
+  const height = `${headerHeight + items.length * rowHeight}px`;
   return (
-    <div
-      ref={element}
-      role="presentation"
-      class="virtual-table"
-      style={{ '--height': `${height}px` }}
-      onScroll={measure}
-      onKeyDown={moveFocus}
-    >
-      <div style={{ height: `${height}px`, paddingTop: `${first * rowHeight}px` }}>
-        <table class="table" aria-label={label} aria-rowcount={count + 1}>
+    <div {...container} class="virtual-table" style={{ '--height': height }}>
+      <div style={{ height, paddingTop }}>
+        <table class="table" aria-label={label} aria-rowcount={items.length + 1}>
           <thead>
             <tr aria-rowindex={1}>
               {columns.map(({ class: className = '', name, width }) =>

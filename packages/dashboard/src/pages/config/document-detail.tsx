@@ -35,6 +35,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
   const recordRevisions = [policyRecord, releaseRecord].map((record) => record?.entry?.modRevision).join();
   const { show = '' } = route.value.query;
   const section = Object.hasOwn(sections, show) ? (show as Section) : 'value';
+  const draft = drafts.value.get(key);
   const content = (): JSX.Element => {
     const missing = missingGrant(document, section, policy);
     if (missing !== undefined) return <NoPermission needs={`keys read ${missing}`} />;
@@ -42,7 +43,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
     if (section === 'history') return <KeyHistory name={key} entry={entry} recordRevisions={recordRevisions} />;
     if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
     if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
-    if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} isJsonOnly />;
+    if (draft !== undefined) return <KeyEditor name={key} draft={draft} entry={entry} isJsonOnly />;
     return (
       <>
         <DocumentValue live={value} release={isReleased ? release : null} />
@@ -82,7 +83,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           value={section}
           onChange={(next) => navigate('config', { key, show: next })}
         />
-        {section !== 'release' && isOpen(release) && !(section === 'value' && drafts.value.has(key)) ? (
+        {section !== 'release' && isOpen(release) && !(section === 'value' && draft !== undefined) ? (
           <Callout tone="warn">{describeOpenRelease(release)} The document keeps its stable value until then.</Callout>
         ) : null}
         {section !== 'value' && value?.entry === null && !releaseRecord?.entry ? (
@@ -120,12 +121,13 @@ const examplePolicy = `{
 function PolicyView({ live, name }: { readonly name: string; readonly live: LiveEntry | undefined }): JSX.Element {
   if (live === undefined) return <Loading />;
   const { entry } = live;
-  if (drafts.value.has(name)) {
+  const draft = drafts.value.get(name);
+  if (draft !== undefined) {
     return (
       <>
         <p class="muted">Each field is optional.</p>
         <pre class="muted">{examplePolicy}</pre>
-        <KeyEditor name={name} entry={entry} isJsonOnly />
+        <KeyEditor name={name} draft={draft} entry={entry} isJsonOnly />
       </>
     );
   }

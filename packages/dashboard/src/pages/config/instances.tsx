@@ -39,9 +39,8 @@ export function InstanceProgress({ progress }: { readonly progress: Progress }):
 
 /** Warns about instances that run an older value, because their application rejects the stable one. */
 export function RejectingInstances({ document }: { readonly document: Document }): JSX.Element | null {
-  async function* listAll(signal: AbortSignal): AsyncGenerator<LiveInstance, void, void> {
-    yield* await listInstances(clientIn(document.namespace), document.name, { signal });
-  }
+  const listAll = (signal: AbortSignal): Promise<readonly LiveInstance[]> =>
+    listInstances(clientIn(document.namespace), document.name, { signal });
   const { found } = useScan(document.key, listAll, ({ error }) => error !== undefined);
   if (found.length === 0) return null;
   return (

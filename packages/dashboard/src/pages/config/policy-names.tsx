@@ -19,12 +19,10 @@ export function PolicyNames({ document, isVerbose, policy }: PolicyNamesProps): 
   const { allowedAuthors, approval, people, rollout } = policy;
   const key = keyOf(clientIn(document.namespace), document.name);
   const steps = may.value.readPrefix(document.instances) ? (rollout?.steps ?? []) : [];
-  async function* findApprovers(signal: AbortSignal): AsyncGenerator<NameProblem, void, void> {
-    yield* await checkApprovers(client, key, policy, { signal });
-  }
-  async function* findLabels(signal: AbortSignal): AsyncGenerator<string, void, void> {
-    yield* await checkLabels(clientIn(document.namespace), document.name, steps, { signal });
-  }
+  const findApprovers = (signal: AbortSignal): Promise<readonly NameProblem[]> =>
+    checkApprovers(client, key, policy, { signal });
+  const findLabels = (signal: AbortSignal): Promise<readonly string[]> =>
+    checkLabels(clientIn(document.namespace), document.name, steps, { signal });
   // The rules can be large, so they are fetched again only after they have changed.
   const rulesKey = JSON.stringify([key, approval, people, allowedAuthors, user.value?.rulesIndex]);
   const approvers = useScan(rulesKey, findApprovers, () => true, { once: true }).found;

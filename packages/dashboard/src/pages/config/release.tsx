@@ -127,16 +127,25 @@ function Change({ isUndo = false, item }: { readonly item: ReleasedDocument; rea
   );
 }
 
+type Decision = 'approve' | 'reject' | 'undo';
+
+const consequences: Readonly<Partial<Record<Decision, string>>> = {
+  reject: 'No application gets these values. The history keeps the proposal with your reason.',
+  undo: 'Every instance that has the new values returns to the old ones at once, without approval or steps.',
+};
+
 interface ActionsProps extends Omit<LatestReleaseProps, 'record'> {
   readonly status: ReleaseStatus;
 }
 
 function Actions({ document: { key, name, namespace }, entry, status }: ActionsProps): JSX.Element {
-  /** The release as it was when the user chose to approve or reject it. A newer one must not take its place. */
-  const [approving, setApproving] = useState<ReleaseStatus | null>(null);
-  const [rejecting, setRejecting] = useState<ReleaseStatus | null>(null);
-  /** The same for a rollback, which compares the values, because each step changes the release's revision. */
-  const [undoing, setUndoing] = useState<readonly ReleasedDocument[] | null>(null);
+  const [decision, setDecision] = useState<Decision | null>(null);
+  /** The release as it was when the user made the decision. A newer one must not take its place. */
+  const [seen, setSeen] = useState(status);
+  const decide = (next: Decision): void => {
+    setDecision(next);
+    setSeen(status);
+  };
   const { documents, policy, release, revision } = status;
   const principal = user.value?.principal;
   const isApprover = user.value !== null && whyNotApprover(policy, release, user.value) === null;
@@ -146,25 +155,20 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   // Starting from the candidate would silently undo a later change to the document.
   const canRevise = release.state === 'rolled-back' && candidate !== undefined && (entry?.modRevision ?? 0) < revision;
   const approve = async (options: WriteOptions): Promise<void> => {
-    const { ok } = await approveRelease(clientIn(namespace), name, {
-      ...options,
-      ifRevision: approving?.revision ?? 0,
-    });
+    const { ok } = await approveRelease(clientIn(namespace), name, { ...options, ifRevision: seen.revision });
     if (!ok) throw new Error('The release has changed, so nothing was approved. Cancel, and review it again.');
     notify(`Approved the release of ${key}.`);
   };
   const reject = async (options: WriteOptions): Promise<void> => {
-    const { ok } = await rollbackConfig(clientIn(namespace), name, {
-      ...options,
-      ifRevision: rejecting?.revision ?? 0,
-    });
+    const { ok } = await rollbackConfig(clientIn(namespace), name, { ...options, ifRevision: seen.revision });
     if (!ok) throw new Error('The release has changed, so nothing was done. Cancel, and review it again.');
     notify(`Closed the proposal for ${key}.`);
   };
   const rejectLabel = (proposal: Release): string =>
     proposal.author === (principal ?? author) ? 'Withdraw' : 'Reject';
   const undo = async (options: WriteOptions): Promise<void> => {
-    if (valuesOf(undoing ?? []) !== valuesOf(documents))
+    // This compares the values, because each step changes the release's revision.
+    if (valuesOf(seen.documents) !== valuesOf(documents))
       throw new Error('Another release has replaced this one, so nothing was rolled back. Cancel, and review it.');
     const { ok } = await rollbackConfig(clientIn(namespace), name, { ...options, ifRevision: revision });
     if (!ok) throw new Error('The release has just changed, so nothing was rolled back. Check it, and try again.');
@@ -174,20 +178,26 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
     if (!drafts.value.has(key)) startDraft(key, entry, encoder.encode(candidate));
     navigate('config', { key });
   };
+  const rejection = rejectLabel(seen.release);
+  const dialogs = {
+    approve: { title: 'Approve this release?', action: 'Approve', change: approve },
+    reject: { title: `${rejection} this proposal?`, action: rejection, danger: true, change: reject },
+    undo: { title: 'Roll back this release?', action: 'Roll back', danger: true, change: undo },
+  };
   return (
     <>
       {isApprover && release.state === 'proposed' && release.approver === undefined ? (
-        <button type="button" class="button primary" onClick={() => setApproving(status)}>
+        <button type="button" class="button primary" onClick={() => decide('approve')}>
           Approve
         </button>
       ) : null}
       {release.state === 'proposed' ? (
-        <button type="button" class="button" onClick={() => setRejecting(status)}>
+        <button type="button" class="button" onClick={() => decide('reject')}>
           {rejectLabel(release)}
         </button>
       ) : null}
       {canRollBack ? (
-        <button type="button" class="button" onClick={() => setUndoing(documents)}>
+        <button type="button" class="button" onClick={() => decide('undo')}>
           Roll back
         </button>
       ) : null}
@@ -196,46 +206,11 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
           Revise
         </button>
       ) : null}
-      {approving === null ? null : (
-        <ChangeDialog
-          target={key}
-          title="Approve this release?"
-          action="Approve"
-          onClose={() => setApproving(null)}
-          change={approve}
-        >
-          {approving.documents.map((item) => (
-            <Change key={item.key} item={item} />
-          ))}
-        </ChangeDialog>
-      )}
-      {rejecting === null ? null : (
-        <ChangeDialog
-          target={key}
-          title={`${rejectLabel(rejecting.release)} this proposal?`}
-          action={rejectLabel(rejecting.release)}
-          danger
-          onClose={() => setRejecting(null)}
-          change={reject}
-        >
-          <p>No application gets these values. The history keeps the proposal with your reason.</p>
-          {rejecting.documents.map((item) => (
-            <Change key={item.key} item={item} />
-          ))}
-        </ChangeDialog>
-      )}
-      {undoing === null ? null : (
-        <ChangeDialog
-          target={key}
-          title="Roll back this release?"
-          action="Roll back"
-          danger
-          onClose={() => setUndoing(null)}
-          change={undo}
-        >
-          <p>Every instance that has the new values returns to the old ones at once, without approval or steps.</p>
-          {undoing.map((item) => (
-            <Change key={item.key} item={item} isUndo />
+      {decision === null ? null : (
+        <ChangeDialog target={key} {...dialogs[decision]} onClose={() => setDecision(null)}>
+          {consequences[decision] && <p>{consequences[decision]}</p>}
+          {seen.documents.map((item) => (
+            <Change key={item.key} item={item} isUndo={decision === 'undo'} />
           ))}
         </ChangeDialog>
       )}

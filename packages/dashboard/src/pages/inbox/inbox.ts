@@ -1,7 +1,7 @@
 import type { AccessInfo } from '@conclave/client/admin';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../../auth/user.ts';
-import { isOutdated, skipWhileRunning, tick } from '../../cluster/polling.ts';
+import { isOutdated, poll } from '../../cluster/polling.ts';
 import { namespaces } from '../../namespaces/coverage.ts';
 import { chosenNamespace, route } from '../../router.ts';
 import { jobScanner } from './jobs.ts';
@@ -33,25 +33,20 @@ function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => 
     [result.value, dueMs] = [loading, 0];
     // A scan without the namespaces could report that nothing is waiting.
     if (identity === null || namespaces.value === null) return undefined;
-    const abort = new AbortController();
-    const scan = createScanner(identity, abort.signal);
+    let scan: Scanner | undefined;
     let startedMs = 0;
-    const refresh = async (): Promise<void> => {
-      if (document.hidden || (performance.now() < dueMs && !isOutdated(startedMs))) return;
+    return poll(async (stopped) => {
+      if (performance.now() < dueMs && !isOutdated(startedMs)) return;
+      scan ??= createScanner(identity, stopped);
       startedMs = performance.now();
       const next = await scan().then(
         (findings) => ({ ...findings, isLoaded: true, error: null }),
         (error: unknown) => ({ ...result.peek(), error }),
       );
-      if (abort.signal.aborted) return;
+      if (stopped.aborted) return;
       result.value = next;
       dueMs = performance.now() + Math.min(maxIdleMs, idleFactor * (performance.now() - startedMs));
-    };
-    const stop = tick.subscribe(skipWhileRunning(refresh));
-    return () => {
-      stop();
-      abort.abort();
-    };
+    });
   });
   return result;
 }

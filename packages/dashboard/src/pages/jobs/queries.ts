@@ -46,10 +46,10 @@ export function useAllJobs(
   maxRuns: number,
   isEnabled: boolean,
 ): Scan<ListedJob> {
-  async function* listJobs(signal: AbortSignal): AsyncGenerator<ListedJob, void, void> {
+  async function listJobs(signal: AbortSignal): Promise<ListedJob[]> {
     const ids: JobId[] = [];
     for await (const id of listJobIds(namespaces, kind, null)) if (ids.push(id) === maxMatches) break;
-    yield* await readEach(ids, async (id) => fetchListedJob(id, maxRuns, signal));
+    return readEach(ids, async (id) => fetchListedJob(id, maxRuns, signal));
   }
   return useScan(isEnabled ? 'jobs' : null, listJobs, () => true);
 }
@@ -59,9 +59,7 @@ export function useAllJobs(
  * top-level folders and grants reveal.
  */
 export function useJobNamespaces(requested: string): Omit<Scan<string>, 'scanned'> {
-  async function* listStored(signal: AbortSignal): AsyncGenerator<string, void, void> {
-    yield* await findPlainPrefixes('jobs/', signal);
-  }
+  const listStored = (signal: AbortSignal): Promise<string[]> => findPlainPrefixes('jobs/', signal);
   const stored = useScan('namespaces', listStored, () => true);
   const known = new Set([...may.value.jobNamespaces, requested, ...stored.found]);
   const found = coveredPrefixes(known).filter((namespace) => may.value.readPrefix(`${namespace}jobs/`));

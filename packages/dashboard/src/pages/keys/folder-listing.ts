@@ -1,4 +1,5 @@
 import type { KeyEntry } from '@conclave/client';
+import { compareBytes } from '@conclave/client/internal';
 
 /** A direct child of a prefix: a key, or a folder that groups keys up to the next `/`. */
 export interface Item {
@@ -117,7 +118,7 @@ export class FolderListing {
     const { entries, more } = await this.#read(from, limit);
     const items: Item[] = [];
     for (const { keyBytes: key } of entries) {
-      if (!startsWith(key, this.#prefix) || (end !== null && compareKeys(key, end) >= 0)) return { items, next: null };
+      if (!startsWith(key, this.#prefix) || (end !== null && compareBytes(key, end) >= 0)) return { items, next: null };
       const last = items.at(-1);
       if (last?.kind === 'folder' && startsWith(key, last.start)) continue;
       const slashAt = key.indexOf(slash, this.#prefix.length);
@@ -139,10 +140,4 @@ function keyAfter({ kind, start }: Item): Uint8Array {
 
 function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
   return key.length >= prefix.length && prefix.every((byte, i) => key[i] === byte);
-}
-
-export function compareKeys(a: Uint8Array, b: Uint8Array): number {
-  const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number);
-  return a.length - b.length;
 }

@@ -22,7 +22,8 @@ type Tab = 'value' | 'history';
 export function KeyDetail({ back, name }: { readonly name: string; readonly back: string }): JSX.Element {
   const live = useEntry(name);
   const [tab, setTab] = useState<Tab>('value');
-  const isEditing = live !== undefined && drafts.value.has(name);
+  const draft = drafts.value.get(name);
+  const isEditing = live !== undefined && draft !== undefined;
   const [isDeleting, setDeleting] = useState(false);
   const entry = live?.entry ?? null;
   return (
@@ -52,7 +53,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
       </header>
       <div class="body stack">
         {isEditing ? (
-          <KeyEditor name={name} entry={entry} />
+          <KeyEditor name={name} draft={draft} entry={entry} />
         ) : (
           <>
             <Segments label="Section" options={{ value: 'Value', history: 'History' }} value={tab} onChange={setTab} />

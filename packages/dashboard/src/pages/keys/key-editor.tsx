@@ -9,7 +9,7 @@ import { formatError } from '../../design/format.ts';
 import { useSubmit } from '../../design/use-submit.ts';
 import { TargetNamespace } from '../../namespaces/target-namespace.tsx';
 import { Diff } from './diff.tsx';
-import { type Draft, drafts, setDraft } from './drafts.ts';
+import { type Draft, setDraft } from './drafts.ts';
 import { type Editable, type Notation, toBytes, toEditableAs } from './editable.ts';
 import { locateRefusal } from './refusal.ts';
 import { useSaving } from './saving.tsx';
@@ -17,6 +17,7 @@ import { detectView, prettyJson, validateJson } from './value.ts';
 
 export interface KeyEditorProps {
   readonly name: string;
+  readonly draft: Draft;
   /** The live entry, which can change while the user types. `null` if the key does not exist. */
   readonly entry: Entry | null;
   /** Accepts only JSON, and offers no hexadecimal notation. */
@@ -24,17 +25,7 @@ export interface KeyEditorProps {
 }
 
 /** Edits the key's draft, and saves it with compare-and-swap against the revision the user has seen. */
-export function KeyEditor(props: KeyEditorProps): JSX.Element | null {
-  const draft = drafts.value.get(props.name);
-  return draft === undefined ? null : <DraftForm {...props} draft={draft} />;
-}
-
-function DraftForm({
-  draft,
-  entry,
-  isJsonOnly = false,
-  name,
-}: KeyEditorProps & { readonly draft: Draft }): JSX.Element {
+export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorProps): JSX.Element {
   const { base, editable, reason } = draft;
   const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
   const setEditable = (next: Editable): void => update({ editable: next });

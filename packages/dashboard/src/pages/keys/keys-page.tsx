@@ -7,7 +7,7 @@ import { useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox, TextField } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
-import { formatCount } from '../../design/format.ts';
+import { formatCount, formatCountOf } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
@@ -140,7 +140,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
           ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${isSearchOver ? '' : '…'}`
           : listing.keys === null
             ? 'Counting…'
-            : `${formatCount(listing.keys)} ${listing.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` under ${prefix}`}`}
+            : `${formatCountOf(listing.keys, 'key')}${prefix === '' ? '' : ` under ${prefix}`}`}
         {may.value.readPrefix(prefix) ? null : ' · showing only the keys that you may read'}
         {hidesJobKeys(prefix) ? ' · counts include the keys of jobs' : null}
       </footer>

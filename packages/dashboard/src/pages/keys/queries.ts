@@ -1,5 +1,6 @@
 import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/admin';
+import { compareBytes } from '@conclave/client/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
@@ -8,7 +9,7 @@ import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts
 import { hidesJobKeys } from '../../job-internals.tsx';
 import { isCovered, namespaces } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
-import { compareKeys, FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
+import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { jobFolderOf, withoutJobKeys } from './job-keys.ts';
 import { formatKey, parseKey } from './key-name.ts';
 
@@ -75,8 +76,8 @@ export function readableKeys(prefix: string): ReadKeys {
   return async (start, limit) => {
     const entries: KeyEntry[] = [];
     for (const range of may.peek().readableRanges(prefix)) {
-      if (range.to !== undefined && compareKeys(range.to, start) <= 0) continue;
-      const from = compareKeys(range.from, start) > 0 ? range.from : start;
+      if (range.to !== undefined && compareBytes(range.to, start) <= 0) continue;
+      const from = compareBytes(range.from, start) > 0 ? range.from : start;
       const page = await client.list({ ...range, from }, { keysOnly: true, limit, consistency: 'local' });
       entries.push(...page.entries);
       if (page.more || entries.length >= limit) return { entries, more: true };

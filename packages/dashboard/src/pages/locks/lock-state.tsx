@@ -7,7 +7,7 @@ import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { Failure, notify } from '../../design/feedback.tsx';
-import { formatCount, formatDuration } from '../../design/format.ts';
+import { formatCount, formatCountOf, formatDuration } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
 import { parseKey } from '../keys/key-name.ts';
 import { detectView, formatValue } from '../keys/value.ts';
@@ -112,7 +112,7 @@ function LeaderValue({ name }: Pick<LockId, 'name'>): JSX.Element {
 }
 
 function formatMode({ count, mode }: Pick<LockHolderInfo, 'count' | 'mode'>): string {
-  if (mode === 'permits') return `${formatCount(count)} ${count === 1 ? 'permit' : 'permits'} · `;
+  if (mode === 'permits') return `${formatCountOf(count, 'permit')} · `;
   return mode === 'shared' ? 'shared · ' : '';
 }
 

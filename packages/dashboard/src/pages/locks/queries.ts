@@ -1,5 +1,5 @@
 import { type LeaseInfo, type LockListing, listLocks } from '@conclave/client/admin';
-import { leaseTimesLeft } from '@conclave/client/internal';
+import { compareBytes, leaseTimesLeft } from '@conclave/client/internal';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
@@ -8,7 +8,6 @@ import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.t
 import { type Sort, type SortColumns, sortRows } from '../../design/sortable.tsx';
 import { isLockShown } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
-import { compareKeys } from '../keys/folder-listing.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
@@ -35,7 +34,7 @@ export function listsAllLocks(): boolean {
 
 function compareLocks(a: LockListing, b: LockListing): number {
   if (a.kind !== b.kind) return kindOrder.indexOf(a.kind) - kindOrder.indexOf(b.kind);
-  return compareKeys(a.nameBytes, b.nameBytes);
+  return compareBytes(a.nameBytes, b.nameBytes);
 }
 
 async function* listShownLocks(after: LockListing | null): AsyncGenerator<LockListing, void, void> {

@@ -11,7 +11,7 @@ import { aboutSessions, sanitizeLabel } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
 import { BackLink } from '../../design/controls.tsx';
 import { Empty, Failure, notify } from '../../design/feedback.tsx';
-import { formatCount, formatDuration } from '../../design/format.ts';
+import { formatCount, formatCountOf, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { hrefTo } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
@@ -142,8 +142,8 @@ function RevokeSession({ info, onClose }: { readonly info: LeaseInfo; readonly o
       change={revoke}
     >
       <p>
-        The client is notified and loses {formatCount(holds)} {holds === 1 ? 'lock' : 'locks'} and {formatCount(keys)}{' '}
-        {keys === 1 ? 'key' : 'keys'}. Its locks become available after one TTL.
+        The client is notified and loses {formatCountOf(holds, 'lock')} and {formatCountOf(keys, 'key')}. Its locks
+        become available after one TTL.
       </p>
     </ChangeDialog>
   );
