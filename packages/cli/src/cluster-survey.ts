@@ -201,8 +201,9 @@ export async function describeCatchUp(
     const lag = committed - (applied ?? committed);
     if (role !== 'unreachable' && lag >= minReportedLag) catchUp.set(id, `${lag} entries behind`);
   }
-  for (const delivery of await fetchDeliveries(client, timeoutMs))
-    catchUp.set(delivery.member, formatDelivery(delivery));
+  // Progress is only informational, and the leader may be unreachable.
+  const deliveries = await snapshotDeliveries(client, { timeoutMs }).catch(ignoreFailure);
+  for (const delivery of deliveries ?? []) catchUp.set(delivery.member, formatDelivery(delivery));
   return catchUp;
 }
 
@@ -212,12 +213,8 @@ function formatDelivery({ bytes, percent }: SnapshotDelivery): string {
   return percent === null ? `${received} of a snapshot` : `${percent}% of a snapshot (${received})`;
 }
 
-async function fetchDeliveries(client: Client, timeoutMs: number): Promise<readonly SnapshotDelivery[]> {
-  try {
-    return await snapshotDeliveries(client, { timeoutMs });
-  } catch (error) {
-    // Progress is only informational, and the leader may be unreachable.
-    if (ConclaveError.is(error)) return [];
-    throw error;
-  }
+/** Turns the failure of a request into `null`. Any other error is a bug, and is thrown again. */
+export function ignoreFailure(error: unknown): null {
+  if (ConclaveError.is(error)) return null;
+  throw error;
 }

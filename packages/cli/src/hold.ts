@@ -1,4 +1,5 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
+import { once } from 'node:events';
 import { type Client, ConclaveError, type Held, type HoldOptions, type Session } from '@conclave/client';
 import { limits } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
@@ -177,16 +178,9 @@ async function waitForEnd<H extends Held>(
 ): Promise<number> {
   // Nothing else keeps the process alive while a lock is simply held.
   const keepAliveTimer = setInterval(() => {}, 60_000);
-  try {
-    await new Promise<void>((resolve) => {
-      for (const signal of [interrupted, held.signal]) {
-        if (signal.aborted) resolve();
-        signal.addEventListener('abort', () => resolve(), { once: true });
-      }
-    });
-  } finally {
-    clearInterval(keepAliveTimer);
-  }
+  if (!interrupted.aborted && !held.signal.aborted)
+    await Promise.race([once(interrupted, 'abort'), once(held.signal, 'abort')]);
+  clearInterval(keepAliveTimer);
   if (!held.signal.aborted) return exitCode.ok;
   const { reason } = held.signal;
   printError(`conclave ${command}: ${name}: lost: ${formatError(reason)}`);

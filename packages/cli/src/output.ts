@@ -118,7 +118,7 @@ export function printCells(cells: readonly string[]): void {
   console.log(cells.map(escapeControls).join('\t'));
 }
 
-type Style = 'bold' | 'dim' | 'green' | 'red' | 'yellow';
+type Style = 'dim' | 'green' | 'red' | 'yellow';
 
 /** Applies a style only if stdout is a terminal and NO_COLOR is unset (no-color.org). */
 export function colorize(style: Style, text: string): string {
@@ -132,11 +132,15 @@ export interface TableStyle {
   readonly colors?: Readonly<Record<string, Style>>;
 }
 
-/** `null` is printed as a dash. */
-export type Cell = string | number | null;
+/** `null` is printed as a dash, and a date in ISO 8601. */
+export type Cell = string | number | Date | null;
+
+function formatCell(cell: Cell): string {
+  return cell instanceof Date ? cell.toISOString() : escapeControls(String(cell ?? '-'));
+}
 
 export function printTable(rows: readonly (readonly Cell[])[], { colors = {}, hasHeader }: TableStyle = {}): void {
-  const escaped = rows.map((row) => row.map((cell) => escapeControls(String(cell ?? '-'))));
+  const escaped = rows.map((row) => row.map(formatCell));
   const widths: number[] = [];
   for (const row of escaped) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
   for (const [i, row] of escaped.entries()) {
@@ -157,7 +161,7 @@ export function printValue(value: Uint8Array): void {
     return;
   }
   const lines = formatValue(value).replace(/\n$/, '').split('\n');
-  for (const line of lines) console.log(line.split('\t').map(escapeControls).join('\t'));
+  for (const line of lines) printCells(line.split('\t'));
 }
 
 export function formatError(error: unknown): string {

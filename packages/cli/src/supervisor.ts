@@ -165,7 +165,7 @@ class Supervisor {
     if (this.#killAtMs <= performance.now()) this.#send('SIGKILL');
   }
 
-  #send(name: NodeJS.Signals): ReturnType<ProcessTarget['signal']> {
+  #send(name: NodeJS.Signals): SignalResult {
     const result = this.#target?.signal(name) ?? 'gone';
     if (result === 'denied' && !this.#deniedSignals.has(name)) {
       this.#deniedSignals.add(name);

@@ -116,7 +116,7 @@ export class ClientCore {
       welcomeTimeoutMs: () => this.#capByTtl(bounds.eventSilenceMs),
       maxDeferMs: () => (this.exchange.isIdle ? this.sessions.spareMs * bounds.reconnectSpareShare : 0),
       claimSessions: () => this.sessions.claimAll(),
-      isOverdue: () => this.sessions.isOverdue,
+      isOverdue: () => this.sessions.keepalives.isOverdue,
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
         if (state === 'ready') this.#firstConnection.resolve(null);
@@ -158,7 +158,7 @@ export class ClientCore {
    * timer can run before the expiry timer, so each of them calls this first.
    */
   checkDeadlines(): void {
-    this.sessions.checkDeadlines();
+    this.sessions.keepalives.checkDeadlines();
   }
 
   /**
@@ -319,7 +319,7 @@ export class ClientCore {
 
   /** Shortens a time limit so that the client can still reach another member before a session expires. */
   #capByTtl(limitMs: number): number {
-    return Math.max(bounds.minSilenceMs, Math.min(limitMs, this.sessions.shortestTtlMs / 4));
+    return Math.max(bounds.minSilenceMs, Math.min(limitMs, this.sessions.keepalives.shortestTtlMs / 4));
   }
 }
 

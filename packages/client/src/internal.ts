@@ -6,6 +6,7 @@ export {
   alarmDescriptions,
   alarmSeverities,
   type ClientDetails,
+  compareBytes,
   configKeys,
   describeAlarm,
   electionKey,
@@ -96,7 +97,6 @@ export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-rea
 export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
 export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
-export { rangeOperation } from './keys/read.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { sharedWeakMap } from './platform/copies.ts';

@@ -3,7 +3,7 @@ import type { Policy } from '@conclave/config';
 import { configLimits, isRecipient, percentOf, type ReleaseRecord } from '@conclave/config/internal';
 import { limits, utf8Length } from '@conclave/protocol';
 import * as z from 'zod';
-import { parseJson, parseStrictJson } from './json.ts';
+import { isObject, parseJson, parseStrictJson } from './json.ts';
 import { violation } from './violation.ts';
 
 // The member parses records itself, and each item costs it far more time and memory than a character of a string.
@@ -24,8 +24,12 @@ function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): z.ZodInt {
   return z.int(`must be an integer from ${min} to ${max}`).min(min).max(max);
 }
 
-const isSchema = (value: unknown): boolean =>
-  typeof value === 'boolean' || (typeof value === 'object' && value !== null && !Array.isArray(value));
+/** Checks the length first, because Zod reports every bad item. */
+function list<Item>(item: z.ZodType<Item>, maxLength: number, noun: string): z.ZodType<Item[]> {
+  return z.array(z.unknown()).max(maxLength, `must have at most ${maxLength} ${noun}`).pipe(z.array(item));
+}
+
+const isSchema = (value: unknown): boolean => typeof value === 'boolean' || isObject(value);
 
 const isStep = (step: string): boolean => /^[^=]+=/.test(step) || (percentOf(step) ?? 0) > 0;
 
@@ -40,6 +44,7 @@ const step = text(configLimits.maxStepBytes).refine(
 );
 const bakeMs = integer(0, configLimits.maxBakeMs);
 const principal = text(limits.maxPrincipalBytes);
+const recipient = z.string().refine(isRecipient, 'must be an age public key of the form age1…');
 const reason = text(limits.maxReasonBytes);
 
 const policyShape = z.strictObject({
@@ -48,29 +53,17 @@ const policyShape = z.strictObject({
   people: text(limits.maxAuthorBytes, 1)
     .regex(/^[\w.@:+-]*$/, 'must be the name of an issuer')
     .optional(),
-  allowedAuthors: z
-    .array(z.unknown())
-    .max(configLimits.maxAllowedAuthors, `must have at most ${configLimits.maxAllowedAuthors} principals`)
-    .pipe(z.array(principal))
-    .optional(),
+  allowedAuthors: list(principal, configLimits.maxAllowedAuthors, 'principals').optional(),
   rollout: z
     .strictObject({
-      // The length comes first, because Zod reports every bad item.
-      steps: z
-        .array(z.unknown())
-        .max(configLimits.maxSteps, `must have at most ${configLimits.maxSteps} steps`)
-        .pipe(z.array(step))
+      steps: list(step, configLimits.maxSteps, 'steps')
         .refine((steps) => steps.at(-1) === '100%', 'must end with 100%')
         .refine(isAscending, 'must have increasing percentages'),
       bakeMs,
       maxFailedPercent: integer(0, 99),
     })
     .optional(),
-  recipients: z
-    .array(z.unknown())
-    .max(maxRecipients, `must have at most ${maxRecipients} recipients`)
-    .pipe(z.array(z.string().refine(isRecipient, 'must be an age public key of the form age1…')))
-    .optional(),
+  recipients: list(recipient, maxRecipients, 'recipients').optional(),
 });
 
 /** The first field of each pair would silently have no effect without the second. */
@@ -104,6 +97,8 @@ const releaseShape = z.strictObject({
     .optional(),
   outcome: reason.optional(),
 });
+
+export const releaseFields: readonly (keyof ReleaseRecord)[] = releaseShape.keyof().options;
 
 /** Throws POLICY_VIOLATION unless `bytes` is a policy. `key` is the document's. */
 export function parsePolicy(key: string, bytes: Uint8Array): Policy {

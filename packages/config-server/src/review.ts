@@ -15,7 +15,7 @@ import {
 } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
 import { checkTransition, type Transition } from './transitions.ts';
-import { violation } from './violation.ts';
+import { openRelease, violation } from './violation.ts';
 
 /** A value to check against a schema. Without a value, only the schema is checked. Without a schema, only the JSON. */
 export interface Validation {
@@ -144,10 +144,6 @@ function checkApprovers({ key, policy }: DocumentChanges, { findRole, hasIssuer,
   }
   if (people !== undefined && people !== policy.before?.people && !hasIssuer(people))
     throw refuse('/people', `there is no issuer ${people}`);
-}
-
-function openRelease(key: string): ProtocolError {
-  return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
 }
 
 /** R1. A value that this policy has accepted before skips it, so that a rollback does not wait for the validator. */

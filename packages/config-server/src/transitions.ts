@@ -13,28 +13,13 @@ import {
 import type { ReviewRequest } from '@conclave/member';
 import { limits, type ProtocolError } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';
-import { violation } from './violation.ts';
+import { releaseFields } from './record-shapes.ts';
+import { openRelease, violation } from './violation.ts';
 
 export type Transition = 'propose' | 'approve' | 'advance' | 'complete' | 'withdraw' | 'undo' | 'discard';
 
 type Sender = ReviewRequest['sender'];
 type Field = keyof ReleaseRecord;
-
-const fields: readonly Field[] = [
-  'state',
-  'documents',
-  'text',
-  'author',
-  'authorSub',
-  'applied',
-  'reason',
-  'emergency',
-  'approver',
-  'comment',
-  'id',
-  'step',
-  'outcome',
-];
 
 /** The fields that each transition may change. A new release starts from an empty record. */
 const changeable: Readonly<Record<Transition, readonly Field[]>> = {
@@ -81,7 +66,7 @@ function classify(key: string, before: ReleaseRecord | null, after: ReleaseRecor
     if (after.state === 'completed') return 'complete';
     if (after.state === 'rolled-back') return 'withdraw';
     if (before?.state === 'proposed' && before.approver === undefined && after.approver !== undefined) return 'approve';
-    throw violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
+    throw openRelease(key);
   }
   if (after.state === 'proposed') return 'propose';
   if (before?.state === 'completed' && after.state === 'rolled-back') return 'undo';
@@ -95,7 +80,8 @@ function firstDifference(
   b: Partial<ReleaseRecord>,
   except: readonly Field[],
 ): Field | undefined {
-  return fields.find((field) => !except.includes(field) && JSON.stringify(a[field]) !== JSON.stringify(b[field]));
+  const fixed = releaseFields.filter((field) => !except.includes(field));
+  return fixed.find((field) => JSON.stringify(a[field]) !== JSON.stringify(b[field]));
 }
 
 /**

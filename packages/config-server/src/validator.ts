@@ -48,10 +48,8 @@ export interface Answer {
 
 type Asker = Pick<ReviewRequest, 'client' | 'isWanted'>;
 
-interface Job {
-  readonly client: string;
+interface Job extends Asker {
   readonly question: Question;
-  readonly isWanted: () => boolean;
   readonly resolve: (result: Answer['result']) => void;
   readonly reject: (error: unknown) => void;
 }

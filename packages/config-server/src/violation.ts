@@ -19,3 +19,7 @@ export type Rule =
 export function violation(rule: Rule, key: string, message: string, path = ''): ProtocolError {
   return new ProtocolError('POLICY_VIOLATION', message, 'not-applied', { rule, path, key });
 }
+
+export function openRelease(key: string): ProtocolError {
+  return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
+}

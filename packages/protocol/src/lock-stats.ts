@@ -2,11 +2,10 @@
 
 import { author, count, Fence, LeaseId, wallTimeMs } from './fields.ts';
 import { limits } from './limits.ts';
-import { claimMode, LockName } from './operations/locks.ts';
+import { claimMode, LockName, process } from './operations/locks.ts';
 import { list, nullable, struct, variantBy } from './schema/composites.ts';
-import { boolean, bytes, choice, integer, string } from './schema/primitives.ts';
+import { boolean, bytes, choice, integer } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
-import { maxProcessCharacters } from './session-metadata.ts';
 
 export const lockStatsLimits = {
   /** With these lengths of its lists, a result fits in `wireLimits.maxStatsBytes`. */
@@ -17,8 +16,6 @@ export const lockStatsLimits = {
   /** A wait of this length is part of an episode, even if it ends in a grant. */
   longWaitMs: 5_000,
 } as const;
-
-const process = nullable(string(4 * maxProcessCharacters));
 
 /** The last five minutes, hour or day. */
 export type LockSpan = Infer<typeof LockSpan>;

@@ -17,7 +17,7 @@ import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
-import { DamagedStateError, invariant, type Response, toErrorResponse, UnsupportedLevelError } from './errors.ts';
+import { catchProtocolError, DamagedStateError, invariant, type Response, UnsupportedLevelError } from './errors.ts';
 import { incidentSet } from './incidents.ts';
 import { compact, historyTrim } from './keys/compaction.ts';
 import { type AppliedEvents, LazyEvents } from './keys/events.ts';
@@ -110,8 +110,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
     }
     if (cached !== null) return { ...withoutEffects(state, cached, true), deadlines: renewals };
   } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    return withoutEffects(state, toErrorResponse(error), false);
+    return withoutEffects(state, catchProtocolError(error), false);
   }
   if (state.prefixQuotas.isCounting) state.prefixQuotas.count(keysCountedPerCommand);
   const context = createContext(state, entry, command, session, sequence);
@@ -195,12 +194,12 @@ export function execute(
     if (action !== null) recordAction(state, context, action, result);
     return result;
   } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
+    const response = catchProtocolError(error);
     invariant(
       !context.advances && !context.membersChanged,
-      `command was rejected after it changed the state: ${error.message}`,
+      `command was rejected after it changed the state: ${response.message}`,
     );
-    return toErrorResponse(error);
+    return response;
   }
 }
 

@@ -1,12 +1,5 @@
 // Client errors become responses. Corruption and bugs are thrown, and they stop the member.
-import {
-  type Command,
-  type ErrorBody,
-  fromErrorBody,
-  ProtocolError,
-  type Result,
-  toErrorBody,
-} from '@conclave/protocol';
+import { type Command, type ErrorBody, ProtocolError, type Result, toErrorBody } from '@conclave/protocol';
 
 /** A `ProtocolError` as plain data, so that it can be returned and cached like a result. */
 export interface ErrorResponse extends ErrorBody {
@@ -15,18 +8,10 @@ export interface ErrorResponse extends ErrorBody {
 
 export type Response = Result | ErrorResponse;
 
-export function toErrorResponse(error: ProtocolError): ErrorResponse {
-  return { type: 'error', ...toErrorBody(error) };
-}
-
 /** Rethrows anything other than a `ProtocolError`. */
 export function catchProtocolError(error: unknown): ErrorResponse {
-  if (error instanceof ProtocolError) return toErrorResponse(error);
+  if (error instanceof ProtocolError) return { type: 'error', ...toErrorBody(error) };
   throw error;
-}
-
-export function toProtocolError(response: ErrorResponse): ProtocolError {
-  return fromErrorBody(response);
 }
 
 export function limitExceeded(problem: string, limit: number): ProtocolError {

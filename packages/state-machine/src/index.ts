@@ -13,7 +13,6 @@ export {
   FailedCommandError,
   isDiskFault,
   type Response,
-  toProtocolError,
   UnsupportedLevelError,
 } from './errors.ts';
 export type { AppliedEvents } from './keys/events.ts';
@@ -47,6 +46,5 @@ export {
   type Checkpoint,
   type Deadlines,
   type LeaseDeadline,
-  type SessionIdentity,
   StateMachine,
 } from './state-machine.ts';

@@ -45,7 +45,7 @@ export interface MemberRecord extends MemberRow, StoredRecord {
 export class ClusterRecord implements StoredRecord {
   readonly table = 'cluster';
   checksum: Hash64 | null = null;
-  /** Next member ID to assign, or 0 until the founding members are recorded. */
+  /** Next member ID to assign, or 0 until the founding members are recorded. IDs are never reused. */
   nextMember = 0;
   leaseReads = false;
   /** Log index of the last change. Peers compare it to decide which member table is newer. */
@@ -93,9 +93,6 @@ export const membersTable: Table<MemberState> = defineTable({
   },
 });
 
-/** Member IDs are unsigned 32-bit integers and are never reused. */
-const maxMemberId = 0xffff_ffff;
-
 /** Records the founding members. Successive leaders may each propose a seed, and only the first one counts. */
 export function memberSeed(state: MemberState, context: ApplyContext, { members }: MemberSeed): void {
   const ids = new Set(members.map(({ member }) => member));
@@ -115,7 +112,7 @@ export function memberAdd(state: MemberState, context: ApplyContext, operation: 
   checkRoleLimit(state, role);
   checkAddresses(state, null, clientUrl, peerUrl);
   const id = state.cluster.nextMember;
-  if (id > maxMemberId) throw limitExceeded('all member IDs have been used', maxMemberId);
+  if (id > limits.maxMemberId) throw limitExceeded('all member IDs have been used', limits.maxMemberId);
   const description = { member: id, role, name: name ?? `member-${id}`, clientUrl, peerUrl, key: null };
   addMember(state, context, { ...description, joinSecretHash: joinSecretHash.slice() });
   state.cluster.nextMember = id + 1;

@@ -5,6 +5,7 @@ import {
   maxProcessCharacters,
   type Operation,
   type Range,
+  rangeQuery,
   type Txn,
 } from '@conclave/protocol';
 import { maxExplainedHolders, overheadBytes } from './bounds.ts';
@@ -33,7 +34,7 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   const { type } = operation;
   if (type === 'range') return rangeBytes(state, operation);
   if (type === 'put' && operation.returnPrevious)
-    return rangeBytes(state, toRangeQuery({ key: operation.key, end: null }));
+    return rangeBytes(state, rangeQuery({ key: operation.key, end: null }));
   if (type === 'delete') return deleteBytes(state, operation);
   if (type === 'txn') return txnBytes(state, operation);
   if (type === 'rules') return state.rules.current.encodedListing.length;
@@ -82,7 +83,7 @@ function comparedBytes({ locks }: State, compare: Compare): number {
 /** A range delete is charged per key even if it returns nothing, because deleting many keys is slow. */
 function deleteBytes(state: State, { range, returnPrevious }: Delete): number {
   if (range.end === null && !returnPrevious) return overheadBytes;
-  return rangeBytes(state, { ...toRangeQuery(range), keysOnly: !returnPrevious });
+  return rangeBytes(state, rangeQuery(range, { keysOnly: !returnPrevious }));
 }
 
 function sumResponseBytes(state: State, steps: readonly Operation[]): number {
@@ -96,11 +97,6 @@ function sumResponseBytes(state: State, steps: readonly Operation[]): number {
     hasDeleted ||= step.type === 'delete';
   }
   return bytes;
-}
-
-function toRangeQuery(range: Range['range']): Range {
-  const defaults = { limit: 0, order: 'ascending', keysOnly: false, countOnly: false, modifiedSince: null } as const;
-  return { type: 'range', range, revision: null, ...defaults };
 }
 
 function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, order, range, revision }: Range): number {

@@ -24,12 +24,12 @@ import { catchProtocolError, type ErrorResponse, FailedCommandError, fail, invar
 import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
 import { clearedUpTo } from './keys/cleared-history.ts';
-import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
+import { encodeRevisionInSteps, type HistoryPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
 import { LockView } from './locks/lock-view.ts';
-import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
+import { countActiveHolders, describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
 import type { MemoryCounts } from './memory.ts';
 import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
@@ -42,7 +42,7 @@ import { reincarnate } from './restore.ts';
 import { isSession } from './sessions/lease.ts';
 import { queryLease } from './sessions/operations.ts';
 import { emptyState, type State } from './state.ts';
-import type { Steps } from './steps.ts';
+import { runToCompletion, type Steps } from './steps.ts';
 
 /** Position of the last applied entry. */
 export interface AppliedPosition {
@@ -58,13 +58,6 @@ export interface Checkpoint {
   readonly changes: readonly Change[];
   /** Pass this to `checkpointDurable` once the batch is on disk. */
   readonly token: CheckpointToken;
-}
-
-/** Identifies the connection that currently owns a session. */
-export interface SessionIdentity {
-  readonly session: LeaseId;
-  /** Epoch of the last resumption, initially 0. */
-  readonly epoch: number;
 }
 
 export interface LeaseDeadline {
@@ -151,7 +144,7 @@ export class StateMachine {
     const { keys, leases, locks } = this.#state;
     let [holds, sessions] = [0, 0];
     for (const lease of leases.values()) if (isSession(lease)) sessions += 1;
-    for (const { holders } of locks.valuesArray()) for (const { isDelayed } of holders) if (!isDelayed) holds += 1;
+    for (const lock of locks.valuesArray()) holds += countActiveHolders(lock);
     return { keys: keys.count(allUserKeys), leases: leases.size - sessions, sessions, holds };
   }
 
@@ -225,9 +218,8 @@ export class StateMachine {
 
   /** Runs a query or read-only transaction against the current state. */
   query(query: Query | Txn): Result | ErrorResponse {
-    this.#assertHealthy();
     try {
-      return runQuery(this.#state, query);
+      return runQuery(this.#currentState(), query);
     } catch (error) {
       return catchProtocolError(error);
     }
@@ -248,33 +240,29 @@ export class StateMachine {
 
   /** Estimates the response size. Operations that may be slow count as at least `limits.maxRangeBytes`. */
   estimateResponseBytes(operation: Operation): number {
-    this.#assertHealthy();
-    return estimateResponseBytes(this.#state, operation);
+    return estimateResponseBytes(this.#currentState(), operation);
   }
 
   /** Estimates how many keys the operation deletes by ranges. */
   estimateDeletions(operation: Operation): number {
-    this.#assertHealthy();
-    return estimateDeletions(this.#state, operation);
+    return estimateDeletions(this.#currentState(), operation);
   }
 
   /** Returns what a review of the operation depends on now, or `null` if it needs none. Throws `ProtocolError`. */
   reviewSubject(operation: Operation): ReviewSubject | null {
-    this.#assertHealthy();
-    return reviewSubject(this.#state, operation);
+    return reviewSubject(this.#currentState(), operation);
   }
 
   /** Returns the current value of a key, or `null` if it does not exist. */
   storedValue(key: Uint8Array): Uint8Array | null {
-    this.#assertHealthy();
-    const version = this.#state.keys.get(key);
-    return version === null ? null : this.#state.keys.entry(version).value;
+    const { keys } = this.#currentState();
+    const version = keys.get(key);
+    return version === null ? null : keys.value(version);
   }
 
   /** Returns the value that `revision` has put into a key, or `null` if it has put none or that is not retained. */
   writtenValue(key: Uint8Array, revision: Revision): Uint8Array | null {
-    this.#assertHealthy();
-    const { keys } = this.#state;
+    const { keys } = this.#currentState();
     const version = keys.putAt(keys.latest(key), revision);
     return version !== null && keys.revision(version) === revision ? keys.value(version) : null;
   }
@@ -290,8 +278,7 @@ export class StateMachine {
 
   /** Reads past events for a watch that is catching up. Throws `ProtocolError` COMPACTED below `compacted`. */
   history(from: Revision, maxBytes: number): HistoryPage {
-    this.#assertHealthy();
-    return historyPage(this.#state, from, maxBytes);
+    return runToCompletion(this.historyInSteps(from, maxBytes));
   }
 
   /** Returns the first revision since `from` that a watch of the ranges may replay. Deleting a namespace raises it. */
@@ -329,10 +316,10 @@ export class StateMachine {
     return isRetentionDue(this.#state, clusterTimeMs);
   }
 
-  session(id: LeaseId): SessionIdentity | null {
+  /** Returns `null` if there is no such session. `epoch` is that of the last resumption, initially 0. */
+  session(id: LeaseId): { readonly session: LeaseId; readonly epoch: number } | null {
     const lease = this.#state.leases.get(id);
-    if (!isSession(lease)) return null;
-    return { session: id, epoch: lease.session.epoch };
+    return isSession(lease) ? { session: id, epoch: lease.session.epoch } : null;
   }
 
   /** Returns the session whose secret has this hash, or `null`. */
@@ -380,7 +367,7 @@ export class StateMachine {
 
   /** Returns the first lock of a waiting or granted request, or `null` if there is no such request. */
   lockOf(request: LockRequestId): LockName | null {
-    return findRequest(this.#state, request)?.claims[0]?.lock.name ?? null;
+    return findRequest(this.#state, request)?.lock.name ?? null;
   }
 
   /** Returns `null` if there is no such session. */
@@ -439,8 +426,7 @@ export class StateMachine {
 
   /** Removes a batch of compacted history, which the next checkpoint deletes from disk. Repeat until `done`. */
   sweep(maxVersions: number): Sweep {
-    this.#assertHealthy();
-    const { counters, retention, sweeper } = this.#state;
+    const { counters, retention, sweeper } = this.#currentState();
     return sweeper.sweep(counters.compacted, retention.prefixes, maxVersions);
   }
 

@@ -1,11 +1,11 @@
 // Lock operations of the reference model. After each change, the model scans all waiters for one that can be granted.
 import {
   electionKey,
-  type HoldEnd,
   type LockAcquire,
   type LockClaim,
   type LockConvert,
   type LockName,
+  type LockRequestEnd,
   type LockRequestId,
   type LockState,
   limits,
@@ -340,7 +340,7 @@ function endHold(
   hold: ModelRequest,
   delayMs: number,
   cause: 'lease' | 'release',
-  end: HoldEnd,
+  end: Exclude<LockRequestEnd, 'gave-up'>,
   successor: ModelRequest | null,
 ): void {
   const { claims, fence, session } = hold;

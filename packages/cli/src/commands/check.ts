@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, ConclaveError } from '@conclave/client';
+import { ConclaveError } from '@conclave/client';
 import { listMembers } from '@conclave/client/admin';
 import {
   assessUpgrade,
@@ -17,6 +17,7 @@ import {
   areSplit,
   describeCatchUp,
   describeDisagreement,
+  ignoreFailure,
   isRefusal,
   type Survey,
   surveyCluster,
@@ -165,7 +166,12 @@ async function examine(
     });
   }
   const reachable = members.filter(({ role }) => role !== 'unreachable');
-  const details = await Promise.all(reachable.map(async ({ id }) => fetchDetails(client, id, timeoutMs)));
+  // The alarms already cover a member that does not respond.
+  const details = await Promise.all(
+    reachable.map(async ({ id }) =>
+      inspectMember(client, { member: id, timeoutMs: timeoutMs / 2 }).catch(ignoreFailure),
+    ),
+  );
   return [
     ...findings,
     ...(await checkProgress(survey, timeoutMs, isWaiting ? 'problem' : 'note')),
@@ -263,16 +269,6 @@ export function describeChange(membership: string, desired: string = membership)
 function asFailure(error: unknown): ConclaveError {
   if (ConclaveError.is(error) && !isRefusal(error)) return error;
   throw error;
-}
-
-/** Returns `null` if the member does not respond. The alarms already cover that case. */
-async function fetchDetails(client: Client, member: number, timeoutMs: number): Promise<MemberDetails | null> {
-  try {
-    return await inspectMember(client, { member, timeoutMs: timeoutMs / 2 });
-  } catch (error) {
-    if (ConclaveError.is(error)) return null;
-    throw error;
-  }
 }
 
 function checkWatchLag({ clients, member }: MemberDetails): Finding[] {

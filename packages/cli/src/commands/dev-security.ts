@@ -33,13 +33,7 @@ export class DevSecurity {
   }
 
   /** Writes a new admin token unless this running member accepts the one in the file. */
-  async ensureToken({
-    clientUrl,
-    directory,
-  }: {
-    readonly clientUrl: string;
-    readonly directory: string;
-  }): Promise<void> {
+  async ensureToken(clientUrl: string, directory: string): Promise<void> {
     if (await this.#hasValidToken(clientUrl)) return;
     await using client = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`], namespace: '' });
     const { token } = await createToken(client, principal, { roles: ['admin'], ttlMs: null, note: 'conclave dev' });

@@ -1,7 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { mergeConfiguration } from '@conclave/server';
 import { memberEnvironment } from '@conclave/server/process-settings';
@@ -127,18 +128,10 @@ async function ensureFoundingSecret(data: string): Promise<string> {
 
 /** Binds all ports before releasing any, so that they are distinct. */
 async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer();
-      await new Promise<void>((resolve) => server.listen(0, host, () => resolve()));
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => {
-    const address = server.address();
-    return typeof address === 'object' && address !== null ? address.port : 0;
-  });
-  await Promise.all(servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))));
+  const servers = Array.from({ length: count }, () => createServer().listen(0, host));
+  await Promise.all(servers.map(async (server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map(async (server) => once(server.close(), 'close')));
   return ports;
 }
 
@@ -150,8 +143,7 @@ const shutdownTimeoutMs = 5_000;
 class DevCluster {
   readonly #plans: readonly MemberPlan[];
   readonly #security: DevSecurity | null;
-  readonly #json: boolean;
-  readonly #etcd: boolean;
+  readonly #flags: DevFlags;
   readonly #children = new Map<number, ChildProcess>();
   /** The leader that each member last reported. A member has no entry until it listens. */
   readonly #leaders = new Map<number, number | null>();
@@ -159,11 +151,10 @@ class DevCluster {
   #stopping = false;
   #failed = false;
 
-  constructor(plans: readonly MemberPlan[], security: DevSecurity | null, { etcd, json }: DevFlags) {
+  constructor(plans: readonly MemberPlan[], security: DevSecurity | null, flags: DevFlags) {
     this.#security = security;
     this.#plans = plans;
-    this.#json = json;
-    this.#etcd = etcd === true;
+    this.#flags = flags;
   }
 
   async run(): Promise<number> {
@@ -186,14 +177,10 @@ class DevCluster {
     });
     this.#children.set(plan.id, child);
     child.on('message', (message: MemberMessage) => this.#handleMessage(plan, message));
-    await new Promise<void>((resolve) => {
-      child.once('exit', (code, signal) => {
-        this.#children.delete(plan.id);
-        this.#leaders.delete(plan.id);
-        if (!this.#stopping) this.#handleUnexpectedExit(plan, signal ?? `exit code ${code}`);
-        resolve();
-      });
-    });
+    const [code, signal] = await once(child, 'exit');
+    this.#children.delete(plan.id);
+    this.#leaders.delete(plan.id);
+    if (!this.#stopping) this.#handleUnexpectedExit(plan, signal ?? `exit code ${code}`);
   }
 
   #handleMessage(plan: MemberPlan, message: MemberMessage): void {
@@ -201,28 +188,30 @@ class DevCluster {
     // Only the leader's own report shows that it is ready to serve.
     const isLeader = ({ id }: MemberPlan): boolean => this.#leaders.get(id) === id;
     if (this.#announced) {
-      if (isLeader(plan) && !this.#json) console.log(`Member ${plan.id} is now the leader.`);
+      if (isLeader(plan) && !this.#flags.json) console.log(`Member ${plan.id} is now the leader.`);
       return;
     }
     // A majority can elect a leader while another member is still starting.
     const leader = this.#plans.find(isLeader);
     if (leader === undefined || this.#leaders.size < this.#plans.length) return;
     this.#announced = true;
-    this.#announce(leader).catch((error: unknown) => this.#handleSetupFailure(error));
+    this.#announce(leader).catch((error: unknown) =>
+      this.#fail(`cannot create the admin token: ${formatError(error)}`),
+    );
   }
 
-  #handleSetupFailure(error: unknown): void {
+  #fail(message: string): void {
     if (this.#stopping) return;
     this.#failed = true;
-    console.error(`cannot create the admin token: ${formatError(error)}`);
+    console.error(message);
     this.#stop();
   }
 
   async #announce(leader: MemberPlan): Promise<void> {
     const security = this.#security;
-    await security?.ensureToken(leader);
+    await security?.ensureToken(leader.clientUrl, leader.directory);
     const endpoints = this.#plans.map(({ clientUrl }) => clientUrl);
-    if (this.#json) {
+    if (this.#flags.json) {
       console.log(JSON.stringify({ event: 'ready', endpoints, ca: security?.ca, tokenFile: security?.tokenFile }));
       return;
     }
@@ -233,7 +222,7 @@ class DevCluster {
         `The ${endpoints.length}-member cluster is ready. Member ${leader.id} is the leader.`,
         ...this.#plans.map(({ clientUrl, id }) => `  member ${id}   ${clientUrl}`),
         `Dashboard: ${first.replace(/^ws/, 'http')}/`,
-        ...(this.#etcd ? [`etcd API: ${endpoints.map((url) => url.replace(/^ws/, 'http')).join(',')}`] : []),
+        ...(this.#flags['etcd'] ? [`etcd API: ${endpoints.map((url) => url.replace(/^ws/, 'http')).join(',')}`] : []),
         ...(security?.instructions(endpoints) ?? [
           '',
           'Try these in another terminal:',
@@ -248,12 +237,7 @@ class DevCluster {
   }
 
   #handleUnexpectedExit(plan: MemberPlan, cause: string): void {
-    if (!this.#announced) {
-      this.#failed = true;
-      console.error(`member ${plan.id} exited before the cluster was ready: ${cause}`);
-      this.#stop();
-      return;
-    }
+    if (!this.#announced) return this.#fail(`member ${plan.id} exited before the cluster was ready: ${cause}`);
     const restart = ['npx', 'conclave', ...plan.arguments].map(quoteForShell).join(' ');
     console.error(`member ${plan.id} exited (${cause}). To restart it:\n  ${restart}`);
   }

@@ -225,8 +225,8 @@ function reportJobs(flags: OutputFlags, found: readonly Inspection[], text: stri
 
 function summaryRow(job: Inspection): Cell[] {
   const { cron, kind, name, running, status } = job;
-  const times = [(running ?? lastOutcome(job))?.startedAt, nextRun(job)].map((time) => time?.toISOString() ?? null);
-  return [name, cron?.schedule ?? kind, status.text, ...times, problemOf(job) ?? ''];
+  const lastRun = (running ?? lastOutcome(job))?.startedAt ?? null;
+  return [name, cron?.schedule ?? kind, status.text, lastRun, nextRun(job), problemOf(job) ?? ''];
 }
 
 function nextRun({ cron }: Job): Date | null {
@@ -240,8 +240,8 @@ function detailRows(job: Inspection): Cell[][] {
     ...(job.namespace === '' ? [] : [['namespace', job.namespace]]),
     ['schedule', cron === null ? kind : `${cron.schedule} (${cron.timezone})${cron.isPaused ? ', paused' : ''}`],
     ['status', [status.text, ...(status.advice === undefined ? [] : [status.advice])].join('. ')],
-    ['next run', nextRun(job)?.toISOString() ?? null],
-    ...(cron?.requestedAt ? [['requested', cron.requestedAt.toISOString()]] : []),
+    ['next run', nextRun(job)],
+    ...(cron?.requestedAt ? [['requested', cron.requestedAt]] : []),
     ...(running === null ? [] : [['running', describeRun(running, new Date())]]),
     ...runs.map((run) => {
       if (run.state === 'skipped') return [run.state, describeSkipped(run)];

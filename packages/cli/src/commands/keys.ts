@@ -1,7 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import {
   type Client,
-  type CompareFailed,
   ConclaveError,
   type DeleteDone,
   type Entry,
@@ -74,15 +73,14 @@ export const put: Command = command({
       await checkNamespace(flags, connection);
       return connection.client.put(name, content, options);
     });
-    if (!result.ok) throw notWritten(key, result);
+    if (!result.ok) {
+      const { current } = result;
+      const cause = current === null ? 'it does not exist' : `it was last modified at revision ${current.modRevision}`;
+      throw new NegativeResult(`${key} was not written: ${cause}`);
+    }
     if (flags.json) printJson({ revision: result.revision });
   },
 });
-
-export function notWritten(key: string, { current }: CompareFailed): NegativeResult {
-  const cause = current === null ? 'it does not exist' : `it was last modified at revision ${current.modRevision}`;
-  return new NegativeResult(`${key} was not written: ${cause}`);
-}
 
 export const get: Command = command({
   summary: 'Print the value of a key.',

@@ -46,14 +46,11 @@ const list = command({
       for await (const info of listLeases(client, call)) if (!info.isSession) standalone.push(info);
       const ids = standalone.map(({ id }) => id);
       const timesLeft = await leaseTimesLeft(client, ids, call);
-      const timed = standalone.map(({ id, keys, ttlMs }, i) => ({
-        id,
-        ttlMs,
-        remainingMs: timesLeft[i] ?? null,
-        keys,
-      }));
-      // Skip leases that expired between the two requests.
-      return timed.filter(({ remainingMs }) => remainingMs !== null);
+      return standalone.flatMap(({ id, keys, ttlMs }, i) => {
+        const remainingMs = timesLeft[i] ?? null;
+        // Skip leases that expired between the two requests.
+        return remainingMs === null ? [] : { id, ttlMs, remainingMs, keys };
+      });
     });
     const rows = leases.map(({ id, keys, remainingMs, ttlMs }) => [id, ttlMs, remainingMs, keys]);
     report(flags, { leases }, [['ID', 'TTL MS', 'REMAINING MS', 'KEYS'], ...rows]);

@@ -30,7 +30,7 @@ export function printHistory({ lost, requests }: LockHistory): void {
   const rows = requests.slice(0, maxPrintedRequests).map((request): Cell[] => {
     const { end, endedAt, fence, grantedAt, owner, process, queuedAt, session } = request;
     const times = [between(queuedAt, grantedAt ?? endedAt), grantedAt && between(grantedAt, endedAt)];
-    return [end, session, fence, endedAt.toISOString(), ...times, owner, process];
+    return [end, session, fence, endedAt, ...times, owner, process];
   });
   if (rows.length > 0)
     printTable([[], ['RECENT', 'SESSION', 'FENCE', 'ENDED', 'WAITED', 'HELD', 'PRINCIPAL', 'CLIENT'], ...rows]);

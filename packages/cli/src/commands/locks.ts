@@ -109,21 +109,10 @@ const list = command({
       };
     });
     const rows = listings.map(({ delayed, holder, holding, kind, nameBytes, waiting }) => {
-      const { fence = null, owner = null, session = null, since } = holder ?? {};
+      const { fence = null, owner = null, session = null, since = null } = holder ?? {};
       const state = delayed ? 'delayed' : '';
-      const client = formatMetadata(sessions.get(session ?? 0)?.metadata) || (holder?.process ?? '');
-      return [
-        formatKey(nameBytes),
-        kind,
-        session,
-        fence,
-        holding,
-        waiting,
-        since?.toISOString() ?? null,
-        state,
-        owner,
-        client,
-      ];
+      const client = holder === null ? '' : formatClient(sessions, holder);
+      return [formatKey(nameBytes), kind, session, fence, holding, waiting, since, state, owner, client];
     });
     const header = ['NAME', 'KIND', 'SESSION', 'FENCE', 'HOLDING', 'WAITING', 'SINCE', '', 'PRINCIPAL', 'CLIENT'];
     report(flags, { locks: items }, [header, ...rows]);
@@ -201,12 +190,15 @@ function withMetadata(sessions: Sessions, request: Pick<LockRequestInfo, 'sessio
   return { ...request, metadata: sessions.get(request.session)?.metadata ?? {} };
 }
 
+function formatClient(sessions: Sessions, { process, session }: Pick<LockRequestInfo, 'process' | 'session'>): string {
+  return formatMetadata(sessions.get(session)?.metadata) || (process ?? '');
+}
+
 function printInfo({ holders, kind, nameBytes, permits, queue }: LockInfo, sessions: Sessions): void {
   printLine(`${kind} ${formatKey(nameBytes)}${permits === null ? '' : `, ${permits} permits`}`);
   const row = (state: string, request: LockRequestInfo & { readonly fence?: number }, note: string) => {
-    const { fence = null, owner, process, session, since } = request;
-    const client = formatMetadata(sessions.get(session)?.metadata) || (process ?? '');
-    return [state, session, formatMode(request), fence, since.toISOString(), note, owner, client];
+    const { fence = null, owner, session, since } = request;
+    return [state, session, formatMode(request), fence, since, note, owner, formatClient(sessions, request)];
   };
   const rows = [
     ...holders.map((holder) => row(holder.delayMs === null ? 'holds' : 'delayed', holder, '')),

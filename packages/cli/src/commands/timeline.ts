@@ -34,5 +34,5 @@ export const timeline: Command = command({
 function toRow(entry: TimelineEntry): Cell[] {
   const { at, detail, isOngoing, title, until } = entry;
   const lasted = until && formatDuration(until.getTime() - at.getTime());
-  return [at.toISOString(), isOngoing ? 'ongoing' : lasted, entry.namespace || null, `${title}. ${detail}`];
+  return [at, isOngoing ? 'ongoing' : lasted, entry.namespace || null, `${title}. ${detail}`];
 }

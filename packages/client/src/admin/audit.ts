@@ -11,8 +11,7 @@ import { checkArgumentCount, integer, needsValue, oneOf, type Rules, revisionNum
 import { type CallOptions, callRules } from '../call/call.ts';
 import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
-import { beginCall, ClientHandle, getCore } from '../client-handle.ts';
-import { KeySpace } from '../keys/key-space.ts';
+import { beginCall, unwrap } from '../client-handle.ts';
 
 /** An administrative action, such as a change to the access rules or the revocation of a lock. */
 export interface AuditEntry {
@@ -52,9 +51,8 @@ const trailRules: Rules<ListAuditEntriesOptions> = {
 /** Returns the administrative actions that have not been compacted, newest first. Requires `admin`. */
 export async function listAuditEntries(client: Client, options: ListAuditEntriesOptions = {}): Promise<AuditEntry[]> {
   checkArgumentCount('listAuditEntries', arguments, 2);
-  const root = new ClientHandle(getCore(client), new KeySpace());
-  const checked = beginCall(client, options, trailRules);
-  const { limit = 100, subject, ...call } = checked;
+  const { root } = unwrap(client);
+  const { limit = 100, subject, ...call } = beginCall(client, options, trailRules);
   const keys = (subject === undefined ? auditSubjects : [subject]).map(auditKey);
   const histories = await Promise.all(keys.map(async (key) => listKeyHistory(root, key, { ...call, limit })));
   const entries: AuditEntry[] = [];

@@ -2,7 +2,7 @@ import { type Emergency, type KeyChange, limits, type Revision } from '@conclave
 import { checkArgumentCount, checkOptions, integer, needsValue, type Rules, revisionNumber } from '../call/argument.ts';
 import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call/call.ts';
 import type { Client } from '../client.ts';
-import { checkClient, getInternals } from '../client-handle.ts';
+import { getInternals } from '../client-handle.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
 import { formatKey, type Key, type KeySpace } from '../keys/key-space.ts';
 
@@ -48,10 +48,9 @@ const historyRules: Rules<HistoryOptions> = {
 /** Returns the writes and deletions of one key that have not been compacted, newest first. */
 export async function listKeyHistory(client: Client, key: Key, options: HistoryOptions = {}): Promise<KeyHistory> {
   checkArgumentCount('listKeyHistory', arguments, 3);
-  checkClient(client);
+  const { core, space } = getInternals(client);
   checkOptions(options, historyRules);
   const { before, limit = defaultLimit } = options;
-  const { core, space } = getInternals(client);
   const deadline = toDeadline(core.environment, options);
   const revisions: KeyRevision[] = [];
   let next = before ?? null;

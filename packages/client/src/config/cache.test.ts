@@ -8,7 +8,8 @@ import { createClient } from '../connect.ts';
 import { encodeCache } from './cache.ts';
 
 const spec = { name: 'limits', key: 'config/limits', schema: limitsSchema, fallback: null };
-const saved = (text: string, savedMs = 0, revision = 1): string => encodeCache(savedMs, [spec], [{ text, revision }]);
+const saved = (text: string, savedMs = 0, revision = 1): string =>
+  encodeCache(savedMs, [spec], [{ text, revision, value: null }]);
 
 test('an application starts from the cache, and switches to the cluster once it is reachable', async (context) => {
   const harness = await Harness.start(context);

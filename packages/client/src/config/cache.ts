@@ -13,14 +13,10 @@ export interface ConfigCache {
   save(text: string): Promise<void>;
 }
 
-/** The text of a document and the revision that wrote it. */
-interface SavedDocument {
+/** The text of a document, the revision that wrote it, and the schema's output for it. */
+export interface ValidDocument {
   readonly text: string;
   readonly revision: Revision;
-}
-
-/** A saved document and the schema's output for it. */
-export interface ValidDocument extends SavedDocument {
   readonly value: unknown;
 }
 
@@ -35,11 +31,7 @@ export interface CacheContents {
 
 const formatVersion = 1;
 
-export function encodeCache(
-  savedMs: number,
-  specs: readonly DocumentSpec[],
-  documents: readonly (SavedDocument | null)[],
-): string {
+export function encodeCache(savedMs: number, specs: readonly DocumentSpec[], documents: Versions): string {
   const entries = specs.map(({ name }, index) => {
     const saved = documents[index] ?? null;
     return [name, saved && { text: saved.text, revision: saved.revision }] as const;

@@ -1,4 +1,4 @@
-import { electionKey, type Fence, type LockName } from '@conclave/protocol';
+import { electionKey, type Fence, type LockName, rangeQuery } from '@conclave/protocol';
 import { checkArgumentCount, checkOptions, checkRequestId, limitArguments } from '../call/argument.ts';
 import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
@@ -7,7 +7,7 @@ import { toText, toValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
 import { type Key, KeySpace } from '../keys/key-space.ts';
-import { type ReadOptions, rangeOperation, readRules } from '../keys/read.ts';
+import { type ReadOptions, readRules } from '../keys/read.ts';
 import { type Held, LockHandle } from '../lock/handle.ts';
 import { acquireHold, type HoldOptions, holdRules } from '../lock/lock.ts';
 import { orBusy, planWait } from '../lock/wait.ts';
@@ -131,7 +131,7 @@ export class ElectionHandle implements Election {
     checkArgumentCount('leader', arguments, 1);
     checkOptions(options, readRules);
     const range = { key: electionKey(this.#lock.name), end: null };
-    const operation = rangeOperation(range, { revision: options.revision ?? null });
+    const operation = rangeQuery(range, { revision: options.revision ?? null });
     const { result } = await this.#core.query(`election ${this.name}`, operation, options);
     return toLeader(toEntryOrNull(result.entries[0], rootSpace), false);
   }

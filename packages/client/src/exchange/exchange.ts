@@ -154,7 +154,7 @@ export class Exchange implements LinkListener {
     this.#environment = environment;
     this.#link = link;
     this.#onRequest = onRequest;
-    this.#timer = new DeadlineTimer(environment, () => link.lastError);
+    this.#timer = new DeadlineTimer(environment);
   }
 
   /** Reads replicated state. */

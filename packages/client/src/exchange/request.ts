@@ -272,15 +272,12 @@ export class RequestQueue {
 /** Times out all requests of a client with one timer. A timer per request would cost more than sending it. */
 export class DeadlineTimer {
   readonly #environment: Environment;
-  readonly #linkError: () => ConclaveError | null;
   /** Unordered. Each request knows its index, so removal takes constant time. */
   readonly #requests: OutgoingRequest[] = [];
   #cancel: Cancel | null = null;
   #firesAtMs = Number.POSITIVE_INFINITY;
 
-  /** `linkError` returns why the client is disconnected, for the message of a timeout. */
-  constructor(environment: Environment, linkError: () => ConclaveError | null = () => null) {
-    this.#linkError = linkError;
+  constructor(environment: Environment) {
     this.#environment = environment;
   }
 
@@ -320,7 +317,7 @@ export class DeadlineTimer {
 
   #fire(firedMs: number): void {
     this.#stop();
-    const linkError = this.#linkError();
+    const linkError = this.#environment.linkError?.() ?? null;
     for (const request of this.#requests.filter(({ deadlineMs }) => deadlineMs <= firedMs)) request.timeOut(linkError);
     this.#fireBy(this.#requests.reduce((min, { deadlineMs }) => Math.min(min, deadlineMs), Number.POSITIVE_INFINITY));
   }

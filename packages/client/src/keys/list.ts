@@ -1,4 +1,4 @@
-import type { Revision } from '@conclave/protocol';
+import { type Revision, rangeQuery } from '@conclave/protocol';
 import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
 import { toCallOptions, toDeadline } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
@@ -6,7 +6,7 @@ import { concatBytes } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
 import { type Entry, type KeyEntry, toEntry } from './entry.ts';
 import { type KeySpace, type Selector, toListSelector } from './key-space.ts';
-import { type ReadOptions, rangeOperation, readRules } from './read.ts';
+import { type ReadOptions, readRules } from './read.ts';
 
 /**
  * Options for `Client.list`. `timeoutMs` covers the whole list when it is awaited, and each page when it is iterated.
@@ -110,7 +110,7 @@ async function* readPages(
   let deadline = toDeadline(core.environment, options);
   for (let isFirst = true; ; isFirst = false) {
     const limit = Math.min(remaining, pageEntries);
-    const operation = rangeOperation(range, { revision, limit, order, keysOnly, countOnly });
+    const operation = rangeQuery(range, { revision, limit, order, keysOnly, countOnly });
     const { result, stalenessMs } = await core
       .query('list', operation, { consistency, ...toCallOptions(core.environment, deadline) })
       .catch((error: unknown) => {

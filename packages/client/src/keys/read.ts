@@ -1,4 +1,4 @@
-import type { Consistency, KeyRange, Range, Revision } from '@conclave/protocol';
+import { type Consistency, type Revision, rangeQuery } from '@conclave/protocol';
 import { checkOptions, needsValue, oneOf, type Rules, revisionNumber } from '../call/argument.ts';
 import { type CallOptions, callRules } from '../call/call.ts';
 import type { ClientCore } from '../client-core.ts';
@@ -29,20 +29,6 @@ export const readRules: Rules<ReadOptions> = {
 };
 const getRules: Rules<ReadOptions & ReadSinceOptions> = { ...readRules, ifModifiedSince: needsValue(revisionNumber) };
 
-/** Copies field by field, which is four times faster than spreading defaults and overrides. */
-export function rangeOperation(range: KeyRange, overrides: Partial<Omit<Range, 'type' | 'range'>> = {}): Range {
-  return {
-    type: 'range',
-    range,
-    revision: overrides.revision ?? null,
-    limit: overrides.limit ?? 0,
-    order: overrides.order ?? 'ascending',
-    keysOnly: overrides.keysOnly ?? false,
-    countOnly: overrides.countOnly ?? false,
-    modifiedSince: overrides.modifiedSince ?? null,
-  };
-}
-
 export async function get(
   core: ClientCore,
   space: KeySpace,
@@ -52,7 +38,7 @@ export async function get(
   checkOptions(options, getRules);
   const since = options.ifModifiedSince ?? null;
   const range = { key: space.key(key), end: null };
-  const operation = rangeOperation(range, { revision: options.revision ?? null, modifiedSince: since });
+  const operation = rangeQuery(range, { revision: options.revision ?? null, modifiedSince: since });
   const { result } = await core.query(`get ${formatKey(key)}`, operation, options);
   const [entry] = result.entries;
   return since !== null && entry?.value === null ? 'unchanged' : toEntryOrNull(entry, space);

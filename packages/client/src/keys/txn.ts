@@ -5,6 +5,7 @@ import {
   limits,
   type Relation,
   type Revision,
+  rangeQuery,
   type Txn,
   type TxnOperation,
   type TxnResult as WireResult,
@@ -33,7 +34,6 @@ import type { SessionIdentity } from '../session/identity.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import { type Key, type KeySpace, type Selector, toListSelector } from './key-space.ts';
-import { rangeOperation } from './read.ts';
 
 /**
  * A condition of a transaction. For a missing key, `version`, `create`, `mod` and `lease` are 0, and every `value`
@@ -211,10 +211,10 @@ function toOperation(step: TxnStep, name: string, core: ClientCore, space: KeySp
   if (kind === undefined)
     throw new ConclaveError('INVALID_ARGUMENT', `${name} must be a get, a list, a put or a delete`);
   checkPart(name, step, stepRules[kind]);
-  if ('get' in step) return rangeOperation({ key: space.key(step.get, `${name}.get`), end: null });
+  if ('get' in step) return rangeQuery({ key: space.key(step.get, `${name}.get`), end: null });
   if ('list' in step) {
     const order = step.reverse === true ? 'descending' : 'ascending';
-    return rangeOperation(space.range(toListSelector(step.list)), { limit: step.limit ?? 0, order });
+    return rangeQuery(space.range(toListSelector(step.list)), { limit: step.limit ?? 0, order });
   }
   if ('put' in step) {
     const key = space.key(step.put, `${name}.put`);

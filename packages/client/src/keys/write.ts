@@ -1,4 +1,4 @@
-import type { Delete, Put, Revision } from '@conclave/protocol';
+import { type Delete, type Put, type Revision, rangeQuery } from '@conclave/protocol';
 import { boolean, checkOptions, needsValue, type Rules, revisionNumber, unsupported } from '../call/argument.ts';
 import { type WriteOptions, writeRules } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
@@ -9,7 +9,6 @@ import type { SessionIdentity } from '../session/identity.ts';
 import { getIdentity, leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import { formatKey, type Key, type KeySpace, type Selector } from './key-space.ts';
-import { rangeOperation } from './read.ts';
 
 /** Options for `Client.put`. */
 export interface PutOptions extends WriteOptions {
@@ -144,7 +143,7 @@ async function mutateIf<O extends Put | Delete>(
 ): Promise<ResultOf<O['type']> | CompareFailed> {
   const { key } = operation.type === 'put' ? operation : operation.range;
   const compares = [{ target: 'mod', key, relation: '=', operand: ifRevision }] as const;
-  const txn = { type: 'txn', compares, then: [operation], else: [rangeOperation({ key, end: null })] } as const;
+  const txn = { type: 'txn', compares, then: [operation], else: [rangeQuery({ key, end: null })] } as const;
   const { results, revision, succeeded } = await core.mutate(label, txn, options, session);
   const [step] = results;
   if (succeeded) return { ...step, revision } as ResultOf<O['type']>;

@@ -16,7 +16,8 @@ import {
 import { bounds } from '../bounds.ts';
 import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call/call.ts';
 import { asConclaveError, ConclaveError, withUnknownOutcome } from '../call/error.ts';
-import { type Exchange, encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
+import type { ClientCore } from '../client-core.ts';
+import { encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
 import { type KeySpace } from '../keys/key-space.ts';
 import type { Environment } from '../platform/environment.ts';
@@ -24,12 +25,6 @@ import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.t
 import type { GrantListener, SessionIdentity } from '../session/identity.ts';
 import { released, revoked } from '../session/loss.ts';
 import { busyError, type WaitPlan } from './wait.ts';
-
-/** The part of a client that sends lock requests. */
-interface Requester {
-  readonly environment: Environment;
-  readonly exchange: Exchange;
-}
 
 type WaitingOptions = RequestOptions & Pick<WaitPlan, 'waitUntilMs'>;
 
@@ -137,12 +132,12 @@ class GrantWaiter implements GrantListener {
  * `retry` if the grant was lost before it could be used.
  */
 export async function requestLock(
-  requester: Requester,
+  core: ClientCore,
   session: SessionIdentity,
   operation: LockAcquire,
   options: WaitingOptions,
 ): Promise<Omit<Grant, 'space'> | 'busy' | 'retry'> {
-  const { environment } = requester;
+  const { environment } = core;
   const mutation = encode(operation);
   const waiter = new GrantWaiter(environment, options, session.liveness.signal);
   const slot: SequenceSlot = { sequence: null, assigned: (sequence) => session.grantWaiters.set(sequence, waiter) };
@@ -153,7 +148,7 @@ export async function requestLock(
   try {
     const { result, sentMs } = await session.mutate(mutation, options, slot);
     const holder = { session: session.id, sequence: slot.sequence as number };
-    const query: Poll = (deadline) => queryStatus(requester, holder, { ...options, deadline });
+    const query: Poll = (deadline) => queryStatus(core, holder, { ...options, deadline });
     // V8 is slow to add a property after a spread.
     const status = await waiter.waitForGrant({ sentMs, ...result }, query);
     if (status.state === 'queued') {
@@ -168,7 +163,7 @@ export async function requestLock(
     // After a long wait, too little of the TTL would be left without a new confirmation.
     const age = (environment.clock.nowMs() - status.sentMs) / session.ttl.at(status.sentMs);
     const isStale = status.wasPushed ? age >= freshTtlFraction : age >= freshResponseTtlFraction && age < 1;
-    const confirmedMs = isStale ? await confirmGrant(requester, session, guard, options.deadline) : status.sentMs;
+    const confirmedMs = isStale ? await confirmGrant(core, session, guard, options.deadline) : status.sentMs;
     if (confirmedMs === null) return 'retry';
 
     // A hold that expires locally must be canceled, or the cluster would keep it for the life of the session.
@@ -176,7 +171,7 @@ export async function requestLock(
     for (const push of Object.values(waiter.pushes)) hold.handlePush(push);
     hold.checkDeadline(environment.clock.nowMs());
     if (hold.hasEnded) return 'retry';
-    if (hold.lease.isOverdue(environment.clock.nowMs())) void confirmNow(requester, hold);
+    if (hold.lease.isOverdue(environment.clock.nowMs())) void confirmNow(core, hold);
     return { session, hold, isShared: mode === 'shared' };
   } catch (error) {
     cancel();
@@ -198,7 +193,7 @@ function toNotApplied(error: ConclaveError, { liveness }: SessionIdentity): Conc
 
 /** Returns a time at which the grant was still held, or `null` if it is lost. */
 async function confirmGrant(
-  { environment, exchange }: Requester,
+  { environment, exchange }: ClientCore,
   { liveness }: SessionIdentity,
   guard: Guard,
   deadline: Deadline,
@@ -218,12 +213,12 @@ async function confirmGrant(
 }
 
 /** Leaves a failure, or the loss of the hold, to the next keepalive. */
-async function confirmNow({ exchange }: Requester, { guard, lease }: Hold): Promise<void> {
+async function confirmNow({ exchange }: ClientCore, { guard, lease }: Hold): Promise<void> {
   const confirmedMs = await verifyGuards(exchange, [guard], { atMs: lease.deadlineMs }).catch(() => null);
   if (confirmedMs !== null) lease.confirm(confirmedMs);
 }
 
-async function queryStatus({ exchange }: Requester, id: LockRequestId, options: RequestOptions): Promise<Status> {
+async function queryStatus({ exchange }: ClientCore, id: LockRequestId, options: RequestOptions): Promise<Status> {
   const { result, sentMs } = await exchange.query({ type: 'lockRequest', ...id }, options);
   return result.request === null ? { state: 'cancelled', sentMs } : { ...result.request, sentMs };
 }
@@ -232,14 +227,14 @@ export type Conversion = Omit<LockConvert, 'sequence' | 'type'>;
 
 /** Changes the mode of a hold. Returns false if other holders prevent an upgrade that does not wait. */
 export async function convertLock(
-  requester: Requester,
+  core: ClientCore,
   grant: Grant,
   conversion: Conversion,
   options: WaitingOptions,
 ): Promise<boolean> {
   const { hold, session } = grant;
   const { sequence } = hold.holder;
-  const waiter = new GrantWaiter(requester.environment, options, hold.signal);
+  const waiter = new GrantWaiter(core.environment, options, hold.signal);
   hold.isConverting = true;
   session.grantWaiters.set(sequence, waiter);
   try {
@@ -248,7 +243,7 @@ export async function convertLock(
     if (outcome === 'queued' && fence !== null) {
       // The cluster reports a waiting upgrade as held under its old fence.
       const query: Poll = async (deadline) => {
-        const current = await queryStatus(requester, hold.holder, { ...options, deadline });
+        const current = await queryStatus(core, hold.holder, { ...options, deadline });
         return current.state === 'held' && current.fence <= fence ? { state: 'queued', sentMs } : current;
       };
       const status = await waiter.waitForGrant({ state: 'queued', sentMs }, query, fence);

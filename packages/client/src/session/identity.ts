@@ -123,7 +123,7 @@ export class SessionIdentity implements MutationSession {
 
   /** Returns the acquires whose grants have not arrived. A hold that waits for an upgrade is not one of them. */
   #listWaiting(): number[] {
-    const held = new Set([...this.liveness.holds].map(({ guard }) => guard.holder?.sequence));
+    const held = new Set([...this.liveness.holds].map(({ holder }) => holder.sequence));
     return [...this.grantWaiters.keys()].filter((sequence) => !held.has(sequence)).slice(0, limits.maxSessionWindow);
   }
 

@@ -15,12 +15,12 @@ type SessionLink = Pick<Link, 'isReady' | 'lacksQuorum' | 'lastReceivedMs' | 'le
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
+  readonly keepalives: KeepaliveLoop;
   readonly #environment: Environment;
   readonly #link: SessionLink;
   readonly #exchange: Exchange;
   readonly #metadata: SessionOptions['metadata'];
   readonly #onCreated: () => void;
-  readonly #keepalives: KeepaliveLoop;
   readonly #sleepDetector: SleepDetector;
   readonly #sessions = new Set<SessionIdentity>();
   /** The sessions that the client opened on its own, by the TTL that they asked for, and when each was last needed. */
@@ -43,19 +43,15 @@ export class Sessions implements LinkListener {
     this.#sleepDetector = sleepDetector;
     this.#metadata = metadata;
     this.#onCreated = onCreated;
-    this.#keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () =>
+    this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () =>
       this.#closeUnused(),
     );
   }
 
   /** Whether to probe the member, because the last keepalive failed or a lock request is waiting for a push. */
   get needsProbe(): boolean {
-    for (const { grantWaiters } of this.#sessions) if (this.#keepalives.isFailing || grantWaiters.size > 0) return true;
+    for (const { grantWaiters } of this.#sessions) if (this.keepalives.isFailing || grantWaiters.size > 0) return true;
     return false;
-  }
-
-  get shortestTtlMs(): number {
-    return this.#keepalives.shortestTtlMs;
   }
 
   /** Whether the cluster has given a session the long default TTL. */
@@ -89,15 +85,15 @@ export class Sessions implements LinkListener {
     const given = { ...this.#metadata, ...metadata };
     const options = { ttlMs, metadata: this.#environment.labelSession?.(given) ?? given };
     const session: SessionIdentity = new SessionIdentity(this.#environment, this.#exchange, options, {
-      leaseStarted: (lease) => this.#keepalives.leaseStarted(lease),
+      leaseStarted: (lease) => this.keepalives.leaseStarted(lease),
       explainExpiry: (lease) => this.#explainExpiry(lease),
       closed: () => {
         this.#sessions.delete(session);
-        if (this.#sessions.size === 0) this.#keepalives.stop();
+        if (this.#sessions.size === 0) this.keepalives.stop();
       },
     });
     this.#sessions.add(session);
-    this.#keepalives.sessionAdded();
+    this.keepalives.sessionAdded();
     this.#onCreated();
     return session;
   }
@@ -142,14 +138,6 @@ export class Sessions implements LinkListener {
     }
   }
 
-  get isOverdue(): boolean {
-    return this.#keepalives.isOverdue;
-  }
-
-  checkDeadlines(): void {
-    this.#keepalives.checkDeadlines();
-  }
-
   /** Returns the claims for a hello. */
   claimAll(): readonly SessionClaim[] {
     this.#claimed = [];
@@ -170,25 +158,25 @@ export class Sessions implements LinkListener {
       session.resumed(welcome.sessions[index]?.ttlMs ?? null, helloSentMs);
     }
     for (const session of this.#sessions) if (session.liveness.hasEnded && !session.isAttached) void session.resume();
-    this.#keepalives.connected();
+    this.keepalives.connected();
   }
 
   /** A move leaves the holds unconfirmed for about five turns of the event loop, so those must be short. */
   canMove(): boolean {
-    return this.#sleepDetector.lagMs < this.shortestTtlMs / 10;
+    return this.#sleepDetector.lagMs < this.keepalives.shortestTtlMs / 10;
   }
 
   /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */
   moved(): void {
     // A member that lags answers probes, but completes no claim until it has caught up.
-    const limitMs = this.#link.patienceMs(Math.min(bounds.responseSilenceMs, this.shortestTtlMs / 4));
+    const limitMs = this.#link.patienceMs(Math.min(bounds.responseSilenceMs, this.keepalives.shortestTtlMs / 4));
     for (const session of this.#sessions) {
       const cancel = startTimeout(this.#environment, limitMs, () =>
         this.#link.leave('the member did not resume a session'),
       );
       void session.resume().then(() => {
         cancel();
-        this.#keepalives.connected();
+        this.keepalives.connected();
       });
     }
   }

@@ -77,23 +77,14 @@ export class ReceivedEvents {
 
   /** Returns a new batch each time, because its receiver may change it. */
   toBatch(space: KeySpace): EventsBatch {
-    return toEventsBatch(this.#events, space);
+    const { author, events, reason, revision, wallTimeMs } = this.#events;
+    const time = new Date(wallTimeMs);
+    return { type: 'events', revision, events: events.map((event) => toEvent(event, space)), author, reason, time };
   }
 
   get #events(): RevisionEvents {
     return (this.#decoded ??= decodeEvents(this.#bytes));
   }
-}
-
-function toEventsBatch(revision: RevisionEvents, space: KeySpace): EventsBatch {
-  return {
-    type: 'events',
-    revision: revision.revision,
-    events: revision.events.map((event) => toEvent(event, space)),
-    author: revision.author,
-    reason: revision.reason,
-    time: new Date(revision.wallTimeMs),
-  };
 }
 
 function toEvent(event: KeyEvent, space: KeySpace): WatchEvent {

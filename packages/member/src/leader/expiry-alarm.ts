@@ -30,15 +30,15 @@ export class ExpiryAlarm {
     return this.#last;
   }
 
-  /** Records that `count` of the `total` existing leases are expiring. */
-  record(count: number, total: number, nowMs: number): void {
+  /** Records that one of the `total` existing leases is expiring. */
+  record(total: number, nowMs: number): void {
     if (nowMs - this.#windowStartMs >= bounds.expiryAlarmWindowMs) {
       this.#windowStartMs = nowMs;
       this.#total = total;
       this.#expired = 0;
       this.#isRaised = false;
     }
-    this.#expired += count;
+    this.#expired++;
     if (this.#isRaised || this.#expired < bounds.minExpiriesForAlarm) return;
     if (this.#expired < this.#total * bounds.expiryAlarmShare) return;
     this.#isRaised = true;

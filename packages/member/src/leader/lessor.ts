@@ -276,7 +276,7 @@ export class Lessor {
       this.#context.log.info(fields, 'expiring a lock holder');
     }
     this.#expiring.set(lease, []);
-    this.#alarm.record(1, this.#ttlsMs.size, this.#context.clock.nowMs());
+    this.#alarm.record(this.#ttlsMs.size, this.#context.clock.nowMs());
     this.#proposer.proposeInternal(() => {
       if (this.#deadlines.deadlineOf(lease) === undefined) return { type: 'leaseExpire', lease, term: this.#term };
       // A write of the session has overtaken this command in the queue, and its client counts on a full TTL.

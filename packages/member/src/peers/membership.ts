@@ -51,7 +51,9 @@ export class Membership {
   refresh(): void {
     this.#committed = this.#appliedConfiguration();
     this.#updateDirectory();
-    this.#checkRemoval();
+    // The directory counts a member as removed only once both configurations have dropped it.
+    if (this.directory.statusOf(this.#context.settings.id) === 'removed')
+      this.#becomeRemoved('this member was removed');
     this.#updateRoutes();
     this.#logAddressMismatches();
   }
@@ -88,13 +90,6 @@ export class Membership {
   removalReportedBy(by: MemberId): void {
     if (this.#context.raft.status().leader === null)
       this.#becomeRemoved(`member ${by} says that this member was removed`);
-  }
-
-  #checkRemoval(): void {
-    const { id } = this.#context.settings;
-    const isInConfiguration =
-      membersOf(this.#committed).includes(id) || membersOf(this.#context.raft.status().configuration).includes(id);
-    if (this.directory.statusOf(id) === 'removed' && !isInConfiguration) this.#becomeRemoved('this member was removed');
   }
 
   #becomeRemoved(reason: string): void {

@@ -37,8 +37,6 @@ export class Repairs implements Component {
   readonly #replication: Replication;
   readonly #proposer: InternalProposer;
   readonly #startedAtMs: number;
-  /** The time of each peer's last report. Followers track it too, so that an election does not restart the wait. */
-  readonly #heardAtMs = new Map<MemberId, number>();
   readonly #requests = new Map<MemberId, { readonly description: string; readonly atMs: number }>();
   #leadership: Pick<Leadership, 'leaderId' | 'local'> = { leaderId: null, local: null };
 
@@ -48,10 +46,7 @@ export class Repairs implements Component {
     this.#replication = replication;
     this.#proposer = proposer;
     this.#startedAtMs = context.clock.nowMs();
-    peers.messenger.on('report', (peer) => {
-      this.#heardAtMs.set(peer, context.clock.nowMs());
-      this.#closeIfCaughtUp();
-    });
+    peers.messenger.on('report', () => this.#closeIfCaughtUp());
   }
 
   leadershipChanged(leadership: Leadership): void {
@@ -59,9 +54,8 @@ export class Repairs implements Component {
   }
 
   membersChanged(): void {
-    for (const table of [this.#heardAtMs, this.#requests]) {
-      for (const id of table.keys()) if (this.#peers.membership.directory.statusOf(id) !== 'member') table.delete(id);
-    }
+    const { directory } = this.#peers.membership;
+    for (const id of this.#requests.keys()) if (directory.statusOf(id) !== 'member') this.#requests.delete(id);
   }
 
   /** Describes a member's damage and why its repair waits. Returns `null` if it has not asked for one recently. */
@@ -150,7 +144,8 @@ export class Repairs implements Component {
   #findObstacle(id: MemberId, { isDiverged, proof, release }: RepairRequest, { members }: Membership): string | null {
     const { clock, machine, raft, settings, tuning } = this.#context;
     if (settings.repair === false) return 'the leader runs with --no-repair: replace the member';
-    const silentMs = clock.nowMs() - (this.#heardAtMs.get(id) ?? this.#startedAtMs);
+    // Followers receive the reports too, so an election does not restart the wait.
+    const silentMs = clock.nowMs() - (this.#replication.reports.lastHeard(id)?.atMs ?? this.#startedAtMs);
     const elections = proof === null ? tuning.repairSilenceElections : tuning.rejoinSilenceElections;
     const minSilentMs = Math.max(bounds.minRepairSilenceMs, elections * settings.electionMs);
     const { configuration } = raft.status();

@@ -11,9 +11,11 @@ import { configuredCapacity, type StateCapacity } from './state-capacity.ts';
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
 
-interface LastReport {
+interface Received {
+  readonly report: Packed<'report'>;
+  /** Monotonic and wall-clock time of its arrival. */
+  readonly atMs: number;
   readonly wallMs: number;
-  readonly isStopping: boolean;
 }
 
 /** Exchanges log progress, disk and memory state, load, release and digests with all peers, once a second. */
@@ -29,8 +31,8 @@ export class MemberReports {
   readonly #disk: DiskMonitor;
   readonly #capacity: StateCapacity;
   readonly #digests: DigestSamples;
-  readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
-  readonly #lastHeard = new Map<MemberId, LastReport>();
+  readonly #received = new Map<MemberId, Received>();
+  readonly #lastHeard = new Map<MemberId, Received>();
   /** This member's commit index at its last two reports, the older one first. */
   #commits: readonly [number, number] = [0, 0];
   #isStopping = false;
@@ -50,8 +52,8 @@ export class MemberReports {
     this.#digests = digests;
     capacity.onChange = () => this.#broadcast(this.local);
     peers.messenger.on('report', (peer, report) => {
-      this.#received.set(peer, { report, atMs: context.clock.nowMs() });
-      this.#lastHeard.set(peer, { wallMs: context.clock.wallMs(), isStopping: report.isStopping });
+      const received = { report, atMs: context.clock.nowMs(), wallMs: context.clock.wallMs() };
+      for (const table of [this.#received, this.#lastHeard]) table.set(peer, received);
       this.onReport?.();
     });
   }
@@ -85,8 +87,8 @@ export class MemberReports {
     this.#received.delete(peer);
   }
 
-  /** Describes the latest report of a peer, even one that has disconnected. `null` if it has never reported. */
-  lastHeard(peer: MemberId): LastReport | null {
+  /** Returns the latest report of a peer, even one that has disconnected. `null` if it has never reported. */
+  lastHeard(peer: MemberId): Received | null {
     return this.#lastHeard.get(peer) ?? null;
   }
 

@@ -61,9 +61,7 @@ const activityBytes = (lockStatsLimits.maxRequests + lockStatsLimits.maxHolders)
 /** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
   readonly #context: MemberContext;
-  readonly #transfers: Replication['transfers'];
-  readonly #barrier: Replication['barrier'];
-  readonly #divergence: Replication['divergence'];
+  readonly #replication: Replication;
   readonly #access: AccessControl;
   readonly #writes: Pick<WritePipeline, 'proposeNote'>;
   readonly #stats: () => StatsService;
@@ -78,9 +76,7 @@ export class AdminRequests {
     stats: () => StatsService,
   ) {
     this.#context = context;
-    this.#transfers = replication.transfers;
-    this.#barrier = replication.barrier;
-    this.#divergence = replication.divergence;
+    this.#replication = replication;
     this.#access = access;
     this.#writes = writes;
     this.#stats = stats;
@@ -94,11 +90,12 @@ export class AdminRequests {
   /** A follower that has a stalled disk or lags far behind serves no reads or grants, so waiting clients leave. */
   get hasQuorum(): boolean {
     const { raft, settings } = this.#context;
+    const { barrier, divergence } = this.#replication;
     const { diskBehindMs, role } = raft.status();
     // Every other member's barrier waits for the leader's, so leaving a slow leader would only make things worse.
-    const isLagging = role !== 'leader' && this.#barrier.delayMs > bounds.maxBarrierDelayMs;
+    const isLagging = role !== 'leader' && barrier.delayMs > bounds.maxBarrierDelayMs;
     const isStuck = isLagging || diskBehindMs > settings.electionMs;
-    return this.#hasLeader && !isStuck && this.#divergence.dispute === null;
+    return this.#hasLeader && !isStuck && divergence.dispute === null;
   }
 
   describeAccess(request: Request): Job {
@@ -165,7 +162,7 @@ export class AdminRequests {
   transferLeadership(request: Request, { id, to }: TransferLeadership): Job {
     const audit = (action: string): void => request.client.caller.audit('action', 'transferLeadership', [action]);
     return this.#job(request, 0, async () => {
-      const leaderId = await this.#transfers.request(to as MemberId | null).catch((error: unknown) => {
+      const leaderId = await this.#replication.transfers.request(to as MemberId | null).catch((error: unknown) => {
         const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';
         const outcome = error instanceof TransferError ? error.outcome : 'unknown';
         if (outcome === 'unknown') audit('attempt to transfer leadership, outcome unknown');

@@ -135,7 +135,7 @@ export class AlarmMonitor {
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
-    this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
+    this.#set('diskLow', id, disk.isLow ? `${Math.floor(disk.freeBytes / 2 ** 20)} MiB are free` : null);
     this.#set('memoryHigh', id, this.#sources.memory.problem);
     this.#set('writesRefused', id, leader?.space.shortage ?? leader?.space.memory.recentRefusal ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
@@ -261,8 +261,4 @@ function describeStall(work: string, pendingMs: number, limitMs: number): string
 /** The host's text can contain paths of any length. Replacing all but ASCII makes each character one byte. */
 function fitDetail(detail: string): string {
   return detail.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, statsLimits.maxAlarmDetailBytes);
-}
-
-function mebibytes(bytes: number): number {
-  return Math.floor(bytes / 1_048_576);
 }

@@ -127,7 +127,7 @@ export class IncidentRecorder implements Component {
     const last = alarm.kind === 'memberDown' ? this.#sources.reports.lastHeard(alarm.member as MemberId) : null;
     const sinceMs = Math.floor(Math.min(alarm.sinceMs, last?.wallMs ?? alarm.sinceMs));
     const incident = { ...alarm, document: null, sinceMs, untilMs: null };
-    return last?.isStopping === true ? { ...incident, severity: 'note', detail: 'it was shut down cleanly' } : incident;
+    return last?.report.isStopping ? { ...incident, severity: 'note', detail: 'it was shut down cleanly' } : incident;
   }
 }
 

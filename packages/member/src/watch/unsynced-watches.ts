@@ -1,9 +1,7 @@
-import { encodeEntries, ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
-import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
+import { encodeEntries, fromErrorBody, ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
+import type { HistoryPage, Response, StateMachine } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
-import type { Clock } from '../environment.ts';
-import type { Meters } from '../meters.ts';
 import { reportUnexpected, toRequestError } from '../request-error.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
@@ -35,9 +33,7 @@ interface UnfinishedRead {
 export class UnsyncedWatches {
   readonly #context: MemberContext;
   readonly #machine: StateMachine;
-  readonly #clock: Clock;
   readonly #task: Task;
-  readonly #meters: Pick<Meters, 'events'>;
   readonly #listener: SyncListener;
   readonly #large: LargeRevisions;
   readonly #waiting = new Set<Watch>();
@@ -47,12 +43,9 @@ export class UnsyncedWatches {
   #unfinished: UnfinishedRead | null = null;
 
   constructor(context: MemberContext, scheduler: Scheduler, listener: SyncListener) {
-    const { clock, machine, meters } = context;
     this.#context = context;
-    this.#machine = machine;
-    this.#clock = clock;
+    this.#machine = context.machine;
     this.#task = scheduler.background(() => this.#step());
-    this.#meters = meters;
     this.#listener = listener;
     this.#large = new LargeRevisions(context, scheduler, {
       delivered: (watch) => this.catchUp(watch),
@@ -71,7 +64,7 @@ export class UnsyncedWatches {
   beginSnapshot(watch: Watch): void {
     const { revision } = this.#machine;
     watch.phase = 'snapshot';
-    watch.snapshot = { revision, ranges: watch.filter.selectors, range: 0, after: null };
+    watch.snapshot = { revision, range: 0, after: null };
     this.#waiting.add(watch);
     this.wake();
   }
@@ -153,7 +146,7 @@ export class UnsyncedWatches {
       if (sameFilter === undefined) byFilter.set(watch.filter, [watch]);
       else sameFilter.push(watch);
     }
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#context.clock.nowMs();
     let [bytes, workBytes, checks, resumeAt] = [0, 0, 0, next];
     const stalled = new Set<Watch>();
     for (const revision of revisions) {
@@ -161,7 +154,7 @@ export class UnsyncedWatches {
         resumeAt = revision.revision;
         break;
       }
-      const fanout = new EventFanout(revision, this.#meters);
+      const fanout = new EventFanout(revision, this.#context.meters);
       for (const [filter, watches] of byFilter) {
         checks += watches.length;
         // Once the budget is used up, the remaining watches get this revision in a later step.
@@ -226,7 +219,7 @@ export class UnsyncedWatches {
 
   #sendSnapshotPage(watch: Watch): void {
     const { snapshot } = watch;
-    const selector = snapshot?.ranges[snapshot.range];
+    const selector = snapshot === null ? undefined : watch.filter.selectors[snapshot.range];
     if (snapshot === null || selector === undefined) return this.#endSnapshot(watch);
     const { after, revision } = snapshot;
     const from = after === null || selector.end === null ? selector.key : keyAfter(after);
@@ -234,7 +227,7 @@ export class UnsyncedWatches {
     const query = rangeQuery({ key: from, end: selector.end }, page);
     const result = this.#read(watch, () => this.#machine.queryInSteps(query));
     if (result === null) return;
-    if (result.type === 'error') throw toProtocolError(result);
+    if (result.type === 'error') throw fromErrorBody(result);
     if (result.type !== 'range') throw new Error(`expected a range response, got ${result.type}`);
     const entries = encodeEntries(result.entries);
     if (!watch.client.hasRoomForEvents(entries.length)) {
@@ -250,7 +243,7 @@ export class UnsyncedWatches {
     }
     if (last === undefined) return;
     watch.client.send({ type: 'watchSnapshot', watch: watch.id, revision, entries });
-    watch.recordSent(entries.length, watch.next, this.#clock.nowMs());
+    watch.recordSent(entries.length, watch.next, this.#context.clock.nowMs());
   }
 
   #endSnapshot(watch: Watch): void {

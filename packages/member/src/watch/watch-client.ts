@@ -51,10 +51,6 @@ export class WatchClient implements Watcher {
     return this.#owner.transport?.transcodeEvents;
   }
 
-  get isCongested(): boolean {
-    return !this.#owner.output.hasRoom(0);
-  }
-
   hasRoomForEvents(bytes: number): boolean {
     return this.#owner.output.hasRoom(bytes);
   }

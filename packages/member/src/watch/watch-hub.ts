@@ -4,8 +4,7 @@ import type { Applied, AppliedEvents, StateMachine } from '@conclave/state-machi
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
-import type { Cancel, Clock, Timers } from '../environment.ts';
-import type { Meters } from '../meters.ts';
+import type { Cancel, Clock } from '../environment.ts';
 import { reportUnexpected } from '../request-error.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
@@ -30,9 +29,7 @@ export class WatchHub implements Component {
   readonly #context: MemberContext;
   readonly #hasQuorum: () => boolean;
   readonly #machine: StateMachine;
-  readonly #meters: Pick<Meters, 'events'>;
   readonly #clock: Clock;
-  readonly #timers: Timers;
   readonly #watches = new Set<Watch>();
   readonly #filters = new Map<string, SharedFilter>();
   /** The filters that have at least one live watch, and those in `#idle`. */
@@ -57,10 +54,8 @@ export class WatchHub implements Component {
   constructor(context: MemberContext, scheduler: Scheduler, hasQuorum: () => boolean) {
     this.#context = context;
     this.#hasQuorum = hasQuorum;
-    this.#meters = context.meters;
     this.#machine = context.machine;
     this.#clock = context.clock;
-    this.#timers = context.timers;
     this.#pruning = scheduler.background(() => {
       this.#prune(1);
       return this.#idle.size > 0;
@@ -121,10 +116,7 @@ export class WatchHub implements Component {
     watch.progressRequest = { first: Math.min(first, target), last: Math.max(last, target) };
     this.#awaitingProgress.add(watch);
     this.#nextProgressRevision = Math.min(this.#nextProgressRevision, target);
-    this.#sendProgress(
-      [watch],
-      ({ progressRequest }) => progressRequest !== null && progressRequest.first <= this.#machine.revision,
-    );
+    this.#sendProgress([watch], () => watch.isProgressDue(this.#machine.revision));
     if (watch.progressRequest !== null) this.#schedulePoll();
   }
 
@@ -141,7 +133,7 @@ export class WatchHub implements Component {
       for (const watch of watches) if (watch.next <= revision.revision) this.#markUnsynced(watch, revision.revision);
       return;
     }
-    const fanout = new EventFanout(revision, this.#meters);
+    const fanout = new EventFanout(revision, this.#context.meters);
     const nowMs = this.#clock.nowMs();
     const isDeferred =
       this.#workBytes >= bounds.maxDeliveredBytes ||
@@ -152,7 +144,7 @@ export class WatchHub implements Component {
       const bytes = isDeferred || fanout.isFull ? deferredEvents : this.#encode(fanout, filter);
       if (bytes === null) continue;
       for (const [client, watches] of filter.live) {
-        const isCongested = client.isCongested || !client.hasRoomForEvents(bytes.length);
+        const isCongested = !client.hasRoomForEvents(bytes.length);
         for (const watch of watches) {
           if (fanout.revision < watch.next) continue;
           if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull || fanout.isFullFor(client)) {
@@ -266,7 +258,7 @@ export class WatchHub implements Component {
     const atMs = this.#clock.nowMs() + delayMs;
     if (atMs >= (this.#poll?.atMs ?? Number.POSITIVE_INFINITY)) return;
     this.#poll?.cancel();
-    const cancel = this.#timers.after(delayMs, () => {
+    const cancel = this.#context.timers.after(delayMs, () => {
       this.#poll = null;
       this.#unsynced.wake();
       this.#nextProgressRevision = 0;
@@ -300,10 +292,7 @@ export class WatchHub implements Component {
     const { revision } = this.#machine;
     this.#startWatchesUpTo(revision + 1);
     if (this.#nextProgressRevision > revision) return;
-    this.#sendProgress(
-      this.#awaitingProgress,
-      ({ progressRequest }) => progressRequest !== null && progressRequest.first <= revision,
-    );
+    this.#sendProgress(this.#awaitingProgress, (watch) => watch.isProgressDue(revision));
     // The poll timer retries the requests of unsynced and congested watches.
     this.#nextProgressRevision = Number.POSITIVE_INFINITY;
     for (const { progressRequest } of this.#awaitingProgress) {
@@ -327,10 +316,10 @@ export class WatchHub implements Component {
     const due = new Map<Watcher, number[]>();
     for (const watch of watches) {
       // A watch that starts at a future revision must not get progress from before its start (etcd #20221).
-      if (watch.phase !== 'live' || watch.next > revision + 1 || !isDue(watch) || watch.client.isCongested) continue;
+      if (watch.phase !== 'live' || watch.next > revision + 1 || !isDue(watch)) continue;
+      if (!watch.client.hasRoomForEvents(0)) continue;
       watch.lastSentMs = nowMs;
-      if (watch.progressRequest !== null && watch.progressRequest.first <= revision)
-        this.#completeProgressRequest(watch, revision);
+      if (watch.isProgressDue(revision)) this.#completeProgressRequest(watch, revision);
       const group = due.get(watch.client);
       if (group === undefined) due.set(watch.client, [watch.id]);
       else group.push(watch.id);

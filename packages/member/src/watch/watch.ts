@@ -1,4 +1,4 @@
-import { type KeyRange, type MemberMessage, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
+import { type MemberMessage, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
 import { WatchFilter } from './watch-filter.ts';
 
 /**
@@ -13,9 +13,7 @@ export type WatchPhase = 'snapshot' | 'behind' | 'ahead' | 'live' | 'ended';
 
 interface Snapshot {
   readonly revision: Revision;
-  /** Sorted and disjoint. */
-  readonly ranges: readonly KeyRange[];
-  /** Index of the current range. */
+  /** Index of the current range among the filter's selectors. */
   range: number;
   /** The last key sent from the current range. */
   after: Uint8Array | null;
@@ -27,8 +25,7 @@ export type WatchMessage = Extract<MemberMessage, { readonly type: `watch${strin
 export interface Watcher {
   /** See `ClientTransport.transcodeEvents`. */
   readonly transcodeEvents: ((part: Uint8Array) => void) | undefined;
-  /** True while events must wait. */
-  readonly isCongested: boolean;
+  /** Returns false while events of this size must wait. With 0, it tells whether any message must. */
   hasRoomForEvents(bytes: number): boolean;
   send(message: WatchMessage): void;
   ended(watch: Watch): void;
@@ -73,7 +70,12 @@ export class Watch {
   }
 
   get canReceive(): boolean {
-    return this.credit > 0 && !this.client.isCongested && this.client.hasRoomForEvents(this.blockedBytes);
+    return this.credit > 0 && this.client.hasRoomForEvents(this.blockedBytes);
+  }
+
+  /** Returns whether a pending progress request is satisfied at `revision`. */
+  isProgressDue(revision: Revision): boolean {
+    return this.progressRequest !== null && this.progressRequest.first <= revision;
   }
 
   grant(bytes: number): void {

@@ -126,12 +126,10 @@ export const Range = variant('range', 32, {
 }));
 
 /** Returns a read of `range`. By default, it gets the latest values in key order. */
-export function rangeQuery(
-  range: KeyRange,
-  options: Partial<Omit<Range, 'modifiedSince' | 'range' | 'type'>> = {},
-): Range {
+export function rangeQuery(range: KeyRange, options: Partial<Omit<Range, 'range' | 'type'>> = {}): Range {
   const { revision = null, limit = 0, order = 'ascending', keysOnly = false, countOnly = false } = options;
-  return { type: 'range', range, revision, limit, order, keysOnly, countOnly, modifiedSince: null };
+  const { modifiedSince = null } = options;
+  return { type: 'range', range, revision, limit, order, keysOnly, countOnly, modifiedSince };
 }
 
 export interface RangeResult extends Infer<typeof RangeResult> {}

@@ -211,7 +211,7 @@ export const ProclaimResult = variant('proclaim', 10, {
 
 // Queries
 
-const process = nullable(string(4 * maxProcessCharacters));
+export const process = nullable(string(4 * maxProcessCharacters));
 export const claimMode = choice({ exclusive: 0, shared: 1, permits: 2 });
 
 export interface LockWaiter extends Infer<typeof LockWaiter> {}
@@ -255,10 +255,6 @@ export const LockHolder = struct({
    */
   waitsFor: list(LockName, limits.maxAwaitedLocks),
 });
-
-/** Why a hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
-export type HoldEnd = Infer<typeof HoldEnd>;
-export const HoldEnd = choice({ released: 0, revoked: 1, expired: 2, closed: 3, sessionRevoked: 4 });
 
 export interface LockDescription extends Infer<typeof LockDescription> {}
 export const LockDescription = struct({

@@ -3,10 +3,9 @@
 import { author, explanation, Fence, LeaseId, pageLimit, reason, wallTimeMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
-import { boolean, bytes, choice, string } from '../schema/primitives.ts';
+import { boolean, bytes, choice } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
-import { maxProcessCharacters } from '../session-metadata.ts';
-import { LockName } from './locks.ts';
+import { LockName, process } from './locks.ts';
 
 export interface LostHold extends Infer<typeof LostHold> {}
 export const LostHold = struct({
@@ -16,7 +15,7 @@ export const LostHold = struct({
   session: LeaseId,
   owner: author,
   /** As in `LockWaiter`. A sender who may not see it gets neither `by` nor `reason`. */
-  process: nullable(string(4 * maxProcessCharacters)),
+  process,
   sinceWallMs: wallTimeMs,
   lostWallMs: wallTimeMs,
   /** `expired` includes a hold that its client gave up at its own deadline. */

@@ -17,7 +17,7 @@ import { overheadBytes } from '../bounds.ts';
 import { allUserKeys, fromLatin1, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
-import { runToCompletion, type Steps } from '../steps.ts';
+import type { Steps } from '../steps.ts';
 import { clearedUpTo } from './cleared-history.ts';
 import { eventBytes, keyEvent, wholeRevisionBytes } from './events.ts';
 import { findExtendedPrefix } from './extended-prefixes.ts';
@@ -46,13 +46,9 @@ export interface HistoryPage {
 
 /**
  * Reads up to `maxBytes` of history starting at `from`, but at least one revision unless it is large. Throws COMPACTED
- * below the compacted revision. Events at exactly that revision have no previous entries.
+ * below the compacted revision. Events at exactly that revision have no previous entries. Entries may be applied
+ * between steps, as long as `from` is not compacted.
  */
-export function historyPage(state: State, from: Revision, maxBytes: number): HistoryPage {
-  return runToCompletion(historyPageInSteps(state, from, maxBytes));
-}
-
-/** Incremental `historyPage`. Entries may be applied between steps, as long as `from` is not compacted. */
 export function* historyPageInSteps(state: State, from: Revision, maxBytes: number): Steps<HistoryPage> {
   const { counters, keys } = state;
   const { byRevision } = keys;

@@ -1,7 +1,7 @@
 // State transitions of a lock request: waiting, held, delayed, removed. The entry that frees a lock also grants it to
 // the next waiter. A session leaves all queues when it ends, so an expired session never gets a lock (etcd#11456).
 
-import type { DeleteCause, HoldEnd } from '@conclave/protocol';
+import type { DeleteCause, LockRequestEnd } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { invariant } from '../errors.ts';
 import { deleteKey } from '../keys/write.ts';
@@ -21,6 +21,7 @@ import {
   vacate,
 } from './lock.ts';
 import { recordLostHold } from './lost-holds.ts';
+import { countActiveHolders } from './queries.ts';
 import { releaseLockMemory, removeWaiter, setHeldLocks, takeLockMemory } from './quotas.ts';
 
 /** Returns whether a new request would be first in all its queues and is compatible with the holders. */
@@ -114,7 +115,7 @@ export function grantToSuccessor(state: State, context: ApplyContext, successor:
 }
 
 export interface EndHoldOptions {
-  readonly end: HoldEnd;
+  readonly end: Exclude<LockRequestEnd, 'gave-up'>;
   /** Cause reported to watchers if the election key is deleted. */
   readonly cause: DeleteCause;
   /** If positive, the hold keeps occupying its locks until the leader proposes `lockDelayEnd`. */
@@ -149,7 +150,7 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
     if (options.successor !== null) grantToSuccessor(state, context, options.successor);
     grantWaiting(state, context, locksOf(request));
   }
-  if (lock.name.kind !== 'election' || hasActiveHolder(lock)) return;
+  if (lock.name.kind !== 'election' || countActiveHolders(lock) > 0) return;
   deleteKey(state, context, publishedVersion(state, lock), options.cause);
 }
 
@@ -191,11 +192,6 @@ function canGrantWaiter(request: LockRequest): boolean {
 
 function hasNoPendingUpgrade(claims: readonly Claim[]): boolean {
   return claims.every(({ lock }) => lock.upgrading === null);
-}
-
-function hasActiveHolder(lock: Lock): boolean {
-  for (const { isDelayed } of lock.holders) if (!isDelayed) return true;
-  return false;
 }
 
 function dequeue(state: State, request: LockRequest): void {

@@ -1,6 +1,5 @@
 import {
   decodeMetadata,
-  electionKey,
   type Fence,
   type Flow,
   type FlowShare,
@@ -134,12 +133,7 @@ export interface Requester {
   readonly session: SessionLocks & { readonly metadata: string; readonly cutOff: string | null };
 }
 
-/** Returns the name of the process that a session says it belongs to, or `null`. */
-export function processOf({ session }: Requester): string | null {
-  return processIn(session.metadata);
-}
-
-/** Like `processOf`, for a session's encoded labels. */
+/** Returns the name of the process in a session's encoded labels, or `null`. */
 export function processIn(metadata: string): string | null {
   const name = processName(decodeMetadata(fromLatin1(metadata)));
   return name === null || name.length <= maxProcessCharacters
@@ -236,10 +230,6 @@ export function isElection(key: string): boolean {
 /** Returns whether waiting for this lock is no contention, because its waiters are candidates or a job's instances. */
 export function isStandby(key: string): boolean {
   return isElection(key) || isJobLock(key.slice(1));
-}
-
-export function publishedKey(name: LockName): string {
-  return toLatin1(electionKey(name.name));
 }
 
 /** Returns the worst-case cost of ending the request. See `checkLeaseCapacity`. */

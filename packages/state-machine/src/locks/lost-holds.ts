@@ -20,7 +20,7 @@ import type { Counters } from '../counters.ts';
 import { bytes, latin1, list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
-import { type LockRequest, processOf, type Requester } from './lock.ts';
+import { type LockRequest, processIn, type Requester } from './lock.ts';
 
 interface LostHoldRecord extends StoredRecord {
   readonly table: 'lostHolds';
@@ -80,13 +80,6 @@ export class LostHolds {
     return record;
   }
 
-  /** Removes and returns one record that exceeds a bound now that `namespace` has grown, or returns `null`. */
-  evict(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
-    const record = this.#findExcess(namespace, clusterTimeMs);
-    if (record !== null) this.remove(record);
-    return record;
-  }
-
   remove(record: LostHoldRecord): void {
     const group = this.#groups.get(record.namespace)!;
     for (const { records } of [this, group]) records.splice(records.indexOf(record), 1);
@@ -95,7 +88,8 @@ export class LostHolds {
     if (group.bytes === 0) this.#groups.delete(record.namespace);
   }
 
-  #findExcess(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
+  /** Returns one record that exceeds a bound now that `namespace` has grown, or `null`. */
+  findExcess(namespace: string, clusterTimeMs: number): LostHoldRecord | null {
     const [oldest] = this.records;
     if (oldest !== undefined && oldest.expiresAtMs <= clusterTimeMs) return oldest;
     const grown = this.#groups.get(namespace);
@@ -158,7 +152,7 @@ export function recordLostHold(
     fence: request.fence,
     session: holder.id,
     owner: holder.owner,
-    process: processOf(holder),
+    process: processIn(holder.session.metadata),
     sinceWallMs: request.sinceWallMs,
     lostWallMs: context.wallTimeMs,
     cause,
@@ -172,9 +166,10 @@ export function recordLostHold(
   const expiresAtMs = clusterTimeMs + lostHoldBounds.ageMs;
   tracker.markDirty(lostHolds.add({ table: 'lostHolds', checksum: null, id, namespace, expiresAtMs, hold }));
   for (;;) {
-    const evicted = lostHolds.evict(namespace, clusterTimeMs);
-    if (evicted === null) return;
-    tracker.markDeleted(evicted);
+    const excess = lostHolds.findExcess(namespace, clusterTimeMs);
+    if (excess === null) return;
+    lostHolds.remove(excess);
+    tracker.markDeleted(excess);
   }
 }
 

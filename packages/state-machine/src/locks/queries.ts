@@ -27,12 +27,11 @@ import {
   type Lock,
   type LockRequest,
   lockKey,
-  processOf,
+  processIn,
 } from './lock.ts';
 
 export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
-  const key = lockKey(name);
-  const lock = state.locks.get(key);
+  const lock = state.locks.get(lockKey(name));
   const description: LockDescription =
     lock === undefined
       ? { name, limit: null, holding: 0, holders: [], waiting: 0, queue: [] }
@@ -103,7 +102,7 @@ function firstHolder({ holders }: Lock): LockRequest | null {
   return first;
 }
 
-function countActiveHolders({ holders }: Lock): number {
+export function countActiveHolders({ holders }: Lock): number {
   let holding = 0;
   for (const { isDelayed } of holders) if (!isDelayed) holding += 1;
   return holding;
@@ -123,7 +122,7 @@ function describeClaim(
   { claims, owner, sequence, session, sinceWallMs }: LockRequest,
 ): Omit<LockWaiter, 'priority'> {
   const { count, mode } = claims.find((claim) => claim.lock === lock)!;
-  const process = session === null ? null : processOf(session);
+  const process = session === null ? null : processIn(session.session.metadata);
   return { session: owner, sequence, mode, count, sinceWallMs, owner: session?.owner ?? null, process };
 }
 

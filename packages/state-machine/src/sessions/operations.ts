@@ -1,5 +1,6 @@
 // Creating, resuming and querying sessions and leases. `session-expiry.ts` ends them.
 import {
+  electionKey,
   encodeMetadata,
   type LeaseCheckpoint,
   type LeaseDescription,
@@ -26,7 +27,6 @@ import { checkOwner, isForeign } from '../access/checks.ts';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { checkShare, leaseAdvice, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
-import { publishedKey } from '../locks/lock.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
 import { bytesOfLease, isSession, Lease, type SessionFields } from './lease.ts';
@@ -205,9 +205,8 @@ export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseK
 /** Returns at most `limits.maxLeaseChanges` keys. */
 function keysOf(state: State, lease: Lease | undefined): string[] {
   const keys = [...(lease?.keys ?? [])].map((version) => state.keys.key(version));
-  for (const request of lease?.session?.requests.values() ?? []) {
-    const [claim] = request.claims;
-    if (!request.isWaiting && request.value !== null && claim !== undefined) keys.push(publishedKey(claim.lock.name));
+  for (const { isWaiting, lock, value } of lease?.session?.requests.values() ?? []) {
+    if (!isWaiting && value !== null) keys.push(toLatin1(electionKey(lock.name.name)));
   }
   return keys;
 }

@@ -3,7 +3,7 @@ import { listQuotas, setQuota } from '@conclave/client/admin';
 import { type AccessRules, getAccessRules, perform } from '@conclave/client/internal';
 import { type WriteConnection, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { required, toggle, type ValuesOf } from '../../command-line/flag.ts';
+import { required, toggle } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { printError, printJson } from '../../output.ts';
 import { adminPrincipals, describeAdminCredentials, includesAdmin, memberRows } from './admins.ts';
@@ -15,45 +15,39 @@ const maxDeletionsPerRound = 1_000;
 /** Enough for a few commands and a dashboard. */
 const minConnections = 16;
 
-const recoveryFlags = {
-  revokeOthers: toggle('revoke all earlier admin credentials'),
-  ...tokenFlags,
-  data: required(tokenFlags.data),
-};
-
 export const recover: Command = command({
   summary: 'Print a new admin token and list the other admin credentials. Requires --data.',
   arguments: ['PRINCIPAL'],
-  flags: recoveryFlags,
-  run: async (flags, principal) => withClient(flags, async (connection) => regainAccess(flags, connection, principal)),
+  flags: {
+    revokeOthers: toggle('revoke all earlier admin credentials'),
+    ...tokenFlags,
+    data: required(tokenFlags.data),
+  },
+  async run(flags, principal) {
+    await withClient(flags, async (connection) => {
+      const { call, client } = connection;
+      const before = await getAccessRules(client, call);
+      checkName(before, principal);
+      await using file = await openTokenFile(flags.out);
+      // Revoke first. Otherwise an intruder could replace the new token with one of the same ID.
+      const rules = flags.revokeOthers ? await revokeAdmins(connection) : before;
+      checkName(rules, principal);
+      const issued = await issueToken(flags, connection, principal, { roles: ['admin'] }, file);
+      await allowConnections(connection, principal);
+      const others = describeAdminCredentials(rules);
+      const revoked = describeAdminCredentials(before).filter((credential) => !others.includes(credential));
+      if (flags.json) return printJson({ ...issued, mode: rules.mode, revoked, others });
+      const rows = [
+        ['mode', rules.mode],
+        ...labeledRows('revoked', revoked),
+        ...labeledRows('other admins', others),
+        ...(await memberRows(connection)),
+      ];
+      // Standard output carries only the token.
+      for (const [label = '', value] of rows) printError(`${label.padEnd(14)}${value}`);
+    });
+  },
 });
-
-async function regainAccess(
-  flags: ValuesOf<typeof recoveryFlags>,
-  connection: WriteConnection,
-  principal: string,
-): Promise<void> {
-  const { call, client } = connection;
-  const before = await getAccessRules(client, call);
-  checkName(before, principal);
-  await using file = await openTokenFile(flags.out);
-  // Revoke first. Otherwise an intruder could replace the new token with one of the same ID.
-  const rules = flags.revokeOthers ? await revokeAdmins(connection) : before;
-  checkName(rules, principal);
-  const issued = await issueToken(flags, connection, principal, { roles: ['admin'] }, file);
-  await allowConnections(connection, principal);
-  const others = describeAdminCredentials(rules);
-  const revoked = describeAdminCredentials(before).filter((credential) => !others.includes(credential));
-  if (flags.json) return printJson({ ...issued, mode: rules.mode, revoked, others });
-  const rows = [
-    ['mode', rules.mode],
-    ...labeledRows('revoked', revoked),
-    ...labeledRows('other admins', others),
-    ...(await memberRows(connection)),
-  ];
-  // Standard output carries only the token.
-  for (const [label = '', value] of rows) printError(`${label.padEnd(14)}${value}`);
-}
 
 /** Unblocking or promoting a principal would turn its existing tokens into admin tokens. */
 function checkName(rules: AccessRules, principal: string): void {

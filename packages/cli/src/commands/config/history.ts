@@ -108,7 +108,7 @@ function formatRow(item: DocumentRevision | FailedRelease | PolicyChange, previo
   const approval = approver && `approved by ${approver}${comment === undefined ? '' : `: ${comment}`}`;
   const outcome = 'release' in item ? item.release.outcome : null;
   const story = [formatReason({ ...item, reason }), approval, outcome].filter(Boolean).join('; ');
-  const origin = [item.revision, item.time?.toISOString() ?? null, author, story || null];
+  const origin = [item.revision, item.time, author, story || null];
   if ('policy' in item) {
     const { after, before } = item.policy;
     return [...origin, after === null ? '(policy removed)' : `(policy) ${formatChange(before ?? '{}', after)}`];

@@ -14,7 +14,7 @@ import {
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
-import { type Cell, printError, printLine, printTable } from '../../output.ts';
+import { printError, printLine, printTable } from '../../output.ts';
 import { jsonDifference, printChanges } from './differences.ts';
 import { formatCommand } from './document.ts';
 
@@ -92,19 +92,14 @@ export function printRelease(status: ReleaseStatus): void {
     const { departures, failed, live, maxDepartures, passed, pending, selected } = progress;
     const left = departures === 0 ? '' : `, ${departures} left (the limit is ${maxDepartures})`;
     printLine(`  instances: ${live} running, ${selected} selected, ${passed} passed, ${failed.length} failed${left}`);
-    printInstances(
-      'failed',
-      failed.map((instance) => [instance.id, instance.reason]),
-    );
-    if (isOpen(status.release))
-      printInstances(
-        'pending',
-        pending.map((id) => [id]),
-      );
+    printInstances('failed', failed);
+    if (isOpen(status.release)) printInstances('pending', pending);
   }
 }
 
-export function printInstances(label: string, rows: readonly (readonly Cell[])[]): void {
+/** Prints the first few instances. Each is an ID, or an ID with a reason. */
+export function printInstances(label: string, instances: readonly (string | Record<'id' | 'reason', string>)[]): void {
+  const rows = instances.map((each) => (typeof each === 'string' ? [each] : [each.id, each.reason]));
   printTable(rows.slice(0, maxListedInstances).map((row) => [`  ${label}`, ...row]));
   if (rows.length > maxListedInstances) printLine(`  and ${rows.length - maxListedInstances} more, which --json lists`);
 }

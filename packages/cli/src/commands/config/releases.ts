@@ -40,10 +40,7 @@ export const status: Command = command({
       else {
         if (shown === null) printLine(`${name} has no release, and ${formatCount(instances.length, 'instance')}`);
         else printRelease(shown);
-        printInstances(
-          'rejects the stable value',
-          rejecting.map((instance) => [instance.id, instance.reason]),
-        );
+        printInstances('rejects the stable value', rejecting);
       }
       return flags.wait && shown?.release.state === 'rolled-back' ? exitCode.negative : exitCode.ok;
     });

@@ -280,7 +280,7 @@ export class SnapshotSender {
     stream.cancelTimeout?.();
     void stream.chunks?.return?.();
     stream.chunks = null;
-    if (stream.source !== null) this.#release(stream);
+    this.#release(stream);
   }
 
   #release(stream: Stream): void {

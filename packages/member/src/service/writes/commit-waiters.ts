@@ -79,7 +79,7 @@ export class CommitWaiters {
     const hasConflict = this.#byIndex.get(index)?.some((awaited) => awaited.term !== term) ?? false;
     if (term === this.#appliedTerm && !hasConflict) return;
     this.#appliedTerm = term;
-    const overwritten = this.#removeWhere((_, i, awaitedTerm) =>
+    const overwritten = this.remove((_, i, awaitedTerm) =>
       i === index ? awaitedTerm !== term : i > index && awaitedTerm < term,
     );
     for (const mutation of overwritten) this.#listener.overwritten(mutation);
@@ -87,7 +87,7 @@ export class CommitWaiters {
 
   /** Fails the writes up to `index`, which a snapshot covers. Their clients can retry to learn the outcome. */
   skipTo(index: Index): void {
-    for (const mutation of this.#removeWhere((_, i) => i <= index)) {
+    for (const mutation of this.remove((_, i) => i <= index)) {
       const message = 'this member installed a snapshot before it saw the result of the write';
       this.#listener.complete(mutation, mutation.failure('OUTCOME_UNKNOWN', message));
     }
@@ -108,11 +108,7 @@ export class CommitWaiters {
     for (const { writes } of this.#byIndex.values().flat()) yield* writes.filter((write) => write !== undefined);
   }
 
-  remove(matches: (mutation: Mutation) => boolean): Mutation[] {
-    return this.#removeWhere(matches);
-  }
-
-  #removeWhere(matches: (mutation: Mutation, index: number, term: Term) => boolean): Mutation[] {
+  remove(matches: (mutation: Mutation, index: number, term: Term) => boolean): Mutation[] {
     const removed: Mutation[] = [];
     for (const [index, entries] of this.#byIndex.entries()) {
       for (const entry of entries) {

@@ -39,16 +39,13 @@ export class WriteQueue {
     return Math.max(weight / forwardWindowBytes, length / forwardWindowRequests) < maxWindowsPerPeer;
   }
 
-  add(mutation: Mutation): void {
-    this.#insert(mutation);
-  }
-
   /** Requeues a write from the last `take`. The leader's commands stay in order, because later ones depend on them. */
   putBack(mutation: Mutation): void {
-    this.#insert(mutation, mutation.origin.from === 'leader' ? this.#commandsPutBack++ : undefined);
+    this.add(mutation, mutation.origin.from === 'leader' ? this.#commandsPutBack++ : undefined);
   }
 
-  #insert(mutation: Mutation, position?: number): void {
+  /** Adds a write at `position` among those of its source, or else after them. */
+  add(mutation: Mutation, position?: number): void {
     const { origin } = mutation;
     const lane = laneOf(origin);
     const queue = this.#lanes.get(lane) ?? new FairQueue<Mutation>(({ bytes }) => bytes);
