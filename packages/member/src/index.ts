@@ -65,6 +65,7 @@ export { RequestScope, type ScopedWatch, type WatchOptions } from './service/pro
 export { entryOverheadBytes, sizeOfEntries, sizeOfEntry, sizeOfResult } from './service/promises/result-size.ts';
 export type { RequestService } from './service/request-service.ts';
 export type { ClientTransport, ServiceClient } from './service/service-client.ts';
+export { expiredError } from './service/sessions/client-sessions.ts';
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';
 export {
   bounds as memberBounds,

@@ -66,7 +66,7 @@ export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
 export type * from './operations/internal.ts';
 export type * from './operations/keys.ts';
-export { compareBytes, electionKey, endOfPrefix, isReservedKey, rangeQuery } from './operations/keys.ts';
+export { compareBytes, electionKey, endOfPrefix, fromLatin1, isReservedKey, rangeQuery } from './operations/keys.ts';
 export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/lost-holds.ts';

@@ -18,17 +18,11 @@ const list = command({
     await withClient(flags, async ({ call, client }) => {
       for await (const info of listSessions(client, call)) sessions.push(info);
     });
-    report(flags, { sessions: sessions.map(jsonSession) }, [
-      ['ID', 'TTL MS', 'KEYS', 'HOLDS', 'PRINCIPAL', 'CLIENT'],
-      ...sessions.map((info) => [
-        info.id,
-        info.ttlMs,
-        info.keys,
-        info.holds,
-        info.owner,
-        formatMetadata(info.metadata),
-      ]),
-    ]);
+    const rows = sessions.map(({ holds, id, keys, metadata, owner, ttlMs }) => {
+      return [id, ttlMs, keys, holds, owner, formatMetadata(metadata)];
+    });
+    const header = ['ID', 'TTL MS', 'KEYS', 'HOLDS', 'PRINCIPAL', 'CLIENT'];
+    report(flags, { sessions: sessions.map(jsonSession) }, [header, ...rows]);
   },
 });
 

@@ -222,7 +222,8 @@ export class UnsyncedWatches {
     const selector = snapshot === null ? undefined : watch.filter.selectors[snapshot.range];
     if (snapshot === null || selector === undefined) return this.#endSnapshot(watch);
     const { after, revision } = snapshot;
-    const from = after === null || selector.end === null ? selector.key : keyAfter(after);
+    // A zero byte gives the smallest key that is greater.
+    const from = after === null || selector.end === null ? selector.key : Uint8Array.of(...after, 0);
     const page = { revision, limit: this.#context.tuning.snapshotPageEntries, keysOnly: watch.filter.keysOnly };
     const query = rangeQuery({ key: from, end: selector.end }, page);
     const result = this.#read(watch, () => this.#machine.queryInSteps(query));
@@ -264,11 +265,4 @@ export class UnsyncedWatches {
     if (error.code === 'COMPACTED' && canResync) this.beginSnapshot(watch);
     else this.#listener.failed(watch, error);
   }
-}
-
-/** Returns the smallest key that is greater than `key`. */
-function keyAfter(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }

@@ -1,9 +1,8 @@
 // The five roles of a namespace, which follow from its prefix. docs/guides/environments.md lists what each may do.
 import { configKeys } from '../config-keys.ts';
 import { jobFolders } from '../job-locks.ts';
-import { endOfPrefix } from '../operations/keys.ts';
+import { endOfPrefix, fromLatin1 } from '../operations/keys.ts';
 import type { Grant, NamespaceRecord, Permission, Role } from '../operations/rules.ts';
-import { asciiBytes } from './permissions.ts';
 
 type Job = 'app' | 'editor' | 'reviewer' | 'owner' | 'oncall';
 
@@ -42,13 +41,13 @@ export function findNamespaceRole(
 }
 
 function onPrefix(permission: Permission, prefix: string): Grant {
-  const key = asciiBytes(prefix);
+  const key = fromLatin1(prefix);
   return { permission, range: { key, end: endOfPrefix(key) } };
 }
 
 /** Grants cannot exclude a prefix, so the application writes the keys before and after the documents. */
 function appGrants(namespace: string): Grant[] {
-  const [all, documents] = [asciiBytes(namespace), asciiBytes(namespace + configKeys.document)];
+  const [all, documents] = [fromLatin1(namespace), fromLatin1(namespace + configKeys.document)];
   return [
     onPrefix('keys read', namespace),
     { permission: 'keys write', range: { key: all, end: documents } },

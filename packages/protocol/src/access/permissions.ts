@@ -1,5 +1,5 @@
 import { canBeNamespace, configKeys } from '../config-keys.ts';
-import { compareBytes, endOfPrefix, type KeyRange } from '../operations/keys.ts';
+import { compareBytes, endOfPrefix, fromLatin1, type KeyRange } from '../operations/keys.ts';
 import type { Grant, Permission, Role } from '../operations/rules.ts';
 
 const viewing: readonly Permission[] = [
@@ -48,19 +48,13 @@ const namespaceRecords: Readonly<Partial<Record<Permission, readonly string[]>>>
   'keys write': [configKeys.instances],
 };
 
-export function asciiBytes(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return bytes;
-}
-
 function withRecords(grant: Grant): Grant[] {
   const { permission, range } = grant;
   if (range === null || range.end === null) return [grant];
   const { end, key } = range;
   if (compareBytes(end, endOfPrefix(key)) !== 0 || !canBeNamespace(String.fromCharCode(...key))) return [grant];
   const records = (namespaceRecords[permission] ?? []).map((prefix) => {
-    const start = asciiBytes(prefix + String.fromCharCode(...key));
+    const start = fromLatin1(prefix + String.fromCharCode(...key));
     return { permission, range: { key: start, end: endOfPrefix(start) } };
   });
   return [grant, ...records];

@@ -182,11 +182,6 @@ function asStorageError(error: unknown): unknown {
     return new StorageError('corrupt', `The state is damaged: ${error.message}`, { cause: error });
   }
   if (!(error instanceof UnsupportedLevelError)) return error;
-  return new StorageError(
-    'unknown-format',
-    `The log contains an entry that this release cannot apply: ${error.message}`,
-    {
-      cause: error,
-    },
-  );
+  const message = `The log contains an entry that this release cannot apply: ${error.message}`;
+  return new StorageError('unknown-format', message, { cause: error });
 }

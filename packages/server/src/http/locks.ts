@@ -1,5 +1,5 @@
 // Locks and elections. docs/decisions/http-locks.md explains why the client numbers and ends its requests.
-import type { JoinedSession } from '@conclave/member';
+import { expiredError, type JoinedSession } from '@conclave/member';
 import {
   compareBytes,
   electionKey,
@@ -14,7 +14,7 @@ import type { HttpContext } from './context.ts';
 import { encoding, integer, jsonValue, lockName, refusal, revision, sequence, waitMs } from './fields.ts';
 import { invalid } from './request.ts';
 import { route } from './route.ts';
-import { expired, join, renew, sentBy, sessionHeaders } from './sessions.ts';
+import { join, renew, sentBy, sessionHeaders } from './sessions.ts';
 import { longPoll, readKey } from './watch.ts';
 
 const path = '/v1/locks/{name}';
@@ -61,7 +61,7 @@ const acquire = route({
     if (!isDecided()) {
       return respond(423, { error: 'QUEUED', message: 'the request stays queued: repeat it, or release it' });
     }
-    if (session.ttlMs() === null) throw expired(session.id);
+    if (session.ttlMs() === null) throw expiredError(session.id);
     const hold = session.holdOf(number);
     if (hold === null) return respond(412, { error: 'ENDED', message: `sequence ${number} has ended: use a new one` });
     if (hold.claims[0]?.mode !== claim.mode) throw invalid(`sequence ${number} was used for another mode`);

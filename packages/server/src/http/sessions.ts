@@ -1,4 +1,4 @@
-import type { JoinedSession } from '@conclave/member';
+import { expiredError, type JoinedSession } from '@conclave/member';
 import {
   encodeMetadata,
   type LeaseId,
@@ -42,13 +42,9 @@ export function sentBy(session: LeaseId, own: number, acquire: number): Pick<Mut
 export async function renew(http: HttpContext, { id }: JoinedSession, catchesUp: boolean): Promise<number> {
   const { leases } = await http.control('keepalive', { leases: [id], holds: [] });
   const renewedMs = leases[0]?.ttlMs ?? null;
-  if (renewedMs === null) throw expired(id);
+  if (renewedMs === null) throw expiredError(id);
   if (catchesUp) await http.revision('linearizable');
   return renewedMs;
-}
-
-export function expired(session: LeaseId): ProtocolError {
-  return new ProtocolError('SESSION_EXPIRED', `session ${session} has ended`, 'unknown');
 }
 
 const open = route({

@@ -2,6 +2,8 @@
 // times faster (25 ns versus 121 ns for `Buffer.compare`).
 import type { KeyRange } from '@conclave/protocol';
 
+export { fromLatin1 } from '@conclave/protocol';
+
 /** Sorts after every key. */
 export const afterLastKey = '\u0100';
 
@@ -27,12 +29,6 @@ function toLatin1InChunks(bytes: Uint8Array): string {
   for (let offset = 0; offset < bytes.length; offset += maxArguments)
     text += toLatin1(bytes.subarray(offset, offset + maxArguments));
   return text;
-}
-
-export function fromLatin1(latin1: string): Uint8Array {
-  const bytes = new Uint8Array(latin1.length);
-  for (let i = 0; i < latin1.length; i++) bytes[i] = latin1.charCodeAt(i);
-  return bytes;
 }
 
 export function isReserved(key: string): boolean {
