@@ -40,6 +40,7 @@ const requestFrames = mock.method(ClientConnection.prototype, 'receive').mock;
 const peerFrames = members.map((member) => mock.method(member, 'receivePeer').mock);
 
 let deferredSteps = 0;
+// oxlint-disable-next-line typescript/unbound-method -- it is called with its `this` below
 const { beginTurn } = Replication.prototype;
 mock.method(Replication.prototype, 'beginTurn', function (this: Replication) {
   if (types.has(executionAsyncId())) deferredSteps++;

@@ -150,9 +150,9 @@ export const RangeResult = variant('range', 32, {
 
 /** Returns one byte for each character. */
 export function fromLatin1(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return bytes;
+  const key = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) key[i] = text.charCodeAt(i);
+  return key;
 }
 
 /** Compares two keys like memcmp. A prefix sorts before the keys that extend it. */

@@ -14,7 +14,7 @@ function promisesOf(page: string): { readonly title: string; readonly text: stri
   const [, ...sections] = page.split(/^## /m);
   return sections
     .map((text) => ({ title: text.split('\n')[0] ?? '', text }))
-    .filter(({ title }) => title !== 'Assumptions');
+    .filter(({ title }) => title !== 'Promises' && title !== 'Assumptions');
 }
 
 interface Check {
