@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import type { Incident } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { compact, revokeLock, revokeToken, setAccessMode, setRole } from '../admin.ts';
+import { addMember, compact, revokeLock, revokeToken, setAccessMode, setRole } from '../admin.ts';
 import { listIncidents, listLostLocks } from './incidents.ts';
 import { perform } from './perform.ts';
 
@@ -189,6 +189,13 @@ test('a rolling restart leaves only notes', async (context) => {
   }
   const found = (await recorded(/./)).map(({ kind, severity }) => `${kind} ${severity}`);
   assert.deepEqual(new Set(found), new Set(['election note', 'memberDown note']));
+});
+
+test('a member that was added and has not started yet is only a note', async (context) => {
+  const { harness, recorded } = await startIdle(context);
+  await addMember((await harness.client()).client, { clientUrl: 'ws://m4:1', peerUrl: 'ws://m4:2' });
+  const found = (await recorded(/memberDown/)).map(({ detail, severity }) => `${severity}: ${detail}`);
+  assert.deepEqual(found, ['note: it was waiting for its first start']);
 });
 
 test('a repair is recorded with the damage', async (context) => {

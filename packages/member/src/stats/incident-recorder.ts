@@ -127,6 +127,9 @@ export class IncidentRecorder implements Component {
     const last = alarm.kind === 'memberDown' ? this.#sources.reports.lastHeard(alarm.member as MemberId) : null;
     const sinceMs = Math.floor(Math.min(alarm.sinceMs, last?.wallMs ?? alarm.sinceMs));
     const incident = { ...alarm, document: null, sinceMs, untilMs: null };
+    const record = this.#context.machine.membership().members.find(({ member }) => member === alarm.member);
+    if (alarm.kind === 'memberDown' && record?.key === null)
+      return { ...incident, severity: 'note', detail: 'it was waiting for its first start' };
     return last?.report.isStopping ? { ...incident, severity: 'note', detail: 'it was shut down cleanly' } : incident;
   }
 }
