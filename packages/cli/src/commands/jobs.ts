@@ -96,12 +96,13 @@ function changeCommand({ apply, messages, ...help }: Change): Command {
     json: '{namespace,name,changed}',
     arguments: ['NAME'],
     flags: { reason, ...jobFlags },
-    async run(flags, name) {
+    async run(flags, operand) {
       await withClient(flags, async (connection) => {
-        const job = await findScheduledJob(flags, connection, name);
+        const job = await findScheduledJob(flags, connection, operand);
+        const { name, namespace } = job;
         const changed = await apply(job, connection.write);
-        const message = `${job.namespace}${name} ${changed ? messages.changed : messages.unchanged}`;
-        report(flags, { namespace: job.namespace, name, changed }, message);
+        const message = `${namespace}${name} ${changed ? messages.changed : messages.unchanged}`;
+        report(flags, { namespace, name, changed }, message);
       });
     },
   });
@@ -145,7 +146,7 @@ const remove = changeCommand({
 export const jobs: Command = {
   summary: 'Inspect the jobs of `cron()` and `once()`, and control the scheduled ones.',
   details: [
-    'Without --namespace, these commands cover the root and every namespace that you may see.',
+    'Without --namespace, these commands cover every namespace that you may see, and NAME may start with one.',
     'Exits with 1 if there is no such job. See docs/guides/jobs.md.',
   ],
   subcommands: { list, inspect, check, run: runNow, pause, resume, delete: remove },
@@ -172,14 +173,16 @@ async function findJobs(flags: NamespaceFlags, connection: Connection, names: re
       }
     }
   }
-  const known = all.map(({ name }) => name);
+  const namesOf = ({ name, namespace }: ScopedJob): string[] =>
+    flags.namespace === undefined ? [name, namespace + name] : [name];
+  const known = all.flatMap(namesOf);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
   if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}: pass the application's --namespace`);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
-  return all.filter(({ name }) => names.length === 0 || names.includes(name));
+  return all.filter((job) => names.length === 0 || namesOf(job).some((name) => names.includes(name)));
 }
 
 async function inspectJobs(

@@ -6,6 +6,7 @@ import { cron, inspectCron, listCronRuns, once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { createNamespace } from '@conclave/operator';
 import { adminSocketPath } from '@conclave/server';
 
 test('a monitor learns which jobs have failed, and with write access runs, pauses, resumes and deletes one', async () => {
@@ -23,6 +24,7 @@ test('a monitor learns which jobs have failed, and with write access runs, pause
   };
   await expectJobs('check', 1, /there are no jobs in the namespace shop\//);
 
+  await createNamespace(host, 'shop/');
   const shop = host.namespace('shop/');
   const nightly = cron(shop, 'nightly/report', '@yearly', () => {});
   await waitFor(
@@ -48,7 +50,9 @@ test('a monitor learns which jobs have failed, and with write access runs, pause
     () => 'the job has not run',
   );
   await expectJobs('inspect nightly/report', 0, /status +Paused\n.*\ndone .*, manual$/);
-  await expectJobs('resume nightly/report', 0, /continues with its next firing/);
+  // Without a namespace, the name that the commands print works too.
+  const resumed = await runConclave(['jobs', 'resume', 'shop/nightly/report', '--data', cluster.directoryOf(1)]);
+  assert.equal(resumed.stdout.trim(), 'shop/nightly/report continues with its next firing.', resumed.stderr);
 
   await nightly.close();
   await shop.put('jobs/cron/nightly%2Freport', '{');
