@@ -126,9 +126,8 @@ export class Poison {
 function writeError(target: string, cause: unknown): StorageError {
   if (cause instanceof StorageError) return cause;
   const text = causeMessage(cause);
-  return new StorageError(isOutOfSpace(text) ? 'no-space' : 'write-failed', `Writing ${target} failed: ${text}`, {
-    cause,
-  });
+  const code = isOutOfSpace(text) ? 'no-space' : 'write-failed';
+  return new StorageError(code, `Writing ${target} failed: ${text}`, { cause });
 }
 
 /** Returns the underlying message. classic-level puts LevelDB's message in `cause` when opening fails. */
