@@ -36,7 +36,7 @@ export function whyNotApprover(policy: Policy | null, release: Release, user: Us
   return roles.includes(policy.approval) ? null : `${principal} lacks the role ${policy.approval}`;
 }
 
-/** What a role grants. */
+/** The grants of a role. */
 interface RoleGrants {
   readonly grants: readonly unknown[];
   readonly allows: (permission: Permission, key: string) => boolean;

@@ -294,8 +294,8 @@ export interface PolicyResult {
 /**
  * Changes the policy of a document. `change` gets the stored policy and returns the new one, with `null` for none. It
  * runs again after a conflict with another writer.
- * @throws `POLICY_VIOLATION` if the policy is malformed, nobody could approve under it, its schema rejects the stored
- * value, or a release is open.
+ * @throws `POLICY_VIOLATION` if the policy is malformed or names a role that cannot approve, if its schema rejects the
+ * stored value, or if a release is open.
  */
 export async function updatePolicy(
   client: Client,

@@ -99,10 +99,9 @@ function changeCommand({ apply, messages, ...help }: Change): Command {
     async run(flags, operand) {
       await withClient(flags, async (connection) => {
         const job = await findScheduledJob(flags, connection, operand);
-        const { name, namespace } = job;
         const changed = await apply(job, connection.write);
-        const message = `${namespace}${name} ${changed ? messages.changed : messages.unchanged}`;
-        report(flags, { namespace, name, changed }, message);
+        const message = `${job.namespace}${job.name} ${changed ? messages.changed : messages.unchanged}`;
+        report(flags, { namespace: job.namespace, name: job.name, changed }, message);
       });
     },
   });
@@ -173,8 +172,8 @@ async function findJobs(flags: NamespaceFlags, connection: Connection, names: re
       }
     }
   }
-  const namesOf = ({ name, namespace }: ScopedJob): string[] =>
-    flags.namespace === undefined ? [name, namespace + name] : [name];
+  const namesOf = (job: ScopedJob): string[] =>
+    flags.namespace === undefined ? [job.name, job.namespace + job.name] : [job.name];
   const known = all.flatMap(namesOf);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;

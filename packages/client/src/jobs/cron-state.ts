@@ -15,7 +15,7 @@ const recordBytes = 640;
 /** A run may end this long after the next firing without counting as having held it up. */
 const overrunToleranceMs = 3_000;
 
-/** What a run of a scheduled job is for. */
+/** The occasion for a run of a scheduled job: a time in its schedule, or a request by an operator. */
 export interface Firing {
   /** The scheduled time. For a manual run, the time of its first attempt. */
   readonly firing: Date;
