@@ -161,7 +161,7 @@ async function findScheduledJob(flags: NamespaceFlags, connection: Connection, n
   throw new UsageError(`there is a job ${name} in ${namespaces.join(' and ')}: choose with --namespace`);
 }
 
-/** Returns the jobs with these names, or all jobs if there are no names. */
+/** Returns the named jobs, or all if there are no names. A name that no job has may start with a namespace. */
 async function findJobs(flags: NamespaceFlags, connection: Connection, names: readonly string[]): Promise<ScopedJob[]> {
   const all: ScopedJob[] = [];
   for (const scope of await listScopes(flags, connection, 'keys read', [jobFolders.cron, jobFolders.once])) {
@@ -172,16 +172,16 @@ async function findJobs(flags: NamespaceFlags, connection: Connection, names: re
       }
     }
   }
-  const namesOf = (job: ScopedJob): string[] =>
-    flags.namespace === undefined ? [job.name, job.namespace + job.name] : [job.name];
-  const known = all.flatMap(namesOf);
+  const known = all.map(({ name }) => name);
+  const isCalled = (job: ScopedJob, name: string): boolean =>
+    name === (known.includes(name) ? job.name : job.namespace + job.name);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
   if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}: pass the application's --namespace`);
-  const unknown = names.find((name) => !known.includes(name));
+  const unknown = names.find((name) => !all.some((job) => isCalled(job, name)));
   if (unknown !== undefined)
     throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
-  return all.filter((job) => names.length === 0 || namesOf(job).some((name) => names.includes(name)));
+  return all.filter((job) => names.length === 0 || names.some((name) => isCalled(job, name)));
 }
 
 async function inspectJobs(

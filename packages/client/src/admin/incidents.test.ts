@@ -195,7 +195,7 @@ test('a member that was added and has not started yet is only a note', async (co
   const { harness, recorded } = await startIdle(context);
   await addMember((await harness.client()).client, { clientUrl: 'ws://m4:1', peerUrl: 'ws://m4:2' });
   const found = (await recorded(/memberDown/)).map(({ detail, severity }) => `${severity}: ${detail}`);
-  assert.deepEqual(found, ['note: it was waiting for its first start']);
+  assert.deepEqual(found, ['note: it had just been added, and had not started']);
 });
 
 test('a repair is recorded with the damage', async (context) => {

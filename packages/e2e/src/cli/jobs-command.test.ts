@@ -50,9 +50,11 @@ test('a monitor learns which jobs have failed, and with write access runs, pause
     () => 'the job has not run',
   );
   await expectJobs('inspect nightly/report', 0, /status +Paused\n.*\ndone .*, manual$/);
-  // Without a namespace, the name that the commands print works too.
-  const resumed = await runConclave(['jobs', 'resume', 'shop/nightly/report', '--data', cluster.directoryOf(1)]);
-  assert.equal(resumed.stdout.trim(), 'shop/nightly/report continues with its next firing.', resumed.stderr);
+  // The name that the commands print works too, unless another job has that very name.
+  const resume = async () => runConclave(['jobs', 'resume', 'shop/nightly/report', '--data', cluster.directoryOf(1)]);
+  assert.match((await resume()).stdout, /^shop\/nightly\/report continues with its next firing/);
+  await once(host, 'shop/nightly/report', () => {});
+  assert.match((await resume()).stderr, /is a one-time job/);
 
   await nightly.close();
   await shop.put('jobs/cron/nightly%2Freport', '{');

@@ -128,8 +128,8 @@ export class IncidentRecorder implements Component {
     const sinceMs = Math.floor(Math.min(alarm.sinceMs, last?.wallMs ?? alarm.sinceMs));
     const incident = { ...alarm, document: null, sinceMs, untilMs: null };
     const record = this.#context.machine.membership().members.find(({ member }) => member === alarm.member);
-    if (alarm.kind === 'memberDown' && record?.key === null)
-      return { ...incident, severity: 'note', detail: 'it was waiting for its first start' };
+    if (alarm.kind === 'memberDown' && record !== undefined && record.joinSecretHash !== null)
+      return { ...incident, severity: 'note', detail: 'it had just been added, and had not started' };
     return last?.report.isStopping ? { ...incident, severity: 'note', detail: 'it was shut down cleanly' } : incident;
   }
 }
