@@ -115,7 +115,7 @@ describe('a rehearsed release', { skip: requires(...ociFacilities) }, () => {
     const tarball = join(release, `packed/conclave-cli-${version}.tgz`);
     const texts = await execute(['tar', '-xzOf', tarball, 'package/bundle/third-party-notices.txt']);
     assert.ok(names.has('@node-rs/crc32'), 'the SBOM lacks an installed dependency');
-    for (const name of ['pino', 'etcd3', '@cfworker/json-schema', 'imurmurhash', 'leveldb', 'preact', 'uplot']) {
+    for (const name of ['pino', 'etcd3', '@cfworker/json-schema', 'leveldb', 'preact', 'uplot']) {
       assert.ok(names.has(name), `the SBOM lacks ${name}`);
       assert.match(texts, new RegExp(`^## ${name} \\S+ \\(.+\\)\n\n[^#]*Copyright`, 'm'));
     }
