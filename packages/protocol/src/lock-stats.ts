@@ -27,7 +27,7 @@ export const HolderFigures = struct({ owner: author, process, holds: count, hold
 
 /**
  * Totals and maxima over a span. A wait or hold counts in full if it ended in the span. Current waits count too, and so
- * do the oldest holds that block them.
+ * do the oldest current holds.
  */
 export interface LockFigures extends Infer<typeof LockFigures> {}
 export const LockFigures = struct({

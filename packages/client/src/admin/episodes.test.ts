@@ -116,8 +116,7 @@ test('every member gives a principal the same answer after a restart, about only
   const { cluster } = harness;
   for (const name of ['shop', 'bank']) {
     await setNamespace(admin, `${name}/`, name);
-    await admin.lock(`${name}/orders/1`);
-    await timeOut(admin, `${name}/orders/1`, 3);
+    await admin.withLock(`${name}/orders/1`, async () => timeOut(admin, `${name}/orders/1`, 3));
   }
   await setRole(admin, 'app', ['locks read shop/']);
   const { token } = await issue();

@@ -232,6 +232,17 @@ test('a stuck lock ranks and names its holder, also after a restart or a snapsho
   }
 });
 
+test('a forgotten lock names its holder, although every waiter has given up', () => {
+  const scene = new Scene();
+  const [, waiter] = [1, 2].map((id) => scene.request(id, order));
+  scene.nowMs += 2_000;
+  waiter?.cancel();
+  scene.nowMs += 60_000;
+  const { locks, patterns } = scene.top();
+  for (const figures of [locks[0]?.figures, patterns[0]?.figures, scene.activity(order).figures])
+    assert.deepEqual([figures?.timeouts, figures?.maxHoldMs, figures?.holders[0]?.process], [1, 62_000, 'web-1']);
+});
+
 test('replayed entries count at their own time, and not again in the metrics', () => {
   const scene = new Scene();
   scene.nowMs = startMs + 600_000;

@@ -149,7 +149,7 @@ export class LockStats implements Component {
     for (const usage of tracked) {
       const pattern = patternOf(usage.key, this.#context.machine.locks.namespaceOf(usage.key));
       for (const summary of [locks.get(usage.key), patterns.get(pattern)])
-        if (summary !== undefined) this.#addBlockingHolds(summary.figures, usage, nowMs);
+        if (summary !== undefined) this.#addCurrentHolds(summary.figures, usage, nowMs);
     }
     const list = (summaries: Map<string, Summary>): RankedLock[] =>
       Array.from(summaries.values(), (summary) => ({ name: summary.name, figures: describe(viewer, summary) }));
@@ -170,7 +170,7 @@ export class LockStats implements Component {
     const usage = isVisible ? this.#tracker.find(lockKey(name)) : null;
     if (usage === null) return { about: 'lockActivity', sinceMs, figures: null, requests: [], episodes };
     const figures = usage.figures(fromMs, nowMs);
-    this.#addBlockingHolds(figures, usage, nowMs);
+    this.#addCurrentHolds(figures, usage, nowMs);
     const requests = usage.requests.map((request) => visibleRequester(viewer, name, request));
     const summary = { name, scope: scopeOf(name, false), figures };
     return { about: 'lockActivity', sinceMs, figures: describe(viewer, summary), requests, episodes };
@@ -192,9 +192,9 @@ export class LockStats implements Component {
     return Math.max(fromMs, this.sinceMs, this.#context.machine.foundedAtMs ?? 0);
   }
 
-  /** Without the holds that others are waiting for, a stuck lock would not name its holder. */
-  #addBlockingHolds(figures: Figures, usage: Usage, nowMs: number): void {
-    if (usage.isStandby || usage.waiting.size === 0) return;
+  /** Without its current holds, a stuck lock would not name its holder. Its waiters may all have given up. */
+  #addCurrentHolds(figures: Figures, usage: Usage, nowMs: number): void {
+    if (usage.isStandby) return;
     const { locks } = this.#context.machine;
     for (const hold of locks.holds(usage.key, lockStatsLimits.maxHolders, nowMs)) figures.addHold(hold);
   }
