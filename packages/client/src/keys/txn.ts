@@ -163,10 +163,10 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   checkPart('request', request, requestRules);
   checkOptions(options, writeRules);
   const toOperations = (steps: readonly TxnStep[], name: string): TxnOperation[] =>
-    mapList(name, steps, limits.maxTxnOperations, (step, path) => toOperation(step, path, core, space));
+    mapList(name, steps, limits.maxRaisedTxnItems, (step, path) => toOperation(step, path, core, space));
   const operation: Txn = {
     type: 'txn',
-    compares: mapList('if', request.if ?? [], limits.maxTxnCompares, (compare, path) =>
+    compares: mapList('if', request.if ?? [], limits.maxRaisedTxnItems, (compare, path) =>
       compare === emptyGuard ? [] : toCompare(compare, path, space),
     ).flat(),
     then: toOperations(request.then, 'then'),
