@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { VirtualCluster } from '@conclave/member/testing/cluster.ts';
 import type { Incident } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { addMember, compact, revokeLock, revokeToken, setAccessMode, setRole } from '../admin.ts';
+import { createClient } from '../connect.ts';
 import { listIncidents, listLostLocks } from './incidents.ts';
 import { perform } from './perform.ts';
 
@@ -196,6 +199,18 @@ test('a member that was added and has not started yet is only a note', async (co
   await addMember((await harness.client()).client, { clientUrl: 'ws://m4:1', peerUrl: 'ws://m4:2' });
   const found = (await recorded(/memberDown/)).map(({ detail, severity }) => `${severity}: ${detail}`);
   assert.deepEqual(found, ['note: it had just been added, and had not started']);
+});
+
+test('a founder that never reached its peers is critical', async (context) => {
+  const cluster = new VirtualCluster(['ws://m1:1', 'ws://m2:1', 'ws://m3:1']);
+  context.after(() => cluster.stop());
+  cluster.isolate(3);
+  await cluster.start();
+  await cluster.sleep(30_000);
+  await using client = await createClient(new TestNetwork(cluster).environment, { endpoints: ['ws://m1:1'] });
+  const incidents = await listIncidents(client);
+  const found = incidents.filter(({ kind }) => kind === 'memberDown').map(({ member, severity }) => [member, severity]);
+  assert.deepEqual(found, [[3, 'critical']]);
 });
 
 test('a repair is recorded with the damage', async (context) => {

@@ -95,3 +95,15 @@ test('a member counts quota rejections, and reports prefixes and the principals 
     ],
   );
 });
+
+test('a raised quota allows a transaction with more steps and conditions', async (context) => {
+  const { admin } = await startSecured(context, urls);
+  const keys = Array.from({ length: 1_025 }, (_, i) => `a/${i}`);
+  const request = {
+    if: keys.map((key) => ({ key, target: 'version', op: '=', value: 0 }) as const),
+    then: keys.map((key) => ({ put: key, value: '' })),
+  };
+  await assert.rejects(admin.txn(request), /1025 operations; the limit is 1024.*--txn-ops/);
+  await setQuota(admin, { cluster: true, txnOps: 513 });
+  assert.equal((await admin.txn(request)).branch, 'then');
+});
