@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 /** This many jobs always run, even on a busy machine. */
 const minJobs = 2;
-/** Bounds the load when all waiting tests resume at once. */
-const maxJobs = Math.max(6, 2 * availableParallelism());
+/** Bounds the load when all waiting tests resume at once, as the heaviest do when their image has been built. */
+const maxJobs = Math.ceil(1.5 * availableParallelism());
 /** Long enough for the job that started last to show its load. */
 const sampleMs = 250;
 const minIdleCores = 0.4;
