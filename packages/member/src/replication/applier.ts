@@ -49,8 +49,7 @@ export class Applier {
 
   stop(): void {
     this.#isStopped = true;
-    this.#queue = [];
-    this.#next = 0;
+    this.suspend();
   }
 
   #applySlice(waitedMs = 0): void {

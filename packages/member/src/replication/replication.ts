@@ -81,7 +81,7 @@ export class Replication implements Component, TurnHandler {
   constructor(context: MemberContext, node: RaftNode, peers: Peers) {
     const { messenger } = peers;
     const driver = new RaftDriver(context, node, this);
-    const digests = new DigestSamples(context.settings.id, context.machine);
+    const digests = new DigestSamples(context.settings.id, context.machine, node.status().committed);
     this.#context = context;
     this.#messenger = messenger;
     this.driver = driver;

@@ -17,7 +17,7 @@ class Replica {
   digests = 0;
 
   constructor(id: MemberId) {
-    this.samples = new DigestSamples(id, this);
+    this.samples = new DigestSamples(id, this, 0);
   }
 
   digest(): { count: number; high: number; low: number } {

@@ -5,6 +5,7 @@ import { bounds } from '../../settings.ts';
 
 /** The digest of a member's state after it applied the entry with this index and term. */
 type Sample = Packed<'report'>['digests'][number];
+type Machine = Pick<StateMachine, 'applied' | 'digest' | 'stampedAtMs'>;
 
 /** The result of comparing two digests from the same log index. */
 export interface Comparison {
@@ -20,16 +21,19 @@ export interface Comparison {
  */
 export class DigestSamples {
   readonly #id: MemberId;
-  readonly #machine: Pick<StateMachine, 'applied' | 'digest' | 'stampedAtMs'>;
+  readonly #machine: Machine;
+  /** Earlier entries are not sampled: the cluster may have lost them, and have others with the same term. */
+  readonly #committedAtStart: number;
   /** In log order. */
   readonly #own: Sample[] = [];
   /** Each peer's samples by index, in order of arrival. */
   readonly #received = new Map<MemberId, Map<number, Sample>>();
   #period = 0;
 
-  constructor(id: MemberId, machine: Pick<StateMachine, 'applied' | 'digest' | 'stampedAtMs'>) {
+  constructor(id: MemberId, machine: Machine, committedAtStart: number) {
     this.#id = id;
     this.#machine = machine;
+    this.#committedAtStart = committedAtStart;
   }
 
   entryApplied(): void {
@@ -42,7 +46,7 @@ export class DigestSamples {
   take(): void {
     const { index, term } = this.#machine.applied;
     // Each digest leaves records for the next checkpoint, which an idle member never takes.
-    if (index === (this.#own.at(-1)?.index ?? 0)) return;
+    if (index < this.#committedAtStart || index === (this.#own.at(-1)?.index ?? 0)) return;
     this.#own.push({ index, term, digest: toHex(this.#machine.digest()) });
     if (this.#own.length > bounds.retainedDigests) this.#own.shift();
   }
