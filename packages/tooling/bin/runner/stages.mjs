@@ -10,6 +10,8 @@ const loads = {
   computation: /^packages\/(sim|state-machine|tooling\/src\/model)\//,
   /** Installs packages or runs compilers. */
   build: /^packages\/(e2e\/src\/(packaging|release)|site)\//,
+  /** Runs dozens of processes, in control groups that each get their own share of the CPU. */
+  containers: /^packages\/e2e\/src\/deploy\//,
   /** Does the work of hundreds of machines within the default TTL, so it needs the cores for itself. */
   fleet: /^packages\/e2e\/src\/failures\/reconnecting\./,
   /** Takes all the CPU time that it can get, on purpose. */
@@ -32,8 +34,8 @@ function loadOf(path) {
   return Object.keys(loads).find((load) => loads[load].test(path)) ?? 'ordinary';
 }
 
-/** The loads that run together, in order. A flood would cause elections in the clusters of other tests. */
-export const phases = [['ordinary', 'build'], ['fleet'], ['flood', 'computation']];
+/** The loads that run together, in order. Containers or a flood would starve the clusters of other tests. */
+export const phases = [['ordinary', 'build'], ['containers'], ['fleet'], ['flood', 'computation']];
 
 export function phaseOf(path) {
   return phases.find((phase) => phase.includes(loadOf(path)));
@@ -53,5 +55,5 @@ const longStories = /^packages\/e2e\/src\/(dashboard\/|platforms\/|examples\/dep
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && longSoaks.test(path)) return 5 * 3_600;
   if (longStories.test(path)) return (process.env.CONCLAVE_TEST_SOAK ? 20 : 10) * 60;
-  return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
+  return (loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }
