@@ -39,8 +39,11 @@ export interface Host {
 
 /** Measures the process's memory. */
 export interface HostMemory {
-  /** Returns the share of the heap that objects, buffers and garbage take. At 1 the process dies. */
-  usedShare(): number;
+  /**
+   * Returns the share of the heap that objects, buffers and garbage take. At 1 the process dies. Young objects count
+   * only on request, because most of them are gone before they need room there.
+   */
+  usedShare(scope?: 'with young objects'): number;
   /**
    * Resolves with the share that is still in use after a garbage collection. Unless it is urgent, the host may wait for
    * one that the runtime starts by itself.

@@ -1,6 +1,6 @@
 import type { BootState, Entry, Index } from '@conclave/core';
 import { DamagedStateError, StateLoader, StateMachine, type ValueSource } from '@conclave/state-machine';
-import type { LogStore, StateRecord, StateStore } from '@conclave/storage';
+import type { LogStore, StateStore } from '@conclave/storage';
 import type { Environment, HostMemory, Store, Timers } from '../environment.ts';
 import type { MemberSettings } from '../settings.ts';
 import { decodeDigest } from './checkpointer.ts';
@@ -10,11 +10,12 @@ import { configuredCapacity, heapShares } from './state-capacity.ts';
 export const logReadBytes = 8_388_608;
 
 /**
- * Memory is measured after this many records or stored bytes, whichever comes first. A request for many locks with
- * short names takes a hundred times its stored size.
+ * Memory is measured after this many stored bytes, and after each batch. A request for many locks with short names
+ * takes a hundred times its stored size.
  */
-const recordsPerCheck = 32;
 const bytesPerCheck = 16_384;
+/** Even the smallest record counts as this much. */
+const minRecordBytes = 512;
 
 export interface Recovered {
   readonly machine: StateMachine;
@@ -74,9 +75,14 @@ export async function loadState(
   const { high, max, step } = heapShares;
   const emptyShare = memory?.usedShare() ?? 0;
   for await (const batch of store.state.scan()) {
-    for (const records of splitForChecks(batch)) {
-      loader.add(records);
-      if (memory === undefined || memory.usedShare() < max + step) continue;
+    let uncheckedBytes = 0;
+    for (const record of batch) {
+      loader.add([record]);
+      uncheckedBytes += Math.max(record.value.length, minRecordBytes);
+      if (uncheckedBytes < bytesPerCheck && record !== batch.at(-1)) continue;
+      uncheckedBytes = 0;
+      // The young objects of a load survive, and a collection that has no room for them ends the process.
+      if (memory === undefined || memory.usedShare('with young objects') < max + step) continue;
       const share = await memory.collect();
       if (share >= max) throw new StateTooLargeError((emptyShare + (share - emptyShare) / loader.progress) / high);
     }
@@ -88,20 +94,6 @@ export async function loadState(
     if (done === true) return value;
     await new Promise<void>((resolve) => timers.soon(resolve));
   }
-}
-
-function* splitForChecks(batch: readonly StateRecord[]): Generator<readonly StateRecord[], void> {
-  let part: StateRecord[] = [];
-  let bytes = 0;
-  for (const record of batch) {
-    part.push(record);
-    bytes += record.value.length;
-    if (part.length < recordsPerCheck && bytes < bytesPerCheck) continue;
-    yield part;
-    part = [];
-    bytes = 0;
-  }
-  if (part.length > 0) yield part;
 }
 
 async function readEntries(log: LogStore, from: Index, to: Index): Promise<Entry[]> {

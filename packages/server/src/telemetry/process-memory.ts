@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { getHeapSpaceStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import type { HostMemory } from '@conclave/member';
 import type { MemoryLimits } from '../config/memory-budget.ts';
@@ -35,9 +35,9 @@ export class ProcessMemory implements HostMemory {
     return { usedBytes, limitBytes: this.#availableBytes };
   }
 
-  usedShare(): number {
+  usedShare(scope?: 'with young objects'): number {
     const { heap, all } = this.#measure();
-    return Math.max(heap, all);
+    return Math.max(scope === undefined ? heap : getHeapStatistics().used_heap_size / this.#limits.heapBytes, all);
   }
 
   async collect(priority?: 'urgent'): Promise<number> {
