@@ -83,7 +83,7 @@ export async function loadState(
       uncheckedBytes = 0;
       // The young objects of a load survive, and a collection that has no room for them ends the process.
       if (memory === undefined || memory.usedShare('with young objects') < max + step) continue;
-      const share = await memory.collect();
+      const share = await memory.collect('urgent');
       if (share >= max) throw new StateTooLargeError((emptyShare + (share - emptyShare) / loader.progress) / high);
     }
   }
