@@ -68,9 +68,10 @@ export async function probeCosts(member: MeasuredMember, shape: Shape): Promise<
   for (let [round, excessBytes] = [1, 0]; ; round++, length *= growth) {
     let refused = 0;
     const { cpuUs, longestUs } = await member.time(async () => (refused = await attacker.repeat(shape, length)));
+    // A slow member seems to accept connections that it is about to close. At a limit, earlier ones are still open.
+    const hasMetLimit = refused > length / 2 && (transport !== 'connection' || attacker.connections > length);
     // Growth that only a limit has ended counts too.
-    if (costs !== null && round > minRounds && isAccepted && refused > length / 2)
-      return { costs, problem, isMemberFull: true };
+    if (costs !== null && round > minRounds && isAccepted && hasMetLimit) return { costs, problem, isMemberFull: true };
     const after = await measure();
     // Parsers live outside V8. So does LevelDB, whose buffers would drown the small charges of other shapes.
     const native =
