@@ -13,6 +13,7 @@ type Role = Membership['members'][number]['role'];
 class Fixture {
   readonly changes: ConfigurationChange[] = [];
   readonly successors: number[] = [];
+  readonly down = new Set<number>();
   roles: Record<number, Role>;
   readonly reconciler: MembershipReconciler;
   readonly #voters: readonly number[];
@@ -47,7 +48,7 @@ class Fixture {
       id,
       match,
       state: 'replicate',
-      sinceLastContactMs: 10,
+      sinceLastContactMs: this.down.has(id) ? 60_000 : 10,
       caughtUp: true,
     });
     const configuration = { ...configurationOf(this.#voters as MemberId[]), learners: [4] };
@@ -79,6 +80,13 @@ for (const role of ['removed', 'learner'] as const) {
     assert.deepEqual([fixture.successors, fixture.changes], [[3], []], 'once');
   });
 }
+
+test('a removed leader that cannot leave yet transfers leadership, because a damaged voter no longer knows it', () => {
+  const fixture = new Fixture();
+  fixture.down.add(3);
+  fixture.setRoles({ 1: 'removed' });
+  assert.deepEqual([fixture.successors, fixture.changes], [[2], []]);
+});
 
 test('a departing voter is never the successor, and without a successor the leader makes the change', () => {
   const leaving = new Fixture();

@@ -65,6 +65,11 @@ export class MembershipReconciler {
     const roles = new Map(
       members.flatMap(({ member, role }) => (role === 'removed' ? [] : [[member as MemberId, role] as const])),
     );
+    // Even a leader that cannot leave yet steps aside. Rosters have dropped it, so it could repair no damaged voter.
+    const isStaying = (member: MemberId): boolean => roles.get(member) === 'voter';
+    const successor = isStaying(id) || this.#hasTransferFailed ? null : chooseSuccessor(this.#context, isStaying);
+    if (successor !== null) return this.#transferLeadership(successor);
+
     const reachable = new Set([id, ...replicatingPeers(this.#context).map((peer) => peer.id)]);
     const caughtUp = new Set(peers.filter((peer) => peer.caughtUp).map((peer) => peer.id));
     const { change, waitsFor } = planChange(configuration, { roles, leaseReads }, { reachable, caughtUp });
@@ -123,11 +128,6 @@ export class MembershipReconciler {
 
   #begin(change: ConfigurationChange): void {
     this.#isBusy = true;
-    const leaving = new Set([...(change.demote ?? []), ...(change.remove ?? [])]);
-    if (leaving.has(this.#context.settings.id) && !this.#hasTransferFailed) {
-      const successor = chooseSuccessor(this.#context, (peer) => !leaving.has(peer));
-      if (successor !== null) return this.#transferLeadership(successor);
-    }
     this.#context.log.info({ ...change }, 'changing the membership');
     this.#replication.changeConfiguration(change, (failure) => {
       this.#isBusy = false;
@@ -147,6 +147,7 @@ export class MembershipReconciler {
   /** Leaves the change to the successor. If the transfer fails, this leader commits its own removal (Raft §6). */
   #transferLeadership(successor: MemberId): void {
     const { log } = this.#context;
+    this.#isBusy = true;
     log.info({ successor }, 'transferring leadership before leaving the voters');
     this.#replication.transfers.begin(successor, 'leaving').catch((error: unknown) => {
       if (!this.#isRunning) return;
