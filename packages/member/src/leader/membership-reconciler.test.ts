@@ -14,6 +14,7 @@ class Fixture {
   readonly changes: ConfigurationChange[] = [];
   readonly successors: number[] = [];
   readonly down = new Set<number>();
+  nowMs = 0;
   roles: Record<number, Role>;
   readonly reconciler: MembershipReconciler;
   readonly #voters: readonly number[];
@@ -22,7 +23,11 @@ class Fixture {
   constructor(voters: readonly number[] = [1, 2, 3]) {
     this.#voters = voters;
     this.roles = { ...Object.fromEntries(voters.map((id) => [id, 'voter' as const])), 4: 'learner' };
-    const context = stubContext({ raft: { status: () => this.#raft() }, machine: { membership: () => this.#table() } });
+    const context = stubContext({
+      clock: { nowMs: () => this.nowMs },
+      raft: { status: () => this.#raft() },
+      machine: { membership: () => this.#table() },
+    });
     const replication = stub<Replication>({
       changeConfiguration: (change) => this.changes.push(change),
       transfers: {
@@ -106,6 +111,17 @@ test('if the transfer fails, the leader makes the change itself', async () => {
     fixture.changes.map(({ remove }) => remove),
     [[1]],
   );
+});
+
+test('a leader that cannot leave repeats a failed transfer after a pause', async () => {
+  const fixture = new Fixture();
+  fixture.down.add(3);
+  fixture.setRoles({ 1: 'removed' });
+  await fixture.transferFails();
+  assert.deepEqual(fixture.successors, [2]);
+  fixture.nowMs += 60_000;
+  fixture.reconciler.reconcile();
+  assert.deepEqual([fixture.successors, fixture.changes], [[2, 2], []]);
 });
 
 test('a leader removes other members without transferring leadership', () => {

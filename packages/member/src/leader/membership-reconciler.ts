@@ -10,6 +10,9 @@ import { planChange } from './membership-plan.ts';
 
 export type KnownKeys = Pick<Enrollment, 'keyOf'>;
 
+/** Writes wait during a transfer of leadership, so a failed one is repeated only after this many election timeouts. */
+const transferPauseElections = 10;
+
 /**
  * Moves the Raft configuration toward the replicated member table, one change at a time.
  *
@@ -25,7 +28,7 @@ export class MembershipReconciler {
   #isRunning = false;
   /** Raft has not yet accepted or rejected the last change, or a leadership transfer is in progress. */
   #isBusy = false;
-  #hasTransferFailed = false;
+  #nextTransferMs = Number.NEGATIVE_INFINITY;
   #timer: Cancel | null = null;
   #loggedReason: string | null = null;
 
@@ -57,7 +60,7 @@ export class MembershipReconciler {
     this.#timer?.();
     this.#timer = null;
     if (!this.#isRunning || this.#isBusy) return;
-    const { log, machine, raft } = this.#context;
+    const { clock, log, machine, raft } = this.#context;
     const { leaseReads, members, nextMember } = machine.membership();
     const { configuration, id, peers } = raft.status();
     if (nextMember === 0 || isJoint(configuration)) return;
@@ -67,7 +70,8 @@ export class MembershipReconciler {
     );
     // Even a leader that cannot leave yet steps aside. Rosters have dropped it, so it could repair no damaged voter.
     const isStaying = (member: MemberId): boolean => roles.get(member) === 'voter';
-    const successor = isStaying(id) || this.#hasTransferFailed ? null : chooseSuccessor(this.#context, isStaying);
+    const isTransferDue = !isStaying(id) && clock.nowMs() >= this.#nextTransferMs;
+    const successor = isTransferDue ? chooseSuccessor(this.#context, isStaying) : null;
     if (successor !== null) return this.#transferLeadership(successor);
 
     const reachable = new Set([id, ...replicatingPeers(this.#context).map((peer) => peer.id)]);
@@ -146,13 +150,13 @@ export class MembershipReconciler {
 
   /** Leaves the change to the successor. If the transfer fails, this leader commits its own removal (Raft §6). */
   #transferLeadership(successor: MemberId): void {
-    const { log } = this.#context;
+    const { clock, log, settings } = this.#context;
     this.#isBusy = true;
     log.info({ successor }, 'transferring leadership before leaving the voters');
     this.#replication.transfers.begin(successor, 'leaving').catch((error: unknown) => {
       if (!this.#isRunning) return;
       log.warn({ reason: asError(error).message }, 'the leadership transfer failed: leaving the voters anyway');
-      this.#hasTransferFailed = true;
+      this.#nextTransferMs = clock.nowMs() + transferPauseElections * settings.electionMs;
       this.#isBusy = false;
       this.reconcile();
     });
