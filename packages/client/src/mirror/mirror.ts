@@ -105,8 +105,6 @@ export class MirrorHandle implements Mirror {
   #lastTransition: { readonly before: SortedEntries; readonly change: MirrorChange } | null = null;
   /** The last revision that was applied and passed to the consumer. */
   #appliedRevision: Revision | null = null;
-  /** The newest revision that the client had seen when the mirror was opened. */
-  readonly #minRevision: Revision;
   /** Number of restores from backup that this mirror has seen. */
   #restores = 0;
   /** Set if no call waits for the first snapshot any more, because a config has started without it. */
@@ -121,7 +119,6 @@ export class MirrorHandle implements Mirror {
   ) {
     const progressMs = bounds.mirrorProgressMs;
     this.#core = core;
-    this.#minRevision = core.exchange.revision;
     this.#watcher = openWatch(core, space, selectors, { initial: 'snapshot', onCompacted: 'resync', progressMs });
     this.#maxBytes = maxBytes;
     this.#consumer = consumer;
@@ -136,13 +133,7 @@ export class MirrorHandle implements Mirror {
 
   /** Resolves once the mirror is complete and at least as new as anything the client had seen before opening it. */
   async ready(deadline: Deadline): Promise<void> {
-    const core = this.#core;
-    // A restore resets the client's revision, and the earlier minimum no longer applies.
-    await this.#changed.until(
-      () =>
-        this.#appliedRevision !== null && this.#appliedRevision >= Math.min(this.#minRevision, core.exchange.revision),
-      deadline,
-    );
+    await this.#changed.until(() => this.#appliedRevision !== null, deadline);
   }
 
   view(): View {

@@ -13,6 +13,7 @@ import {
 import { createDeferred } from '../call/call.ts';
 import { ConclaveError, fromBody } from '../call/error.ts';
 import { concatBytes } from '../call/text.ts';
+import type { Exchange } from '../exchange/exchange.ts';
 import { toEntry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { ReceivedEvents, type SnapshotBatch } from './batch.ts';
@@ -32,10 +33,10 @@ export interface StreamOptions {
 
 /** The operations that a stream needs from the connection. */
 export interface StreamWire {
+  readonly exchange: Pick<Exchange, 'observeRevision' | 'revision'>;
   create(stream: WatchStream): void;
   cancel(stream: WatchStream): void;
   send(message: ClientMessage): void;
-  observeRevision(revision: Revision): void;
   nowMs(): number;
 }
 
@@ -69,6 +70,8 @@ export class WatchStream {
   #snapshotBytes = 0;
   /** Set while a snapshot is expected or partly received. */
   #snapshot: PartialSnapshot | null = null;
+  /** No snapshot may be older than this. */
+  #minSnapshotRevision: Revision;
   /** Bytes that the application has read and that have not been returned to the member as credit. */
   #owedBytes = 0;
   #isEnded = false;
@@ -82,6 +85,7 @@ export class WatchStream {
     this.#wire = wire;
     this.options = options;
     this.#lastUpdateMs = wire.nowMs();
+    this.#minSnapshotRevision = wire.exchange.revision;
     if (options.start.at === 'snapshot') this.#snapshot = { reason: 'initial', revision: null, first: true };
     this.buffer = new BatchBuffer((bytes) => this.#returnCredit(bytes));
   }
@@ -163,7 +167,8 @@ export class WatchStream {
 
   /** Whether the watch can resume elsewhere without restarting a snapshot or choosing a later "now". */
   get canMove(): boolean {
-    return this.#moveProgress === null && this.#snapshot === null && this.#position !== null;
+    if (this.#snapshot !== null) return this.#snapshot.revision === null;
+    return this.#moveProgress === null && this.#position !== null;
   }
 
   #sendProgressRequest(revision: Revision): void {
@@ -174,6 +179,13 @@ export class WatchStream {
     if (this.#snapshot !== null) return { at: 'snapshot' };
     if (this.#position !== null) return { at: 'revision', revision: this.#position + 1 };
     return this.options.start;
+  }
+
+  /** Whether a member at `revision` could send a snapshot that takes the application back in time. */
+  isAheadOf(revision: Revision): boolean {
+    const mayGetSnapshot = this.#snapshot !== null || this.options.onCompacted === 'resync';
+    // A restore resets the client's revision, and the earlier minimum no longer applies.
+    return mayGetSnapshot && revision < Math.min(this.#minSnapshotRevision, this.#wire.exchange.revision);
   }
 
   created(revision: Revision): void {
@@ -215,6 +227,8 @@ export class WatchStream {
   #expectSnapshotOf(revision: Revision): void {
     const snapshot = this.#snapshot;
     if (snapshot?.revision === revision) return;
+    this.#minSnapshotRevision = revision;
+    this.#wire.exchange.observeRevision(revision);
     const isFirst = snapshot !== null && snapshot.revision === null;
     this.#snapshot = { reason: isFirst ? snapshot.reason : 'compacted', revision, first: true };
     if (isFirst || this.#snapshotBytes === 0) return;
@@ -289,7 +303,7 @@ export class WatchStream {
 
   #advance(revision: Revision): void {
     this.#position = Math.max(this.#position ?? 0, revision);
-    this.#wire.observeRevision(revision);
+    this.#wire.exchange.observeRevision(revision);
   }
 
   #markUpdated(): void {

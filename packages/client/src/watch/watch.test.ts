@@ -194,6 +194,64 @@ test('reads are never older than what the client has seen, on any member', async
   }
 });
 
+for (const reason of ['initial', 'compacted'] as const) {
+  test(`a snapshot (${reason}) is never older than what the client has seen, and it leaves a member that lags`, async (context) => {
+    const harness = await Harness.start(context);
+    const { cluster } = harness;
+    const { client, network } = await harness.client();
+    await client.put('k', 'old');
+    await harness.settled();
+    const lagging = cluster.ids.find((id) => id !== cluster.leader && id !== network.current?.memberId)!;
+    cluster.isolate(lagging);
+    const { revision } = await client.put('k', 'new');
+    await compact(client, revision);
+
+    // The first snapshot never ends.
+    let hasBegun = false;
+    network.filters.replace = (message) => {
+      if (message.type !== 'watchSynced' || hasBegun) return message;
+      hasBegun = true;
+      return { ...message, watch: 0xffff };
+    };
+    const opened = client.watch(
+      'k',
+      reason === 'initial' ? { initial: 'snapshot' } : { from: 1, onCompacted: 'resync' },
+    );
+    await until(() => hasBegun);
+    await harness.sleep(10);
+    for (const id of cluster.ids) if (id !== lagging) network.down.add(id);
+    network.filters.toClient = ({ type }) => {
+      if (type === 'watchCreated') network.down.clear();
+      return true;
+    };
+    network.current?.cut();
+    const batch = (await (await opened).next()).value as SnapshotBatch;
+    assert.deepEqual([batch.reason, batch.entries[0]?.text()], [reason, 'new']);
+  });
+}
+
+test('a new watch does not resync from a member that lags', async (context) => {
+  const harness = await Harness.start(context);
+  const { cluster } = harness;
+  const { client, network } = await harness.client();
+  await client.put('k', 'older');
+  await compact(client, (await client.put('k', 'old')).revision);
+  await harness.settled();
+  const lagging = cluster.ids.find((id) => id !== cluster.leader && id !== network.current?.memberId)!;
+  cluster.isolate(lagging);
+  await client.put('k', 'new');
+  for (const id of cluster.ids) if (id !== lagging) network.down.add(id);
+  network.current?.cut();
+
+  network.filters.toClient = ({ type }) => {
+    if (type === 'watchSynced') cluster.rejoin(lagging);
+    return true;
+  };
+  const watcher = await client.watch('k', { from: 1, onCompacted: 'resync' });
+  const batch = (await watcher.next()).value as SnapshotBatch;
+  assert.equal(batch.entries[0]?.text(), 'new');
+});
+
 test('a watch from a future revision delivers no earlier events or progress', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();

@@ -1,8 +1,8 @@
 import {
   type ClientMessage,
+  type ErrorBody,
   type MemberMessage,
-  type Revision,
-  type WatchEnded,
+  type WatchCreated,
   type WatchEvents,
   type Welcome,
   wireLimits,
@@ -20,9 +20,9 @@ const maxWatchId = 0xffff_ffff;
 
 /** All watches of a client. Routes their messages and recreates them on each new connection. */
 export class Watches implements LinkListener, StreamWire {
+  readonly exchange: Exchange;
   readonly #environment: Environment;
   readonly #link: Link;
-  readonly #exchange: Exchange;
   readonly #streams = new Set<WatchStream>();
   readonly #byWireId = new Map<number, WatchStream>();
   #nextId = 1;
@@ -32,7 +32,7 @@ export class Watches implements LinkListener, StreamWire {
   constructor(environment: Environment, link: Link, exchange: Exchange) {
     this.#environment = environment;
     this.#link = link;
-    this.#exchange = exchange;
+    this.exchange = exchange;
   }
 
   get count(): number {
@@ -79,10 +79,6 @@ export class Watches implements LinkListener, StreamWire {
     stream.wireId = null;
   }
 
-  observeRevision(revision: Revision): void {
-    this.#exchange.observeRevision(revision);
-  }
-
   nowMs(): number {
     return this.#environment.clock.nowMs();
   }
@@ -95,7 +91,7 @@ export class Watches implements LinkListener, StreamWire {
   }
 
   prepareMove(): void {
-    for (const stream of this.#streams) stream.prepareMove(this.#exchange.revision);
+    for (const stream of this.#streams) stream.prepareMove(this.exchange.revision);
   }
 
   canMove(): boolean {
@@ -111,15 +107,24 @@ export class Watches implements LinkListener, StreamWire {
     if (message.type === 'watchEvents') this.#handleEvents(message);
     else if (message.type === 'watchProgress') {
       for (const id of message.watches) this.#byWireId.get(id)?.progress(message.revision);
-    } else if (message.type === 'watchEnded') this.#endedByMember(message);
+    } else if (message.type === 'watchEnded') this.#ended(message.watch, message.error);
     else if (message.type === 'watchSnapshot') {
       this.#byWireId.get(message.watch)?.snapshotChunk(message.entries, message.revision);
     } else if (message.type === 'watchSynced') this.#byWireId.get(message.watch)?.synced(message.revision);
-    else if (message.type === 'watchCreated') {
-      this.#rejections = 0;
-      this.#byWireId.get(message.watch)?.created(message.revision);
-    } else return false;
+    else if (message.type === 'watchCreated') this.#created(message);
+    else return false;
     return true;
+  }
+
+  #created({ revision, watch }: WatchCreated): void {
+    const stream = this.#byWireId.get(watch);
+    if (stream?.isAheadOf(revision) === true) {
+      this.#link.send({ type: 'watchCancel', watch });
+      const message = `the member lags behind, at revision ${revision}`;
+      return this.#ended(watch, { code: 'UNAVAILABLE', message, outcome: 'not-applied', details: {} });
+    }
+    this.#rejections = 0;
+    stream?.created(revision);
   }
 
   #handleEvents({ bytes, more, watches }: WatchEvents): void {
@@ -127,7 +132,7 @@ export class Watches implements LinkListener, StreamWire {
     for (const id of watches) this.#byWireId.get(id)?.events(bytes, more, received);
   }
 
-  #endedByMember({ error, watch }: WatchEnded): void {
+  #ended(watch: number, error: ErrorBody | null): void {
     const stream = this.#byWireId.get(watch);
     this.#byWireId.delete(watch);
     if (stream?.endedByMember(error) !== true) return;
