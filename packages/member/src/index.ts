@@ -12,6 +12,7 @@ export { admissionLimits, baselineBytes, connectionsWithin, memoryBudgets } from
 export { measureSpareMemory } from './admission/memory-controller.ts';
 export type { Account, Pool } from './admission/pool.ts';
 export type { Task, TaskKind } from './admission/scheduler.ts';
+export { asError } from './component.ts';
 export {
   type AuditEvent,
   type Cancel,

@@ -1,10 +1,9 @@
 import {
-  type Grant,
   type Issuer,
+  missingForAll,
   type Permission,
   type Permissions,
   ProtocolError,
-  type Requester,
   wireLimits,
 } from '@conclave/protocol';
 import { validateIssuer } from '@conclave/state-machine';
@@ -154,12 +153,8 @@ export class AccessControl implements CallerServices {
       this.authenticate(caller, applicant, request, resolve),
     );
     if (refusal !== null) throw refusal;
-    const missing = caller.check(missingPermission, permission, request);
+    const missing = caller.check(missingForAll, permission, request);
     if (missing !== null) throw caller.deny(missing, request);
     return caller.permissions;
   }
-}
-
-function missingPermission({ permissions }: Requester, permission: Permission): Grant | null {
-  return permissions.allows(permission) ? null : { permission, range: null };
 }

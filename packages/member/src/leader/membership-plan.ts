@@ -78,7 +78,7 @@ function buildChange(
   return { addLearners, promote, demote, remove, leaseReads: desired.leaseReads };
 }
 
-function isQuorumOf(voters: readonly MemberId[], present: ReadonlySet<MemberId>): boolean {
+export function isQuorumOf(voters: readonly MemberId[], present: ReadonlySet<MemberId>): boolean {
   return voters.filter((member) => present.has(member)).length * 2 > voters.length;
 }
 

@@ -1,5 +1,6 @@
 import type { Configuration, MemberId } from '@conclave/core';
 import type { Repair } from '@conclave/state-machine';
+import { isQuorumOf } from '../leader/membership-plan.ts';
 import type { RepairRequest } from './messages.ts';
 
 /** A damaged member, as the leader sees it. */
@@ -30,8 +31,8 @@ export function findObstacle(requester: Requester, conditions: RepairConditions)
     return `the repair of member ${lastRepair.successor} is open until it has caught up: wait, or remove that member`;
   }
   if (requester.isLastVoter) return 'it is the last voter that is meant to stay: promote another member';
-  const witnesses = healthy.filter((id) => id !== requester.id);
-  if (!isQuorum(witnesses, voters) || (votersOutgoing.length > 0 && !isQuorum(witnesses, votersOutgoing))) {
+  const witnesses = new Set(healthy.filter((id) => id !== requester.id));
+  if (!isQuorumOf(voters, witnesses) || (votersOutgoing.length > 0 && !isQuorumOf(votersOutgoing, witnesses))) {
     return 'the other voters that are up and have equal states are no majority: start the rest';
   }
   // The majority may be the side that is wrong, if its release has a bug.
@@ -44,8 +45,4 @@ export function findObstacle(requester: Requester, conditions: RepairConditions)
     return `${wait}: wait ${leftSeconds} s more, or stop it and run \`conclave member replace\``;
   }
   return null;
-}
-
-function isQuorum(members: readonly MemberId[], voters: readonly MemberId[]): boolean {
-  return 2 * voters.filter((voter) => members.includes(voter)).length > voters.length;
 }

@@ -35,13 +35,13 @@ type Table<Request extends { readonly type: string }> = {
 const maxUnreadWrites = 8;
 
 const nothing: Row<unknown> = () => null;
-const admin: Row<unknown> = (sender) => all(sender, 'admin');
-const clusterRead: Row<unknown> = (sender) => all(sender, 'cluster read');
-const clusterOperate: Row<unknown> = (sender) => all(sender, 'cluster operate');
+const admin: Row<unknown> = (sender) => missingForAll(sender, 'admin');
+const clusterRead: Row<unknown> = (sender) => missingForAll(sender, 'cluster read');
+const clusterOperate: Row<unknown> = (sender) => missingForAll(sender, 'cluster operate');
 
 const operations: Table<ClientOperation> = {
   range: (sender, { range }) => read(sender, range.key, range.end),
-  history: (sender, { key }) => (key === null ? all(sender, 'cluster read') : read(sender, key, null)),
+  history: (sender, { key }) => (key === null ? missingForAll(sender, 'cluster read') : read(sender, key, null)),
   put: (sender, { key, lease, returnPrevious }) =>
     scoped(sender, 'keys write', key, null) ??
     (returnPrevious ? read(sender, key, null) : null) ??
@@ -56,7 +56,7 @@ const operations: Table<ClientOperation> = {
   sessionClose: (sender, { session }) => controlLease(sender, session),
   lease: (sender, { lease }) => inspectLease(sender, lease),
   leaseKeys: (sender, { lease }) => inspectLease(sender, lease),
-  leases: (sender) => all(sender, 'sessions read'),
+  leases: (sender) => missingForAll(sender, 'sessions read'),
 
   lockAcquire: (sender, { claims }) => each(sender, claims, holdLock),
   proclaim: holdLock,
@@ -72,7 +72,7 @@ const operations: Table<ClientOperation> = {
   lock: (sender, { name }) => onLock(sender, 'read', name),
   locks: (sender, { kind, prefix }) =>
     prefix === null
-      ? all(sender, lockPermissions[kind].read)
+      ? missingForAll(sender, lockPermissions[kind].read)
       : scoped(sender, lockPermissions[kind].read, prefix, endOfPrefix(prefix)),
   lockRequest: inspectSession,
   // The member leaves out the locks that the sender may not read.
@@ -127,11 +127,11 @@ const messages: Table<ClientMessage> = {
     // The member leaves out the locks that the sender may not read.
     return about === 'topLocks' || about === 'lockActivity' || about === 'episodes'
       ? null
-      : all(sender, 'cluster read');
+      : missingForAll(sender, 'cluster read');
   },
-  statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
+  statsSubscribe: (sender, { on }) => (on ? missingForAll(sender, 'cluster read') : null),
   transferLeadership: clusterOperate,
-  backupRead: (sender) => all(sender, 'backups read'),
+  backupRead: (sender) => missingForAll(sender, 'backups read'),
   issuerCheck: admin,
 };
 
@@ -163,7 +163,8 @@ function each<T>(sender: Requester, items: readonly T[], row: Row<T>): Grant | n
   return null;
 }
 
-function all({ permissions }: Requester, permission: Permission): Grant | null {
+/** Returns what is missing to use a permission on everything, or `null`. */
+export function missingForAll({ permissions }: Requester, permission: Permission): Grant | null {
   return permissions.allows(permission) ? null : { permission, range: null };
 }
 
@@ -175,7 +176,7 @@ function scoped(sender: Requester, permission: Permission, key: Uint8Array, end:
 function read(sender: Requester, key: Uint8Array, end: Uint8Array | null): Grant | null {
   if (!isReservedKey(key)) return scoped(sender, 'keys read', key, end);
   const names = electionsIn({ key, end });
-  return names === null ? all(sender, 'admin') : scoped(sender, 'elections read', names.key, names.end);
+  return names === null ? missingForAll(sender, 'admin') : scoped(sender, 'elections read', names.key, names.end);
 }
 
 function branch(sender: Requester, steps: readonly TxnOperation[]): Grant | null {
@@ -199,7 +200,7 @@ function compare(sender: Requester, condition: Compare): Grant | null {
 }
 
 function inspectLease(sender: Requester, lease: LeaseId): Grant | null {
-  return sender.owns(lease) ? null : all(sender, 'sessions read');
+  return sender.owns(lease) ? null : missingForAll(sender, 'sessions read');
 }
 
 function inspectSession(sender: Requester, { session }: { readonly session: LeaseId }): Grant | null {
@@ -207,7 +208,7 @@ function inspectSession(sender: Requester, { session }: { readonly session: Leas
 }
 
 function controlLease(sender: Requester, lease: LeaseId): Grant | null {
-  return sender.owns(lease) ? null : all(sender, 'sessions revoke');
+  return sender.owns(lease) ? null : missingForAll(sender, 'sessions revoke');
 }
 
 type LockAction = 'read' | 'hold' | 'revoke';

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { admissionLimits, clientIdentity } from '@conclave/member';
+import { admissionLimits, asError, clientIdentity } from '@conclave/member';
 import { wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import type { WebSocketServer } from 'ws';
@@ -210,8 +210,7 @@ export class HttpPort {
       await this.#events.request(request, response, done.signal);
     } catch (error) {
       if (done.signal.aborted) return;
-      const message = error instanceof Error ? error.message : String(error);
-      this.#log.error({ error: message, method: request.method }, 'an HTTP request failed');
+      this.#log.error({ error: asError(error).message, method: request.method }, 'an HTTP request failed');
       response.destroy();
     }
   }

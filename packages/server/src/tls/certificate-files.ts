@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { asError } from '@conclave/member';
 import type { Logger } from 'pino';
 import { bounds } from '../bounds.ts';
 import { OptionError, parseEndpoint } from '../config/options.ts';
@@ -71,8 +72,8 @@ export class CertificateFiles {
   }
 
   async #check(): Promise<void> {
-    const clientCaProblem = await this.#loadClientCa().catch(messageOf);
-    const problem = (await this.#load().catch(messageOf)) ?? clientCaProblem;
+    const clientCaProblem = await this.#loadClientCa().catch((error) => asError(error).message);
+    const problem = (await this.#load().catch((error) => asError(error).message)) ?? clientCaProblem;
     if (problem !== null && problem !== this.#alarm) this.#log.warn({ problem }, 'the TLS certificate needs attention');
     this.#alarm = problem;
   }
@@ -128,8 +129,4 @@ export async function checkCertificateFiles(options: CertificateOptions, clientU
   const chain = await CertificateChain.read(tlsCert, tlsKey);
   const problem = await chain.findProblem(parseEndpoint(clientUrl).host);
   if (problem !== null) throw new OptionError(`the certificate in ${tlsCert} ${problem}`);
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
