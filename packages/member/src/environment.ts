@@ -41,7 +41,7 @@ export interface Host {
 export interface HostMemory {
   /**
    * Returns the share of the heap that objects, buffers and garbage take. At 1 the process dies. Young objects count
-   * only on request, because most of them are gone before they need room there.
+   * only on request, because most are collected before they reach the old generation.
    */
   usedShare(scope?: 'with young objects'): number;
   /**

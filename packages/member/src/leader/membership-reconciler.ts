@@ -68,7 +68,7 @@ export class MembershipReconciler {
     const roles = new Map(
       members.flatMap(({ member, role }) => (role === 'removed' ? [] : [[member as MemberId, role] as const])),
     );
-    // Even a leader that cannot leave yet steps aside. Rosters have dropped it, so it could repair no damaged voter.
+    // A departing leader hands over even if it cannot leave yet: a damaged voter accepts no repair from a removed one.
     const isStaying = (member: MemberId): boolean => roles.get(member) === 'voter';
     const isTransferDue = !isStaying(id) && clock.nowMs() >= this.#nextTransferMs;
     const successor = isTransferDue ? chooseSuccessor(this.#context, isStaying) : null;
@@ -148,14 +148,14 @@ export class MembershipReconciler {
     this.#scheduleRetry();
   }
 
-  /** Leaves the change to the successor. If the transfer fails, this leader commits its own removal (Raft §6). */
+  /** Leaves the change to the successor. If that fails, this leader removes itself (Raft §6) or tries again later. */
   #transferLeadership(successor: MemberId): void {
     const { clock, log, settings } = this.#context;
     this.#isBusy = true;
     log.info({ successor }, 'transferring leadership before leaving the voters');
     this.#replication.transfers.begin(successor, 'leaving').catch((error: unknown) => {
       if (!this.#isRunning) return;
-      log.warn({ reason: asError(error).message }, 'the leadership transfer failed: leaving the voters anyway');
+      log.warn({ reason: asError(error).message }, 'the leadership transfer before leaving the voters failed');
       this.#nextTransferMs = clock.nowMs() + transferPauseElections * settings.electionMs;
       this.#isBusy = false;
       this.reconcile();
