@@ -4,6 +4,7 @@ import { Harness, until } from '../../testing/harness.ts';
 import { compact } from '../admin.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { SnapshotBatch } from './batch.ts';
+import { type StreamOptions, type StreamWire, WatchStream } from './watch-stream.ts';
 
 test('a watch has no gaps or duplicates while members die and connections are cut', async (context) => {
   const harness = await Harness.start(context);
@@ -203,8 +204,15 @@ for (const reason of ['initial', 'compacted'] as const) {
     await harness.settled();
     const lagging = cluster.ids.find((id) => id !== cluster.leader && id !== network.current?.memberId)!;
     cluster.isolate(lagging);
-    const { revision } = await client.put('k', 'new');
-    await compact(client, revision);
+    // The watching client learns of this revision only from its snapshot.
+    const { client: writer } = await harness.client({ endpoints: [`ws://m${cluster.leader}:1`] });
+    const { revision } = await writer.put('k', 'new');
+    await compact(writer, revision);
+    await until(() =>
+      cluster.ids.every(
+        (id) => id === lagging || cluster.member(id)?.applied === cluster.member(cluster.leader!)?.applied,
+      ),
+    );
 
     // The first snapshot never ends.
     let hasBegun = false;
@@ -250,6 +258,15 @@ test('a new watch does not resync from a member that lags', async (context) => {
   const watcher = await client.watch('k', { from: 1, onCompacted: 'resync' });
   const batch = (await watcher.next()).value as SnapshotBatch;
   assert.equal(batch.entries[0]?.text(), 'new');
+});
+
+test('a watch that waits for its snapshot allows a move, and accepts an older member after a restore', () => {
+  const exchange = { revision: 9, observeRevision: () => {} };
+  const wire = { exchange, nowMs: () => 0 } as Partial<StreamWire> as StreamWire;
+  const stream = new WatchStream(wire, { start: { at: 'snapshot' } } as StreamOptions);
+  assert.deepEqual([stream.isAheadOf(8), stream.canMove], [true, true]);
+  exchange.revision = 0;
+  assert.equal(stream.isAheadOf(8), false);
 });
 
 test('a watch from a future revision delivers no earlier events or progress', async (context) => {
