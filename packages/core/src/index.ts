@@ -33,6 +33,7 @@ export { RaftNode } from './node.ts';
 export { defaultOptions, maxLearners, maxVoters, type RaftOptions } from './options.ts';
 export type { Leadership, LoadRequest, Output, SnapshotSend } from './output.ts';
 export { integerBetween, type Prng } from './prng.ts';
+export { reachedByQuorum } from './quorum.ts';
 export type { Raft } from './raft.ts';
 export type { PeerStatus, RaftStatus } from './status.ts';
 export {

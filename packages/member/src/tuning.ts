@@ -82,7 +82,7 @@ export const defaultTuning = {
    * a member fails (docs/decisions/large-fleets.md).
    */
   defaultTtl: { shortMs: limits.defaultTtlMs as number, longMs: 60_000, largeFleetClients: 3_000 },
-  /** Time for the leader to confirm a renewal or a session claim. */
+  /** Time for the leader to confirm a renewal, or the sessions that a hello claims. */
   renewalTimeoutMs: peerTimeoutMs,
   /** A keepalive batch with this many leases and holds is sent immediately. */
   fullKeepaliveBatch: 512,

@@ -129,7 +129,7 @@ export class ClientConnection {
     service.authenticate(this.client, hello, () => {
       const sessions = this.#claims;
       this.#claims = [];
-      service.submit(this.client, { type: 'sessionResume', id: 1, sessions }, { bytes, respond });
+      service.submit(this.client, { type: 'sessionResume', id: 1, sessions }, { bytes, respond, isHello: true });
     });
   }
 

@@ -1,4 +1,4 @@
-import { type MemberId, votersOf } from '@conclave/core';
+import { type MemberId, reachedByQuorum, votersOf } from '@conclave/core';
 import { type Command, FlowShare, isEmergencyWrite, noConnection } from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
 import { decodeKnown } from '../decode-known.ts';
@@ -97,9 +97,7 @@ export class SpaceGuard {
   #quorumHasSpace(): boolean {
     const { configuration } = this.#context.raft.status();
     if (!votersOf(configuration).some((id) => this.#diskOf(id) === 'low')) return true;
-    return [configuration.voters, configuration.votersOutgoing].every(
-      (voters) => voters.length === 0 || 2 * voters.filter((id) => this.#diskOf(id) === 'ok').length > voters.length,
-    );
+    return reachedByQuorum(configuration, (id) => (this.#diskOf(id) === 'ok' ? 1 : 0)) > 0;
   }
 
   #transferLeadership(): void {

@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member, MemberId } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/in-memory';
-import { startMembers } from '../../../testing/cluster.ts';
+import type { SessionClaim } from '@conclave/protocol';
+import { startMembers, type VirtualCluster } from '../../../testing/cluster.ts';
 import { get, put, RawClient, someSecret } from '../../../testing/raw-client.ts';
+import { PeerMessenger } from '../../peers/messenger.ts';
+import { defaultTuning } from '../../tuning.ts';
 
-async function setUp(context: TestContext): Promise<MemberCluster> {
+async function setUp(context: TestContext): Promise<VirtualCluster> {
   const cluster = await startMembers();
   context.after(() => cluster.stop());
   return cluster;
@@ -17,6 +20,17 @@ async function clientOf(cluster: MemberCluster, id: MemberId): Promise<RawClient
   // A claim fails immediately without a leader. This read waits until the member knows one.
   await client.call(get('k'));
   return client;
+}
+
+async function findFollower(cluster: MemberCluster): Promise<MemberId> {
+  await clientOf(cluster, 1 as MemberId);
+  return cluster.ids.find((id) => id !== cluster.leader) as MemberId;
+}
+
+/** Opens a session, and returns its first claim. */
+async function openClaim(client: RawClient): Promise<SessionClaim> {
+  const secret = someSecret();
+  return { session: await client.openSession(15_000, secret), secret, epoch: 1 };
 }
 
 async function read(client: RawClient, key: string): Promise<string | null> {
@@ -66,6 +80,37 @@ test('a write that waits on an isolated member is not applied after its session 
   await assert.rejects(late, /^Error: FENCED/);
   assert.equal((await old.wait('sessionEnded')).cause, 'fenced');
   assert.equal(await read(present, 'k'), 'present');
+});
+
+test('a claim waits for a slow log, so that no retries pile up in it, but the claim of a hello fails fast', async (context) => {
+  const cluster = await setUp(context);
+  const follower = await findFollower(cluster);
+  const client = await clientOf(cluster, follower);
+  const [inHello, later] = [await openClaim(client), await openClaim(client)];
+  const resumeDisks = cluster.ids.map((id) => cluster.stallDisk(id, 'log'));
+  const newcomer = new RawClient(cluster.member(follower) as Member, {}, [inHello]);
+  const resumed = client.resume(later);
+  await cluster.sleep(defaultTuning.renewalTimeoutMs + 1_000);
+  assert.match(JSON.stringify(newcomer.received), /no leader confirmed the sessions/);
+  for (const resume of resumeDisks) resume();
+  assert.equal(await resumed, 15_000);
+});
+
+test('a claim that is lost on its way to the leader fails in time for another one to save the session', async (context) => {
+  const cluster = await setUp(context);
+  const client = await clientOf(cluster, await findFollower(cluster));
+  const claim = await openClaim(client);
+  const send = Reflect.get(PeerMessenger.prototype, 'send');
+  const lossy = context.mock.method(
+    PeerMessenger.prototype,
+    'send',
+    function (this: PeerMessenger, ...args: Parameters<typeof send>) {
+      if (args[1].type !== 'forward') send.apply(this, args);
+    },
+  );
+  await assert.rejects(client.resume(claim), /^Error: UNAVAILABLE/);
+  lossy.mock.restore();
+  assert.equal(await client.resume({ ...claim, epoch: 2 }), 15_000);
 });
 
 test('a keepalive renews plain leases and attached sessions, and is fenced for other sessions', async (context) => {

@@ -69,7 +69,7 @@ export class SessionRequests {
     const operation = encodeOperation({ type: 'sessionOpen', ttlMs, secretHash: this.#context.hash(secret), metadata });
     // Opening twice with one secret yields the same session. No idempotency key is needed, so sessions can still be
     // opened when the idempotency key table is full.
-    const write = { ...anonymous, isIdempotent: true, flow, operation };
+    const write = { ...anonymous, ifLost: 'resend', flow, operation } as const;
     return this.#writes.job(request, write, bookkeepingSteps, (result) => this.#opened(request, result));
   }
 
@@ -102,13 +102,15 @@ export class SessionRequests {
       const sessions = claims.map(({ session }) => ({ session, ttlMs: null }));
       return { request, execute: () => request.complete({ type: 'sessionsResumed', id, sessions }) };
     }
-    // Fail fast, so that the client can try another member before its sessions expire.
+    const { hash, tuning } = this.#context;
     if (!this.#hasLeader) throw unconfirmedError('sessions');
-    request.deadlineMs = request.startedMs + this.#context.tuning.renewalTimeoutMs;
-    const { hash } = this.#context;
+    // A hello fails fast, so that the client can try another member before its sessions expire. Any other claim waits
+    // like a write. It would be retried here without end, and the retries alone could keep a slow log full.
+    if (request.envelope.isHello === true) request.deadlineMs = request.startedMs + tuning.renewalTimeoutMs;
     const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: hash(secret), epoch }));
+    const operation = encodeOperation({ type: 'sessionAttach', sessions });
     // A claim is not idempotent, because each epoch can be used once. The client retries with a larger epoch.
-    const write = { ...anonymous, flow: null, operation: encodeOperation({ type: 'sessionAttach', sessions }) };
+    const write = { ...anonymous, ifLost: 'fail', flow: null, operation } as const;
     // Each hash is a buffer, which takes ten times its length.
     const kept = claims.map(({ epoch, session }) => ({ session, epoch }));
     return this.#writes.job(request, write, claims.length, (result) => this.#claimed(request, kept, result));

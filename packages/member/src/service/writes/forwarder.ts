@@ -108,8 +108,8 @@ export class Forwarder {
   }
 
   /**
-   * Removes and returns the retryable writes whose request or response was probably lost. A slow network can delay a
-   * request for a long time, so the timeout restarts with each response, until a later request overtakes this one.
+   * Removes and returns the writes that were probably lost, unless they must wait. A slow network can delay a request
+   * for a long time, so the timeout restarts with each response, until a later request overtakes this one.
    */
   takeTimedOut(nowMs: number): Mutation[] {
     const { forwardTimeoutMs, peerFrameBytes } = this.#tuning;
@@ -117,7 +117,7 @@ export class Forwarder {
     const inFlightBytes = Math.min(this.#bytes, peerFrameBytes + limits.maxOperationBytes);
     const silenceMs = this.#backoff * forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
-      if (forwarded.mutation?.isRetryable === false) return false;
+      if (forwarded.mutation?.isRetryable === false && forwarded.mutation.intent.ifLost !== 'fail') return false;
       if (request > this.#newestAcknowledged)
         return nowMs - Math.max(forwarded.sentAtMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;

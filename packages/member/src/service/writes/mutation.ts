@@ -38,8 +38,11 @@ export type MutationResult =
 
 /** A command that is not in the log yet. */
 export type Intent = Command & {
-  /** The operation is safe to apply twice, even without an identity. */
-  readonly isIdempotent?: boolean;
+  /**
+   * What becomes of a write without an identity that seems lost on its way to the leader. By default it waits for its
+   * deadline. Choose `resend` if it is safe to apply twice, and `fail` if its client can try again in another way.
+   */
+  readonly ifLost?: 'wait' | 'resend' | 'fail';
 };
 
 /** Fixed per-mutation overhead, in bytes, charged against the queue limits. */
@@ -77,8 +80,8 @@ export class Mutation {
 
   /** True if another attempt cannot apply the write twice. */
   get isRetryable(): boolean {
-    const { identity, isIdempotent = false } = this.intent;
-    return identity.by !== 'none' || isIdempotent || this.unresolvedAttempts === 0;
+    const { identity, ifLost } = this.intent;
+    return identity.by !== 'none' || ifLost === 'resend' || this.unresolvedAttempts === 0;
   }
 
   get isSettled(): boolean {

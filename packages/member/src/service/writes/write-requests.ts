@@ -42,14 +42,8 @@ export class WriteRequests {
     refusePlaintext(machine, decoded);
     // A session's commands count against the client that opened it.
     const write = { identity, reason, emergency, flow: identity.by === 'session' ? null : client.flow, operation };
-    return this.job(
-      request,
-      write,
-      this.#stepsOf(decoded),
-      null,
-      machine.estimateResponseBytes(decoded),
-      readsState(decoded),
-    );
+    const responseBytes = machine.estimateResponseBytes(decoded);
+    return this.job(request, write, this.#stepsOf(decoded), null, responseBytes, readsState(decoded));
   }
 
   /** A decoded transaction can take fifty times its size, so it waits encoded. */
@@ -69,7 +63,7 @@ export class WriteRequests {
    */
   job(
     request: Request,
-    { emergency, flow, identity, isIdempotent = false, operation, reason }: Write,
+    { emergency, flow, identity, ifLost = 'wait', operation, reason }: Write,
     steps: number,
     onResult: ((result: MutationResult) => void) | null,
     responseBytes = 0,
@@ -86,7 +80,7 @@ export class WriteRequests {
       rulesIndex: caller.rulesIndex,
       review: null,
       operation,
-      isIdempotent,
+      ifLost,
     };
     const respond = onResult ?? ((result) => completeWrite(request, result));
     const window = {
