@@ -23,6 +23,7 @@ after(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 const { clientPort, peerPort } = cluster.member(1);
+const connectionsWith256Files = 77;
 
 async function dial(port: number, localAddress: string): Promise<Socket> {
   const socket = connect({ host: '127.0.0.1', port, localAddress })
@@ -108,6 +109,13 @@ test('connection-flood: during 20,000 connections, the member writes its log and
     await clients[0]?.put('large', randomBytes(500_000), { timeoutMs: waitTimeoutMs });
   }
   assert.deepEqual({ changes, end: member.end }, { changes: [], end: undefined });
-  assert.equal((await cluster.request('/readyz')).status, 200);
+  // A full port closes a pending connection for each new one. The probe must therefore come after the whole flood, and
+  // must not share its address with a client that reconnects.
+  await waitFor(
+    () => open.size <= connectionsWith256Files,
+    waitTimeoutMs,
+    () => `${open.size} connections of the flood are still open`,
+  );
+  assert.equal((await cluster.request('/readyz', { localAddress: '127.0.0.3' })).status, 200);
   await Promise.all(clients.map(async (client) => client.close()));
 });
