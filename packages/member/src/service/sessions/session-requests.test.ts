@@ -33,6 +33,18 @@ async function openClaim(client: RawClient): Promise<SessionClaim> {
   return { session: await client.openSession(15_000, secret), secret, epoch: 1 };
 }
 
+function loseNextForward(context: TestContext): void {
+  const send = Reflect.get(PeerMessenger.prototype, 'send');
+  const lossy = context.mock.method(
+    PeerMessenger.prototype,
+    'send',
+    function (this: PeerMessenger, ...args: Parameters<typeof send>) {
+      if (args[1].type === 'forward') lossy.mock.restore();
+      else send.apply(this, args);
+    },
+  );
+}
+
 async function read(client: RawClient, key: string): Promise<string | null> {
   const result = await client.call(get(key));
   const value = result.type === 'range' ? result.entries[0]?.value : null;
@@ -100,17 +112,16 @@ test('a claim that is lost on its way to the leader fails in time for another on
   const cluster = await setUp(context);
   const client = await clientOf(cluster, await findFollower(cluster));
   const claim = await openClaim(client);
-  const send = Reflect.get(PeerMessenger.prototype, 'send');
-  const lossy = context.mock.method(
-    PeerMessenger.prototype,
-    'send',
-    function (this: PeerMessenger, ...args: Parameters<typeof send>) {
-      if (args[1].type !== 'forward') send.apply(this, args);
-    },
-  );
+  loseNextForward(context);
   await assert.rejects(client.resume(claim), /^Error: UNAVAILABLE/);
-  lossy.mock.restore();
   assert.equal(await client.resume({ ...claim, epoch: 2 }), 15_000);
+});
+
+test('an open that is lost on its way to the leader is sent again', async (context) => {
+  const cluster = await setUp(context);
+  const client = await clientOf(cluster, await findFollower(cluster));
+  loseNextForward(context);
+  assert.equal(await client.resume(await openClaim(client)), 15_000);
 });
 
 test('a keepalive renews plain leases and attached sessions, and is fenced for other sessions', async (context) => {
