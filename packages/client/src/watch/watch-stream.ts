@@ -181,7 +181,7 @@ export class WatchStream {
     return this.options.start;
   }
 
-  /** Whether a member at `revision` could send a snapshot that is older than what the client has seen. */
+  /** Whether this watch could get a stale snapshot from a member that has only reached `revision`. */
   isAheadOf(revision: Revision): boolean {
     const mayGetSnapshot = this.#snapshot !== null || this.options.onCompacted === 'resync';
     // A restore resets the client's revision, and the earlier minimum no longer applies.

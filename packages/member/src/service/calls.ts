@@ -50,7 +50,7 @@ export interface Envelope {
   readonly isDecoded?: boolean;
   /** Set this if `respond` encodes the reply at once. Its values are then not copied out of the cache. */
   readonly borrowsReply?: boolean;
-  /** Set this for the sessions that a `hello` claims. */
+  /** Set this for the `sessionResume` that is part of a `hello`. It gets a shorter deadline. */
   readonly isHello?: boolean;
   /** Receives the reply, possibly before `submit` returns. If it throws, it next gets that error. */
   readonly respond: (reply: Reply) => void;

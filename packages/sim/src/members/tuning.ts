@@ -40,8 +40,8 @@ export function randomTuning(random: Random, distanceMs: number): Tuning {
     forwardWindowBytes: [1_000, 100_000],
     forwardWindowMs: [1, 5],
     forwardWindowRequests: [1, 3],
-    // A timeout below the time for one write has followers resend all their writes on every sweep. That alone can fill
-    // a tiny replication window for good, or the log of a distant leader that takes one write per round trip.
+    // If the timeout is shorter than a write takes, followers resend all their writes on every sweep. Those duplicates
+    // alone can saturate a tiny replication window, or a distant leader that commits one write per round trip.
     forwardTimeoutMs:
       distanceMs < 10 && (raft.maxAppendBytes ?? raft.maxLogWindowBytes) === undefined ? [1, 300] : [300],
     renewalTimeoutMs: [500],

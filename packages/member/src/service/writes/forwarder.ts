@@ -108,7 +108,7 @@ export class Forwarder {
   }
 
   /**
-   * Removes and returns the writes that were probably lost, unless they must wait. A slow network can delay a request
+   * Removes and returns the writes that were probably lost: see `Intent.ifLost`. A slow network can delay a request
    * for a long time, so the timeout restarts with each response, until a later request overtakes this one.
    */
   takeTimedOut(nowMs: number): Mutation[] {

@@ -39,8 +39,8 @@ export type MutationResult =
 /** A command that is not in the log yet. */
 export type Intent = Command & {
   /**
-   * What becomes of a write without an identity that seems lost on its way to the leader. By default it waits for its
-   * deadline. Choose `resend` if it is safe to apply twice, and `fail` if its client can try again in another way.
+   * What a follower does if the leader does not acknowledge a write that has no identity. It can `wait` until the
+   * deadline (the default), `resend` an idempotent write, or `fail` the write so that the client retries.
    */
   readonly ifLost?: 'wait' | 'resend' | 'fail';
 };
