@@ -7,6 +7,7 @@ import {
   VirtualTime,
   type World,
 } from '@conclave/member/in-memory';
+import { unpack } from 'msgpackr/unpack';
 import { runningTimes } from './until.ts';
 
 const realTime: World = {
@@ -26,6 +27,8 @@ const realTime: World = {
 export const startWallMs: number = Date.UTC(2026, 0, 1);
 /** Ends a stuck test. An hour of virtual time takes a few seconds. */
 const limitMs = 3_600_000;
+/** Key of the record that counts the stored versions (docs/internals/state-format.md). */
+const historyDigestKey = Uint8Array.of(3);
 
 /** Settings of all members. */
 export type ClusterSettings = Partial<Omit<MemberClusterOptions, 'urls'>>;
@@ -63,6 +66,13 @@ export class VirtualCluster extends MemberCluster {
   /** Advances the members' monotonic clock without running their timers. */
   skip(ms: number): void {
     this.#time.skippedMs += ms;
+  }
+
+  /** Returns the number of key versions in a member's last checkpoint. */
+  countStoredVersions(id: number): number {
+    const record = this.storages.get(id)?.state.get(historyDigestKey) ?? null;
+    // Skip the format byte and the checksum.
+    return record === null ? 0 : unpack(record.subarray(1, -8))[0];
   }
 
   override async start(): Promise<void> {

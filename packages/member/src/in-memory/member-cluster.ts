@@ -9,7 +9,6 @@ import {
 } from '@conclave/core';
 import type { LevelRange } from '@conclave/protocol';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
-import { unpack } from 'msgpackr/unpack';
 import type { Clock, Environment, HostMemory, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
@@ -21,8 +20,6 @@ import { fakeSignatures } from './fake-signatures.ts';
 import { fingerprint } from './fingerprint.ts';
 
 const clusterId = 'test';
-/** Key of the record that counts the stored versions (docs/internals/state-format.md). */
-const historyDigestKey = Uint8Array.of(3);
 
 /** The time and network of a test cluster, real or virtual. */
 export interface World {
@@ -68,11 +65,13 @@ interface Host {
   readonly disk: MemoryDisk;
 }
 
+type OpenStorage = Pick<Environment['store'], 'log' | 'state'> & { close(): Promise<void> };
+
 /** Real members in one process, with memory disks and in-memory connections that perform the real handshake. */
 export class MemberCluster {
   readonly world: World;
   readonly #members = new Map<number, Member>();
-  readonly #storages = new Map<number, Pick<Environment['store'], 'log' | 'state'> & { close(): Promise<void> }>();
+  protected readonly storages: Map<number, OpenStorage> = new Map();
   readonly #hosts = new Map<number, Host>();
   readonly #settings: Omit<MemberClusterOptions, 'urls'>;
   /** How each member enrolls, from its next start on. By default, founders trust the network. */
@@ -196,7 +195,7 @@ export class MemberCluster {
     const { disk, key } = this.#host(id);
     const memberId = id as MemberId;
     const storage = await openMemoryStorage(disk, { clusterId, memberId });
-    this.#storages.set(id, storage);
+    this.storages.set(id, storage);
     const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
       this.logs.push({ by: id, fields, message });
     };
@@ -327,8 +326,8 @@ export class MemberCluster {
     this.#members.delete(id);
     this.#cutOff(id);
     await member?.stop();
-    await this.#storages.get(id)?.close();
-    this.#storages.delete(id);
+    await this.storages.get(id)?.close();
+    this.storages.delete(id);
   }
 
   /** Partitions the given members from all others, which see their control channels close. */
@@ -373,17 +372,10 @@ export class MemberCluster {
 
   /** Returns up to `count` entries from the end of a running member's durable log. */
   async lastEntries(id: number, count: number): Promise<readonly Entry[]> {
-    const [member, log] = [this.#members.get(id), this.#storages.get(id)?.log];
+    const [member, log] = [this.#members.get(id), this.storages.get(id)?.log];
     if (member === undefined || log === undefined) return [];
     const from = (Math.max(member.raft.base.index, log.tail - count) + 1) as Index;
     return from > log.tail ? [] : log.read(from, log.tail, Number.POSITIVE_INFINITY);
-  }
-
-  /** Returns the number of key versions in a member's last checkpoint. */
-  countStoredVersions(id: number): number {
-    const record = this.#storages.get(id)?.state.get(historyDigestKey) ?? null;
-    // Skip the format byte and the checksum.
-    return record === null ? 0 : unpack(record.subarray(1, -8))[0];
   }
 
   get leader(): number | null {
