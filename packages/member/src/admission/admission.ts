@@ -10,8 +10,8 @@ export interface Admission {
   readonly scheduler: Scheduler;
   /** A resource that clients compete for is one of these. To add one, extend the table in `limits.ts`. */
   readonly pools: Readonly<Record<PoolName, Pool>>;
-  /** Sizes the pools of memory for this share of the budget. Large requests then wait sooner. */
-  resizePools(share: number): void;
+  /** Sizes the pools of memory for `share` of the budget, and that of watches for `watchShare`. */
+  resizePools(share: number, watchShare?: number): void;
 }
 
 export function createAdmission(
@@ -24,8 +24,9 @@ export function createAdmission(
     new Pool(timers, limits),
   ]);
   const pools: Admission['pools'] = Object.fromEntries(entries);
-  const resizePools = (share: number): void => {
-    const limits = poolLimits(budgetBytes * share, tuning);
+  const resizePools = (share: number, watchShare = share): void => {
+    const { watches } = poolLimits(budgetBytes * watchShare, tuning);
+    const limits = { ...poolLimits(budgetBytes * share, tuning), watches };
     for (const name of Object.keys(pools) as PoolName[]) pools[name].resize(limits[name].total);
   };
   return { scheduler: new Scheduler(clock, timers), pools, resizePools };

@@ -112,6 +112,27 @@ for (const measure of ['heap', 'resident'] as const) {
   });
 }
 
+for (const [measure, highShare] of [
+  ['heap', memoryLevels.delay.heap + 0.005],
+  ['resident', memoryLevels.evict.resident + 0.005],
+] as const) {
+  test(`watches have less room only while ${measure} memory is high, and not until the alarm clears`, async (context) => {
+    const { alarm, cluster, host, member } = await setUp(context);
+    const { output, watches } = member.admission.pools;
+    const [outputBytes, watchBytes, restingShare] = [output.limits.total, watches.limits.total, host.shares[measure]];
+    for (const episode of ['first', 'second']) {
+      host.shares[measure] = highShare;
+      await cluster.sleep(3_000);
+      assert.equal(watches.limits.total, watchBytes / 4, episode);
+
+      host.shares[measure] = restingShare;
+      await cluster.sleep(1_000);
+      assert.deepEqual([watches.limits.total, output.limits.total], [watchBytes, outputBytes / 4], episode);
+      assert.notEqual(alarm(), undefined);
+    }
+  });
+}
+
 test('resident memory does not wait for a collection, and a jump counts as all of its steps', async (context) => {
   const { cluster, host } = await setUp(context);
   host.collect = async () => new Promise(() => {});

@@ -147,14 +147,14 @@ export class MemoryController implements Component {
     const usedShare = this.#memory.usedShare();
     const isGrowing = usedShare >= this.#usedShare + growthStep;
     this.#usedShare = usedShare;
-    this.#checkResident();
+    const isInReserve = this.#checkResident() >= memoryLevels.evict.resident;
     this.#checkHeap(usedShare);
-    this.#endShortageIfOver();
+    if (!isInReserve && this.#liveShare < memoryLevels.delay.heap) this.#easeShortage();
     this.#sampleAfter(isGrowing || this.#shortage !== null ? this.#busySampleMs : sampleMs.idle);
   }
 
-  /** Acts once for each step of growth, however fast that was, and never waits for a collection. */
-  #checkResident(): void {
+  /** Acts once for each step of growth, however fast that was, and never waits for a collection. Returns the share. */
+  #checkResident(): number {
     const { limitBytes, usedBytes } = this.#memory.resident();
     const safeMs = (limitBytes - usedBytes) / 2 / fastestBytesPerMs;
     this.#busySampleMs = Math.min(Math.max(safeMs, sampleMs.min), sampleMs.busy);
@@ -162,11 +162,12 @@ export class MemoryController implements Component {
     const share = Math.min(usedBytes / limitBytes, 1) - reserveStart;
     const steps = this.#growth.resident.stepsTo(share);
     // Within the reserve, the shortage lasts even if the memory has stopped growing.
-    if (steps.length === 0 && share < memoryLevels.evict.resident) return;
+    if (steps.length === 0 && share < memoryLevels.evict.resident) return share;
     this.#delayLargeRequests(`it was using ${Math.round(usedBytes / mib)} of ${Math.round(limitBytes / mib)} MiB`);
     for (const step of steps) this.#free('resident', step);
     // V8 cannot reuse what `malloc` has freed, and would grow its heap on top of that.
     if (steps.length > 0) this.#inBackground(this.#memory.collect('urgent'));
+    return share;
   }
 
   #checkHeap(usedShare: number): void {
@@ -202,7 +203,7 @@ export class MemoryController implements Component {
 
   /** Begins or prolongs a shortage. Every other action follows this one, so the alarm covers them all. */
   #delayLargeRequests(cause: string): void {
-    if (this.#shortage === null) this.#consumers.admission.resizePools(shrunkPoolShare);
+    this.#consumers.admission.resizePools(shrunkPoolShare);
     const untilMs = this.#context.clock.nowMs() + shortageMs;
     this.#shortage = { closedConnections: 0, peaks: { heap: 0, resident: 0 }, ...this.#shortage, cause, untilMs };
   }
@@ -241,12 +242,14 @@ export class MemoryController implements Component {
     return victims.length;
   }
 
-  #endShortageIfOver(): void {
+  /** Ends the shortage if it is over. Watches get their room back at once, because a new one cannot wait for it. */
+  #easeShortage(): void {
     const { admission, capacity } = this.#consumers;
-    if (this.#shortage === null || capacity.loweredBytes !== null) return;
-    if (this.#context.clock.nowMs() < this.#shortage.untilMs) return;
+    if (this.#shortage === null) return;
+    const isOver = capacity.loweredBytes === null && this.#context.clock.nowMs() >= this.#shortage.untilMs;
+    admission.resizePools(isOver ? 1 : shrunkPoolShare, 1);
+    if (!isOver) return;
     this.#shortage = null;
-    admission.resizePools(1);
     this.#context.connections?.setCapped(false);
   }
 

@@ -56,6 +56,7 @@ export class Pool {
 
   /** Changes the total for the amounts that can wait. It causes no eviction. */
   resize(total: number): void {
+    if (total === this.#limits.total) return;
     this.#limits = { ...this.#limits, total };
     this.schedule();
   }

@@ -437,7 +437,7 @@ export class MemberRun {
 
   #runUntilSettled(invariant: string, context: () => readonly string[], isDone: () => boolean): void {
     const cluster = { hosts: this.#hosts, clients: this.#clients, oracle: this.#oracle, checkers: this.#checkers };
-    const time = { scheduler: this.#scheduler, settings: this.#settings, runUntil: this.runUntil };
+    const time = { scheduler: this.#scheduler, electionMs: this.#settings.electionMs, runUntil: this.runUntil };
     runUntilSettled({ ...cluster, ...time }, invariant, context, isDone);
   }
 

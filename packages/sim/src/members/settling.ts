@@ -1,5 +1,5 @@
 import { emptyConfiguration, membersOf } from '@conclave/core';
-import { memberBounds, memoryBudgets } from '@conclave/member';
+import { memberBounds } from '@conclave/member';
 import type { VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import type { Checkers } from './checkers.ts';
@@ -7,13 +7,10 @@ import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
 import type { Oracle } from './oracle.ts';
 import { describeHost } from './report.ts';
-import type { MemberRunSettings } from './settings.ts';
 
 /** Recovery may take this many election timeouts, plus `healingClientsMs` for client timeouts and TTLs. */
 const healingElections = 60;
 const healingClientsMs = 20_000;
-/** A member shrinks its pools for this long after its memory was high. A tiny budget then holds too few watches. */
-const memoryShortageMs = 30_000;
 /** Longer than the SDK takes to close. */
 const closingMs = 3_000;
 
@@ -23,7 +20,7 @@ interface World {
   readonly oracle: Oracle;
   readonly checkers: Checkers;
   readonly scheduler: VirtualScheduler;
-  readonly settings: MemberRunSettings;
+  readonly electionMs: number;
   readonly runUntil: (timeMs: number) => void;
 }
 
@@ -38,10 +35,8 @@ export function runUntilSettled(
   context: () => readonly string[],
   isDone: () => boolean,
 ): void {
-  const { hosts, oracle, runUntil, scheduler } = world;
-  const { electionMs, fullAtBytes, memoryBudgetBytes } = world.settings;
-  const shortageMs = fullAtBytes !== null && memoryBudgetBytes < memoryBudgets.min ? memoryShortageMs : 0;
-  const deadline = scheduler.now + Math.max(healingElections * electionMs, shortageMs) + healingClientsMs;
+  const { electionMs, hosts, oracle, runUntil, scheduler } = world;
+  const deadline = scheduler.now + healingElections * electionMs + healingClientsMs;
   let idleIndex: number | null = null;
   for (;;) {
     idleIndex = isDone() && areClientsIdle(world) ? (idleIndex ?? oracle.index) : null;
