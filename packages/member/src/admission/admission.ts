@@ -10,7 +10,7 @@ export interface Admission {
   readonly scheduler: Scheduler;
   /** A resource that clients compete for is one of these. To add one, extend the table in `limits.ts`. */
   readonly pools: Readonly<Record<PoolName, Pool>>;
-  /** Sizes the pools of memory for `share` of the budget, and that of watches for `watchShare`. */
+  /** Sizes the memory pools for `share` of the budget. The watch pool uses `watchShare` instead, if it is given. */
   resizePools(share: number, watchShare?: number): void;
 }
 

@@ -120,10 +120,15 @@ for (const [measure, highShare] of [
     const { alarm, cluster, host, member } = await setUp(context);
     const { output, watches } = member.admission.pools;
     const [outputBytes, watchBytes, restingShare] = [output.limits.total, watches.limits.total, host.shares[measure]];
+    // Slow collections are rare, so most samples come between two of them.
+    host.collect = async () => cluster.sleep(100).then(() => host.shares.heap);
     for (const episode of ['first', 'second']) {
       host.shares[measure] = highShare;
       await cluster.sleep(3_000);
-      assert.equal(watches.limits.total, watchBytes / 4, episode);
+      for (let ms = 0; ms < 2_000; ms += 100) {
+        await cluster.sleep(100);
+        assert.equal(watches.limits.total, watchBytes / 4, episode);
+      }
 
       host.shares[measure] = restingShare;
       await cluster.sleep(1_000);

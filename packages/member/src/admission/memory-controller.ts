@@ -242,7 +242,7 @@ export class MemoryController implements Component {
     return victims.length;
   }
 
-  /** Ends the shortage if it is over. Watches get their room back at once, because a new one cannot wait for it. */
+  /** Ends the shortage if it is over. The watch pool is restored even before, because a new watch cannot wait. */
   #easeShortage(): void {
     const { admission, capacity } = this.#consumers;
     if (this.#shortage === null) return;

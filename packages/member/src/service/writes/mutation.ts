@@ -39,8 +39,8 @@ export type MutationResult =
 /** A command that is not in the log yet. */
 export type Intent = Command & {
   /**
-   * What a follower does if the leader does not acknowledge a write that has no identity. It can `wait` until the
-   * deadline (the default), `resend` an idempotent write, or `fail` the write so that the client retries.
+   * What a follower does if it has forwarded this write and the leader does not acknowledge it: `wait` until the
+   * deadline (the default), `resend` it, or `fail` it. Writes with a session or an idempotency key are always resent.
    */
   readonly ifLost?: 'wait' | 'resend' | 'fail';
 };
