@@ -75,7 +75,12 @@ export async function startObjectStore(directory: string): Promise<ObjectStore> 
       fault = next;
       return { [Symbol.dispose]: () => (fault = null) };
     },
-    fetch: async (url, init) => fetch(url.replace('s3://', `http://127.0.0.1:${ports[1]}/buckets/`), init),
+    async fetch(url, init) {
+      // The first upload waits long for a volume, and the filer then fails every listing on that connection.
+      const headers = new Headers(init?.headers);
+      headers.set('connection', 'close');
+      return fetch(url.replace('s3://', `http://127.0.0.1:${ports[1]}/buckets/`), { ...init, headers });
+    },
     async list(folder) {
       const response = await store.fetch(`${folder}/`, { headers: { accept: 'application/json' } });
       if (!response.ok) throw new Error(`listing ${folder} failed with ${response.status}:\n${weed.output()}`);
