@@ -21,7 +21,7 @@ function createExchange(environment = realEnvironment): {
   const sendEncoded = (message: Uint8Array): void => void sent.push(...decodeClientFrame(joinFrames([message])));
   const exchange = new Exchange(
     environment,
-    { isConnected: true, hurry: () => {}, responded: () => {}, sendEncoded } as unknown as Link,
+    { isConnected: true, flush: () => {}, hurry: () => {}, responded: () => {}, sendEncoded } as unknown as Link,
     () => {},
   );
   exchange.connected(welcome);
@@ -128,6 +128,25 @@ test('a lost connection leaves the outcome of a leadership transfer unknown, but
   exchange.disconnected();
   await assert.rejects(transfer, { code: 'UNAVAILABLE', outcome: 'unknown', retryable: false });
   await assert.rejects(read, { code: 'UNAVAILABLE', outcome: 'not-applied', retryable: true });
+});
+
+test('a keepalive that waits for room is not sent on the next connection, which would fence its sessions', async () => {
+  const { request, exchange, sent } = createExchange();
+  exchange.connected({ ...welcome, windowRequests: 1 });
+  const options = { label: 'keepalive', deadline: noDeadline, urgent: true, retry: false };
+  const keepalives = [1, 2].map(async () => exchange.control('keepalive', { leases: [7], holds: [] }, options));
+  const other = request(1);
+  assert.equal(sent.splice(0).length, 1);
+  exchange.disconnected();
+  const failed = keepalives.map(async (keepalive) => assert.rejects(keepalive, { code: 'UNAVAILABLE' }));
+  exchange.connected(welcome);
+  exchange.flush();
+  assert.deepEqual(
+    sent.map(({ type }) => type),
+    ['transferLeadership'],
+  );
+  respond(exchange, sent[0]);
+  await Promise.all([other, ...failed]);
 });
 
 test('a response makes room for a queued request', async () => {

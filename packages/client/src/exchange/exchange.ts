@@ -314,7 +314,8 @@ export class Exchange implements LinkListener {
     const lost = this.#inFlight.toArray().filter(({ isSettled }) => !isSettled);
     this.#inFlight.clear();
     this.#welcome = null;
-    for (const request of lost) {
+    // An unsent keepalive fails too. It names sessions that the next connection may not have claimed yet.
+    for (const request of [...lost, ...this.#urgentQueue.toArray()]) {
       const { outcome, spec } = request;
       if (spec.retry) continue;
       request.fail(new ConclaveError('UNAVAILABLE', `${spec.label}: the connection was lost`, { outcome }));
