@@ -236,6 +236,31 @@ test('an instance that closes at any moment of its trial has not failed', async 
   assert.ok(departures > 0 && departures < 20, `${departures} have left, so the exits missed the start`);
 });
 
+test('an instance that leaves during a slow schema shows the other candidates to no schema', async () => {
+  await using fixture = await setUp(['100%']);
+  const { client, cluster, progress } = fixture;
+  await manage(client, 'other', { rollout: { steps: ['100%'], bakeMs, maxFailedPercent: 0 } });
+  const candidates: unknown[] = [];
+  const validate = async (value: unknown): Promise<{ value: unknown }> => {
+    if (typeof value !== 'string') return { value };
+    candidates.push(value);
+    await cluster.sleep(1_000);
+    return { value };
+  };
+  const schema = { '~standard': { ...anything['~standard'], validate } };
+  const app = await cluster.connect();
+  const documents = { limits: { name: 'limits', schema }, other: { name: 'other', schema } };
+  await app.config(documents, { rollout: instance({ id: 'web' }) });
+  await setConfigs(client, [
+    { name: 'limits', text: '"first"' },
+    { name: 'other', text: '"second"' },
+  ]);
+  await cluster.until(() => candidates.length > 0);
+  await app.close();
+  await cluster.sleep(2_000);
+  assert.deepEqual([candidates, (await progress()).departures], [['first'], 1]);
+});
+
 test('without the cluster, closing still ends', async () => {
   await using fixture = await setUp();
   const { cluster, outcome, propose } = fixture;

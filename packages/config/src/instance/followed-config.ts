@@ -43,12 +43,13 @@ export class FollowedConfig implements RolloutGuest {
   }
 
   /** Checks the texts that concern this `Config` with the application's schemas. Throws if one is invalid. */
-  async validate(texts: ReadonlyMap<string, string>, revision: Revision): Promise<Candidates> {
+  async validate(texts: ReadonlyMap<string, string>, revision: Revision, signal: AbortSignal): Promise<Candidates> {
     const candidates = new Map<string, ValidDocument>();
     for (const [index, { spec }] of this.host.documents.entries()) {
       const key = this.keys[index] as string;
       const text = texts.get(key);
       if (text === undefined) continue;
+      signal.throwIfAborted();
       const document = await readDocument(text, spec);
       if (document.issues !== null) throw new Error(`${spec.name} is invalid: ${formatIssues(document.issues)}`);
       candidates.set(key, { text, value: document.value, revision });

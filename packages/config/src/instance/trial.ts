@@ -263,7 +263,8 @@ export class Trial {
       (config) => !this.#adopted.has(config) && config.keys.some((key) => texts.has(key)),
     );
     if (joining.length === 0) return;
-    const options = { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY };
+    const { signal } = this.#over;
+    const options = { signal, timeoutMs: Number.POSITIVE_INFINITY };
     // The candidates must not overtake a stable value, and must not join documents that are older than the release.
     await Promise.all(joining.map(async (config) => config.reach(releaseRevision, options)));
     if (this.#isLeaving) return;
@@ -271,11 +272,11 @@ export class Trial {
     if (!(await this.#reporting)) return;
     const revision = this.#startRevision;
     const validated = await this.#call(schemaFailed, callTimeoutMs, async () =>
-      Promise.all(joining.map(async (config) => ({ config, candidates: await config.validate(texts, revision) }))),
+      Promise.all(joining.map(async (config) => [config, await config.validate(texts, revision, signal)] as const)),
     );
-    this.#over.signal.throwIfAborted();
+    signal.throwIfAborted();
     const listenerFailed = (error: unknown): void => this.#fail(this.#explain('a listener failed', error));
-    for (const { candidates, config } of validated) {
+    for (const [config, candidates] of validated) {
       this.#adopted.add(config);
       config.show(name, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
     }
