@@ -93,12 +93,21 @@ export class PeerNetwork {
   }
 
   transport(from: MemberId): PeerTransport {
-    // All hosts are linked and only the handshake excludes one, so only damaged servers depend on the routes.
     return {
       send: (to, channel, frame) => this.#send(from, to, channel, frame),
       bufferedBytes: () => 0,
-      setPeers: (routes) => this.#routes.set(from, routes),
+      setPeers: (routes) => this.#setPeers(from, routes),
     };
+  }
+
+  /** A link needs no route, but breaks when it loses one. A removed member then learns why from the next handshake. */
+  #setPeers(from: MemberId, routes: readonly PeerRoute[]): void {
+    const dropped = this.routesOf(from).filter((old) => routes.every(({ id }) => id !== old.id));
+    this.#routes.set(from, routes);
+    for (const { id } of dropped) {
+      const link = this.#direction(from, id)?.link;
+      if (link !== undefined) this.#break(link, maxResetMs);
+    }
   }
 
   routesOf(member: MemberId): readonly PeerRoute[] {
