@@ -25,15 +25,27 @@ interface PendingClaim {
   readonly session: number;
 }
 
+interface Lease {
+  readonly ttlMs: number;
+  renewedMs: number;
+  /** The time of the latest expiry that this lease may have had to wait for. */
+  queuedMs: number;
+}
+
 /** A longer gap between the leader's entries counts as an outage. Half of the shortest TTL would restart that TTL. */
 const maxGapMs = 300;
 /** Time for a renewal to reach the leader over a link that reconnects, and for the expiry to commit. */
 const toleranceMs = 1_000;
+/** Leases whose deadlines are this close can expire in any order, because their owners take turns. */
+const sameTurnMs = 300;
 
 /**
  * A lease ends one TTL after its last permitted renewal, whatever the rules. In particular, the sessions of a blocked
  * principal end. Elections and outages restart the TTL (docs/decisions/expiry-tolerance.md), and a pause, partition
  * or long delay can deliver a renewal late, so the time counts from the last such fault.
+ *
+ * With small limits, each expiry takes a round trip of its own. A lease may wait for those that were due before it,
+ * but not for later ones.
  */
 export class TimelyExpiry implements WireObserver {
   readonly name = 'leases expire on time';
@@ -41,7 +53,7 @@ export class TimelyExpiry implements WireObserver {
   readonly counts = { enforcedExpiries: 0, blockedExpiries: 0 };
   readonly #history: AccessHistory;
   readonly #cluster: Cluster;
-  readonly #leases = new Map<number, { readonly ttlMs: number; renewedMs: number }>();
+  readonly #leases = new Map<number, Lease>();
   #claims: PendingClaim[] = [];
   #term = 0;
   #progressMs = 0;
@@ -90,10 +102,12 @@ export class TimelyExpiry implements WireObserver {
   onApply(logged: AppliedCommand): void {
     const { applied, atMs, command } = logged;
     for (const change of applied.deadlines) {
-      if ('ttlMs' in change) this.#leases.set(change.lease, { ttlMs: change.ttlMs, renewedMs: atMs });
+      if ('ttlMs' in change) this.#leases.set(change.lease, { ttlMs: change.ttlMs, renewedMs: atMs, queuedMs: 0 });
       if (change.type !== 'leaseEnded') continue;
+      const ended = this.#leases.get(change.lease);
       this.#leases.delete(change.lease);
       if (command?.operation.type !== 'leaseExpire') continue;
+      if (ended !== undefined) this.#excuseLeasesBehind(ended, atMs);
       const { blocked, mode } = this.#history.current;
       if (mode === 'enforce') this.counts.enforcedExpiries++;
       if (blocked.has(this.#history.leases.get(change.lease)?.owner ?? '')) this.counts.blockedExpiries++;
@@ -102,6 +116,15 @@ export class TimelyExpiry implements WireObserver {
     if (command?.identity.by === 'session') this.#renew(command.identity.session);
     else for (const session of sessionsUsedBy(logged)) this.#expectRenewals(session, logged.entry.index);
     this.#checkDeadlines(logged);
+  }
+
+  #dueMs({ renewedMs, ttlMs }: Lease): number {
+    return Math.max(renewedMs, this.#lastFaultMs) + ttlMs;
+  }
+
+  #excuseLeasesBehind(expired: Lease, atMs: number): void {
+    for (const lease of this.#leases.values())
+      if (this.#dueMs(expired) <= this.#dueMs(lease) + sameTurnMs) lease.queuedMs = atMs;
   }
 
   #expectRenewals(session: number, index: number): void {
@@ -116,12 +139,12 @@ export class TimelyExpiry implements WireObserver {
     if (entry.term !== this.#term || atMs - this.#progressMs > maxGapMs) this.#lastFaultMs = atMs;
     this.#term = entry.term;
     this.#progressMs = atMs;
-    for (const [lease, { renewedMs, ttlMs }] of this.#leases) {
-      const lateMs = atMs - Math.max(renewedMs, this.#lastFaultMs) - ttlMs;
+    for (const [id, lease] of this.#leases) {
+      const lateMs = atMs - Math.max(this.#dueMs(lease), lease.queuedMs);
       assertInvariant(
         lateMs <= toleranceMs,
         this.name,
-        () => `lease ${lease} is ${Math.round(lateMs)} ms overdue at ${entry.index}`,
+        () => `lease ${id} is ${Math.round(lateMs)} ms overdue at ${entry.index}`,
       );
     }
   }
