@@ -24,7 +24,7 @@ interface World {
   readonly start: (joiner: Joiner) => void;
 }
 
-/** Maximum number of machines over a whole run. */
+/** Random changes add no further machines to a run. */
 const maxMachines = 12;
 /** Maximum number of members at one time. */
 const maxPresent = 7;
@@ -73,6 +73,11 @@ export class MemberOperator implements MemberObserver {
 
   finalizeUpgrade(level: number): void {
     this.#runOnClient(async (sdk) => this.#perform(sdk, { type: 'clusterLevel', level }));
+  }
+
+  /** Adds a voter, even after the faults have stopped. */
+  addVoter(): void {
+    this.#runOnClient(async (sdk) => this.#addMachine(sdk, 'voter'));
   }
 
   onApply({ applied: { repeated, response }, command }: AppliedCommand): void {
@@ -167,14 +172,22 @@ export class MemberOperator implements MemberObserver {
   }
 
   async #add(sdk: Client): Promise<void> {
-    const { hosts, random } = this.#world;
-    const machine = hosts.filter(({ isFounder }) => isFounder).length + this.#secrets.size + 1;
-    if (machine > maxMachines || hosts.filter(({ isPresent }) => isPresent).length >= maxPresent) return;
+    const present = this.#world.hosts.filter(({ isPresent }) => isPresent);
+    if (this.#machines < maxMachines && present.length < maxPresent) await this.#addMachine(sdk);
+  }
+
+  get #machines(): number {
+    return this.#world.hosts.filter(({ isFounder }) => isFounder).length + this.#secrets.size;
+  }
+
+  async #addMachine(sdk: Client, fixedRole?: 'voter'): Promise<void> {
+    const { random } = this.#world;
+    const machine = this.#machines + 1;
     const [clientUrl, peerUrl] = [`wss://m${machine}:1`, `ws://p${machine}:1`];
     const secret = Uint8Array.from({ length: 32 }, () => random.integer(0, 256));
     this.#secrets.set(peerUrl, secret);
     const joinSecretHash = createHash('sha256').update(secret).digest();
-    const role = random.pick(['learner', 'voter'] as const);
+    const role = fixedRole ?? random.pick(['learner', 'voter'] as const);
     await this.#perform(sdk, { type: 'memberAdd', name: null, clientUrl, peerUrl, joinSecretHash, role });
   }
 

@@ -187,7 +187,7 @@ export class MemberRun {
     }
     if (settings.repair !== undefined) {
       const io = { scheduler, microtasks, fail, print, join: (joiner: Joiner) => this.#join(joiner) };
-      const world = { ...cluster, ...io, oracle: this.#oracle, observers: this.#observers };
+      const world = { ...cluster, ...io, oracle: this.#oracle, observers: this.#observers, operator: this.#operator };
       this.#repair = new RepairSimulation(settings.repair, random.fork('repair'), world);
     }
     for (let count = 0; count < settings.clients.count; count++) this.#addClient();

@@ -5,6 +5,7 @@ import { repeat } from '../../repeat.ts';
 import type { MemberHost } from '../host.ts';
 import type { Joiner } from '../joiner.ts';
 import type { MemberObserver } from '../observer.ts';
+import type { MemberOperator } from '../operator.ts';
 import type { Oracle } from '../oracle.ts';
 import type { PeerNetwork } from '../peer-network.ts';
 import { type RepairSettings, rejoinSecret } from '../settings.ts';
@@ -17,6 +18,7 @@ interface World extends Pick<ServerWorld, 'fail' | 'microtasks' | 'print' | 'sch
   readonly oracle: Oracle;
   readonly observers: MemberObserver[];
   readonly join: (joiner: Joiner) => void;
+  readonly operator: Pick<MemberOperator, 'addVoter'>;
 }
 
 /** Mean interval at which each member dials a damaged one. */
@@ -32,7 +34,8 @@ const rereadEveryMs = 500;
 
 /**
  * Damages, wipes and copies disks, and kills the repairs at each step. An operator steps in only if a member cannot be
- * repaired, by putting its intact disk back. Disks also fail for a while, and then no operator helps.
+ * repaired, by putting its intact disk back or by adding the voter that it needs. Disks also fail for a while, and then
+ * no operator helps.
  */
 export class RepairSimulation {
   readonly counts = {
@@ -262,10 +265,18 @@ export class RepairSimulation {
     const server = this.#waiting.findLast(
       (other) => other.joinSecrets.length === 0 && !this.#unreadable.has(other) && !this.#isRepairable(other),
     );
-    if (server === undefined) return;
+    if (server === undefined) return this.#relieveLastVoter();
     this.counts.restored++;
     server.end();
     server.host.recover();
+  }
+
+  /** The operator may remove all other voters just after a server has given up its ID. The leader then says so. */
+  #relieveLastVoter(): void {
+    const voters = this.#world.oracle.members.filter(({ role }) => role === 'voter');
+    const isLast = ({ host, joinSecrets }: DamagedServer): boolean =>
+      joinSecrets.length > 0 && voters.every(({ member }) => member === host.id);
+    if (this.#waiting.some(isLast)) this.#world.operator.addVoter();
   }
 
   #isRepairable({ directory: { damage }, host }: DamagedServer): boolean {
