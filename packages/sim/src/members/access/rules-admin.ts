@@ -81,7 +81,7 @@ export class RulesAdmin {
     }
     // Follow the leader, so that the rules keep changing while other members are cut off.
     const leaders = hosts.filter(({ isLeader, isPaused }) => isLeader && !isPaused);
-    if (leaders.length === 0 || (client?.socket.isOpen === true && leaders.includes(client.host))) return;
+    if (leaders.length === 0 || (client?.isOpen === true && leaders.includes(client.host))) return;
     client?.socket.close();
     const sender = { author: null, credentials: null };
     this.#client = new WireClient(random.pick(leaders), process, { ...sockets, isHostAdmin: true }, sender);

@@ -26,6 +26,7 @@ export class WireClient {
   readonly host: MemberHost;
   readonly isAnonymous: boolean;
   readonly socket: SimulatedSocket;
+  readonly #incarnation: number;
   readonly #callbacks = new Map<number, (result: Result) => void>();
   #isWelcomed = false;
   #nextId = 1;
@@ -37,12 +38,18 @@ export class WireClient {
     sender: Pick<Hello, 'author' | 'credentials'>,
   ) {
     this.host = host;
+    this.#incarnation = host.incarnation;
     this.isAnonymous = sender.credentials === null;
     this.socket = new SimulatedSocket(host, process, sockets, {
       opened: () => this.send(() => hello(sender)),
       received: (frame) => this.#receive(frame),
       closed: () => {},
     });
+  }
+
+  /** This client has no timeouts, so it could wait forever for the welcome of a member that has crashed. */
+  get isOpen(): boolean {
+    return this.socket.isOpen && this.host.incarnation === this.#incarnation;
   }
 
   get isReady(): boolean {

@@ -30,7 +30,7 @@ export function createPrincipals(isEnforced: boolean, world: World, previous: Wi
   let client = previous;
   const leaders = hosts.filter(({ isLeader }) => isLeader);
   if (client?.isReady === true) client.mutate({ type: 'rulesSet', changes: initialRules(isEnforced), ifIndex: 0 });
-  if (leaders.length > 0 && !(client?.socket.isOpen === true && leaders.includes(client.host))) {
+  if (leaders.length > 0 && !(client?.isOpen === true && leaders.includes(client.host))) {
     client?.socket.close();
     const sender = { author: null, credentials: null };
     client = new WireClient(random.pick(leaders), process, { ...sockets, isHostAdmin: true }, sender);
