@@ -38,6 +38,8 @@ const maxGapMs = 300;
 const toleranceMs = 1_000;
 /** Leases whose deadlines are this close can expire in any order, because their owners take turns. */
 const sameTurnMs = 300;
+/** The leader's commands get every other entry, and some of them are not expiries. */
+const maxEntriesPerExpiry = 4;
 
 /**
  * A lease ends one TTL after its last permitted renewal, whatever the rules. In particular, the sessions of a blocked
@@ -45,7 +47,7 @@ const sameTurnMs = 300;
  * or long delay can deliver a renewal late, so the time counts from the last such fault.
  *
  * With small limits, each expiry takes a round trip of its own. A lease may wait for those that were due before it,
- * but not for later ones.
+ * as long as they get their share of the log.
  */
 export class TimelyExpiry implements WireObserver {
   readonly name = 'leases expire on time';
@@ -58,6 +60,7 @@ export class TimelyExpiry implements WireObserver {
   #term = 0;
   #progressMs = 0;
   #lastFaultMs = 0;
+  #lastExpiryIndex = 0;
 
   constructor(history: AccessHistory, cluster: Cluster) {
     this.#history = history;
@@ -107,7 +110,7 @@ export class TimelyExpiry implements WireObserver {
       const ended = this.#leases.get(change.lease);
       this.#leases.delete(change.lease);
       if (command?.operation.type !== 'leaseExpire') continue;
-      if (ended !== undefined) this.#excuseLeasesBehind(ended, atMs);
+      if (ended !== undefined) this.#excuseLeasesBehind(ended, logged);
       const { blocked, mode } = this.#history.current;
       if (mode === 'enforce') this.counts.enforcedExpiries++;
       if (blocked.has(this.#history.leases.get(change.lease)?.owner ?? '')) this.counts.blockedExpiries++;
@@ -122,7 +125,10 @@ export class TimelyExpiry implements WireObserver {
     return Math.max(renewedMs, this.#lastFaultMs) + ttlMs;
   }
 
-  #excuseLeasesBehind(expired: Lease, atMs: number): void {
+  #excuseLeasesBehind(expired: Lease, { atMs, entry }: AppliedCommand): void {
+    const entries = entry.index - this.#lastExpiryIndex;
+    this.#lastExpiryIndex = entry.index;
+    if (entries > maxEntriesPerExpiry) return;
     for (const lease of this.#leases.values())
       if (this.#dueMs(expired) <= this.#dueMs(lease) + sameTurnMs) lease.queuedMs = atMs;
   }
