@@ -206,6 +206,19 @@ test('a member that was removed while down or has a wiped disk is rejected and l
   await cluster.member(wiped).line(/was its disk wiped/, waitTimeoutMs);
 });
 
+test('a new member joins while all running members wait for their removal', { timeout }, async () => {
+  await using cluster = await ProcessCluster.start();
+  await waitForVoters(cluster, [1, 2, 3]);
+  await cluster.kill(3);
+  await cluster.leader(3);
+  await member(cluster, 'remove', '1');
+  await member(cluster, 'remove', '2');
+  await addMember(cluster);
+  await cluster.ready(4);
+  await member(cluster, 'remove', '3', '--wait');
+  await waitForVoters(cluster, [4]);
+});
+
 test('a member that lost its disk is replaced at its address, with one command and token for all servers', {
   timeout,
 }, async () => {

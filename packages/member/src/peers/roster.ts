@@ -3,9 +3,10 @@ import type { Membership } from '@conclave/state-machine';
 import type { Roster, RosterEntry } from '@conclave/storage';
 import type { MemberSettings } from '../settings.ts';
 
-export function rosterEntries({ members }: Membership): RosterEntry[] {
+/** Lists the members that stay, and `contact` even if it is leaving, because it may be the only one that is up. */
+export function rosterEntries({ members }: Membership, contact?: MemberId): RosterEntry[] {
   return members
-    .filter(({ role }) => role !== 'removed')
+    .filter(({ member, role }) => role !== 'removed' || member === contact)
     .map(({ clientUrl, key, member, peerUrl }) => ({ id: member as MemberId, clientUrl, peerUrl, key }));
 }
 

@@ -40,6 +40,25 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
   assert.throws(() => ask(urls.peerUrl, hmac()), /needs the recorded address/);
 });
 
+test('a member that is leaving lists itself in its answer, but no other removed member', () => {
+  const members = (['removed', 'removed', 'voter'] as const).map((role, i) => {
+    return { member: i + 1, ...urls, role, key: `key of ${i + 1}`, joinSecretHash: null };
+  });
+  const context = stubContext({
+    settings: { clusterId: 'test', id: 2 },
+    machine: { lastRepair: null, membership: () => stub<Membership>({ members }) },
+  });
+  const peers = stub<Peers>({ messenger: stubMessenger() });
+  const repairs = new Repairs(context, peers, stub<Replication>({}), stub<InternalProposer>({}));
+  const request = { ...damage, release: '', peerUrl: urls.peerUrl, obstacle: null, joinSecretHash: null, proof: null };
+  const call = { peer: member, url: urls.peerUrl, key: 'key of 3', binding };
+  const answer = decodeRepairAnswer(repairs.answer(encodeRepairRequest(request), call));
+  assert.deepEqual(
+    answer.members.map(({ key }) => key),
+    ['key of 2', 'key of 3'],
+  );
+});
+
 test('no peer can make a member give up its ID while it has a reason to wait', async () => {
   const roster = { clusterId: 'test', member, members: [{ id: 1 as MemberId, ...urls, key: 'key of 1' }] };
   const offer = encodeRepairAnswer({

@@ -72,18 +72,14 @@ export class Repairs implements Component {
     const table = this.#context.machine.membership();
     const { clusterId, id } = this.#context.settings;
     const endorsements = table.members.find(({ member }) => member === id)?.endorsements ?? [];
-    const common = { clusterId, members: rosterEntries(table), proof, from: id, endorsements };
+    const common = { clusterId, members: rosterEntries(table, id), proof, from: id, endorsements };
     // The old key was removed by the grant, so the secret's hash identifies the repair. Its answer is no secret.
     const successor = table.members.find(
       ({ joinSecretHash, role }) => role !== 'removed' && isSameHash(joinSecretHash, request.joinSecretHash),
     );
     if (successor !== undefined) {
-      return encodeRepairAnswer({
-        ...common,
-        outcome: 'granted',
-        obstacle: null,
-        member: successor.member as MemberId,
-      });
+      const member = successor.member as MemberId;
+      return encodeRepairAnswer({ ...common, outcome: 'granted', obstacle: null, member });
     }
     this.#authenticate(request, call, table);
     const decision = this.#decide(call.peer, request, table);
