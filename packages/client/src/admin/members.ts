@@ -80,7 +80,7 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   check('peerUrl', checked.peerUrl, url);
   const { clientUrl, name = null, peerUrl, role = 'voter', ...write } = checked;
   const { reason: _reason, ...call } = write;
-  const { clusterId, leader } = await client.status(call);
+  const { clusterId, leader, members: states } = await client.status(call);
   const members = await listMembers(client, call);
   const secret = random.bytes(joinSecretBytes);
   // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
@@ -92,8 +92,9 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   );
   // The first list is empty if the founding members were recorded between the two requests.
   const known = members.length > 0 ? members : await listMembers(client, call).catch(failAfterWrite);
-  // A removed member leads only until another can take over, which may have to be the new one.
-  const contacts = known.filter(({ id, role: desired }) => desired !== 'removed' || id === leader);
+  // A removed key must not get the secret, unless no member that stays is up to let the new one in.
+  const isStranded = states.every((state) => state.membership === 'leaving' || state.role === 'unreachable');
+  const contacts = known.filter((other) => other.role !== 'removed' || (isStranded && other.id === leader));
   const others = contacts.filter((other) => other.id !== member && hasValidUrls(other));
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }

@@ -210,7 +210,8 @@ test('a new member joins while all running members wait for their removal', { ti
   await using cluster = await ProcessCluster.start();
   await waitForVoters(cluster, [1, 2, 3]);
   await cluster.kill(3);
-  await cluster.leader(3);
+  const isDown = async (): Promise<boolean> => /^3 .* unreachable /m.test(await member(cluster, 'list'));
+  await waitFor(isDown, waitTimeoutMs, () => cluster.output(), listPollMs);
   await member(cluster, 'remove', '1');
   await member(cluster, 'remove', '2');
   await addMember(cluster);
