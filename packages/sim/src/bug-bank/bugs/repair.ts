@@ -10,7 +10,7 @@ const planted: readonly Bug[] = [
     name: 'repair-keeps-id',
     what: 'a repaired member starts with an empty disk under its old ID',
     seenIn: 'thesis §3.8; openraft #2002',
-    edits: [{ file: repairs, find: 'member: successor.member as MemberId', replace: 'member: call.peer' }],
+    edits: [{ file: repairs, find: 'member = successor.member as MemberId', replace: 'member = call.peer' }],
   },
   {
     name: 'repair-counts-requester',
