@@ -125,3 +125,11 @@ test('every step keeps a reachable majority, and the steps converge when all mem
     { numRuns: 2_000 },
   );
 });
+
+test('a promotion that lacks a majority is reported as waiting, so that the leader tries it again', () => {
+  const configuration = { ...configurationOf(members(1, 2, 3)), learners: members(4) };
+  assert.deepEqual(planChange(configuration, desired([1, 2, 3, 4]), health([1, 4], [4])), {
+    change: null,
+    waitsFor: 'with 4 the reachable voters would not be a majority',
+  });
+});

@@ -40,12 +40,12 @@ export function planChange(configuration: Configuration, desired: DesiredMembers
   for (const removed of attempts) {
     const change = buildChange(configuration, desired, health, { ...differences, leaving: removed });
     if (change === null) continue;
-    return {
-      change,
-      waitsFor: removed.length < leaving.length ? explainVoters(leaving) : explainLearners(differences, health),
-    };
+    const waitsFor = removed.length < leaving.length ? explainVoters(leaving) : explainLearners(differences, health);
+    return { change, waitsFor };
   }
-  return { change: null, waitsFor: leaving.length > 0 ? explainVoters(leaving) : explainLearners(differences, health) };
+  if (leaving.length > 0) return { change: null, waitsFor: explainVoters(leaving) };
+  const noQuorum = `with ${promotable.join(', ')} the reachable voters would not be a majority`;
+  return { change: null, waitsFor: explainLearners(differences, health) ?? (promotable.length > 0 ? noQuorum : null) };
 }
 
 interface Differences {
