@@ -118,7 +118,11 @@ test('the longest subject with 500 groups can write, lock and use HTTP, and can 
     assert.ok(JSON.stringify(await listQuotas(admin, { principal })).includes(principal), 'the quota is not listed');
   }
   await blockPrincipal(admin, principal);
-  assert.deepEqual((await getAccessRules(admin)).blocked, [principal]);
+  // A member refuses connections only once it has applied the block. A linearizable read there waits for that.
+  for (const endpoint of cluster.endpoints) {
+    await using local = await connect({ endpoints: [endpoint], ca, credentials: cluster.adminToken });
+    assert.deepEqual((await getAccessRules(local)).blocked, [principal]);
+  }
   await assert.rejects(cluster.connect(credentials), /is blocked/);
 });
 
