@@ -34,8 +34,8 @@ const rereadEveryMs = 500;
 
 /**
  * Damages, wipes and copies disks, and kills the repairs at each step. An operator steps in only if a member cannot be
- * repaired, by putting its intact disk back or by adding the voter that it needs. Disks also fail for a while, and then
- * no operator helps.
+ * repaired, by putting its intact disk back or by adding the voter that it needs. Disks also fail for a while, and
+ * then no operator helps.
  */
 export class RepairSimulation {
   readonly counts = {
