@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { Membership } from '@conclave/state-machine';
 import type { RepairStore } from '@conclave/storage';
-import { leadership, stub, stubContext, stubMessenger } from '../../testing/stubs.ts';
+import { leadership, stub, stubContext } from '../../testing/stubs.ts';
 import { fakeSignatures } from '../in-memory/fake-signatures.ts';
 import type { InternalProposer } from '../leader/internal-proposer.ts';
 import { endorsementMessage } from '../peers/endorsements.ts';
@@ -27,8 +27,7 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
     settings: { clusterId: 'test', rejoinSecret: new Uint8Array(32) },
     machine: { lastRepair: null, membership: () => stub<Membership>({ members: [record] }) },
   });
-  const peers = stub<Peers>({ messenger: stubMessenger() });
-  const repairs = new Repairs(context, peers, stub<Replication>({}), stub<InternalProposer>({}));
+  const repairs = new Repairs(context, stub<Peers>({}), stub<Replication>({}), stub<InternalProposer>({}));
   repairs.leadershipChanged(leadership(2));
   const ask = (url: string, proof: Uint8Array | null): string => {
     const request = { ...damage, release: '', peerUrl: 'ws://old:2', obstacle: null, joinSecretHash: null, proof };
@@ -48,8 +47,7 @@ test('a member that is leaving lists itself in its answer, but no other removed 
     settings: { clusterId: 'test', id: 2 },
     machine: { lastRepair: null, membership: () => stub<Membership>({ members }) },
   });
-  const peers = stub<Peers>({ messenger: stubMessenger() });
-  const repairs = new Repairs(context, peers, stub<Replication>({}), stub<InternalProposer>({}));
+  const repairs = new Repairs(context, stub<Peers>({}), stub<Replication>({}), stub<InternalProposer>({}));
   const request = { ...damage, release: '', peerUrl: urls.peerUrl, obstacle: null, joinSecretHash: null, proof: null };
   const call = { peer: member, url: urls.peerUrl, key: 'key of 3', binding };
   const answer = decodeRepairAnswer(repairs.answer(encodeRepairRequest(request), call));

@@ -46,7 +46,6 @@ export class Repairs implements Component {
     this.#replication = replication;
     this.#proposer = proposer;
     this.#startedAtMs = context.clock.nowMs();
-    peers.messenger.on('report', () => this.#closeIfCaughtUp());
   }
 
   leadershipChanged(leadership: Leadership): void {
@@ -56,6 +55,19 @@ export class Repairs implements Component {
   membersChanged(): void {
     const { directory } = this.#peers.membership;
     for (const id of this.#requests.keys()) if (directory.statusOf(id) !== 'member') this.#requests.delete(id);
+  }
+
+  /** Closes the open repair once the successor has its role and this leader's state. It may be this leader itself. */
+  sweep(): void {
+    const { lastRepair } = this.#context.machine;
+    if (this.#leadership.local === null || lastRepair?.isOpen !== true) return;
+    const successor = lastRepair.successor as MemberId;
+    const { membership } = this.#peers;
+    const { reports } = this.#replication;
+    const report = reports.get(successor);
+    const hasRole = membership.stateOf(successor) === membership.directory.recordOf(successor)?.role;
+    if (!hasRole || report === null || !reports.isCaughtUp(report) || !this.#hasSameState(successor)) return;
+    this.#proposer.proposeInternal(() => ({ type: 'memberRepairClose', successor }));
   }
 
   /** Describes a member's damage and why its repair waits. Returns `null` if it has not asked for one recently. */
@@ -164,18 +176,5 @@ export class Repairs implements Component {
   #remember(member: MemberId, { problem }: RepairRequest, { obstacle }: Decision): void {
     const progress = obstacle === null ? 'it has asked for a repair' : `its repair waits, because ${obstacle}`;
     this.#requests.set(member, { description: `${progress}. ${problem}`, atMs: this.#context.clock.nowMs() });
-  }
-
-  /** Closes the open repair once the successor has its role, and the same state as this leader. */
-  #closeIfCaughtUp(): void {
-    const { lastRepair } = this.#context.machine;
-    if (this.#leadership.local === null || lastRepair?.isOpen !== true) return;
-    const successor = lastRepair.successor as MemberId;
-    const { membership } = this.#peers;
-    const { reports } = this.#replication;
-    const report = reports.get(successor);
-    const hasRole = membership.stateOf(successor) === membership.directory.recordOf(successor)?.role;
-    if (!hasRole || report === null || !reports.isCaughtUp(report) || !this.#hasSameState(successor)) return;
-    this.#proposer.proposeInternal(() => ({ type: 'memberRepairClose', successor }));
   }
 }
