@@ -338,6 +338,21 @@ test('a nearby member that turns the client away interrupts only one attempt at 
   }
 });
 
+test('a member that has turned the client away is tried as often as an address that has worked', () => {
+  const gone = ['ws://m2', 'ws://m3', 'ws://m4', 'ws://m5'];
+  for (const seed of seeds) {
+    const behaviors: Record<string, Behavior> = { 'ws://m1': 5, 'ws://new': 'says goodbye' };
+    for (const url of gone) behaviors[url] = 'refused';
+    const scenario = new Scenario(behaviors, { configured: Object.keys(behaviors), seed });
+    scenario.connected();
+    behaviors['ws://m1'] = 'refused';
+    scenario.cut();
+    scenario.advance(60_000);
+    const count = (wanted: string): number => scenario.dialed.slice(-30).filter(({ url }) => url === wanted).length;
+    assert.ok(count('ws://new') >= count('ws://m1') - 2, `seed ${seed}: ${count('ws://new')} and ${count('ws://m1')}`);
+  }
+});
+
 test('the client avoids a member that keeps dropping it soon after the welcome', () => {
   const scenario = new Scenario(healthy, { configured: members });
   scenario.connected();

@@ -31,7 +31,7 @@ export interface NextAddress {
   readonly url: string;
   /** The remainder of the retry delay that the member requested. */
   readonly waitMs: number;
-  /** Whether the address is probably unreachable: it has never worked, although others have. */
+  /** Whether the address is probably unreachable: no member has responded there, although other addresses work. */
   readonly isDoubtful: boolean;
 }
 
@@ -194,7 +194,8 @@ export class Endpoints {
   }
 
   #isDoubtful({ failure, hasWorked, isAdvertised, url }: Address): boolean {
-    if (hasWorked || !this.#addresses.some((address) => address.hasWorked)) return false;
+    const hasSaidGoodbye = failure?.kind === 'left' && failure.error !== null;
+    if (hasWorked || hasSaidGoodbye || !this.#addresses.some((address) => address.hasWorked)) return false;
     return failure !== null || (isAdvertised && !this.#configured.includes(url) && this.#areAdvertisedUnreachable);
   }
 
