@@ -126,6 +126,24 @@ test('every step keeps a reachable majority, and the steps converge when all mem
   );
 });
 
+test('a plan has a change or a reason to wait until the members have their roles', () => {
+  const few = fc.subarray(ids.slice(0, 5));
+  const some = fc.subarray(ids.slice(0, 5), { minLength: 1 });
+  fc.assert(
+    fc.property(some, few, some, few, few, few, (voters, others, wantedVoters, wantedOthers, reachable, caughtUp) => {
+      const learners = others.filter((id) => !voters.includes(id));
+      const wantedLearners = wantedOthers.filter((id) => !wantedVoters.includes(id));
+      const { change, waitsFor } = planChange(
+        { ...configurationOf(voters), learners },
+        desired(wantedVoters, wantedLearners),
+        health(reachable, caughtUp),
+      );
+      if (change === null && waitsFor === null) assert.deepEqual([voters, learners], [wantedVoters, wantedLearners]);
+    }),
+    { numRuns: 20_000 },
+  );
+});
+
 test('a promotion that lacks a majority is reported as waiting, so that the leader tries it again', () => {
   const configuration = { ...configurationOf(members(1, 2, 3)), learners: members(4) };
   assert.deepEqual(planChange(configuration, desired([1, 2, 3, 4]), health([1, 4], [4])), {
