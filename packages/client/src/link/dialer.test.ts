@@ -353,6 +353,21 @@ test('a member that has turned the client away is tried as often as an address t
   }
 });
 
+test('members that turn the client away do not delay it on the way to one that it has not tried', () => {
+  const advertised = [...members, 'ws://m4', 'ws://m5'];
+  for (const seed of seeds) {
+    const behaviors: Record<string, Behavior> = { 'ws://balancer': 5 };
+    const scenario = new Scenario(behaviors, { configured: ['ws://balancer'], advertised, seed });
+    scenario.connected();
+    for (const url of advertised) behaviors[url] = 'says goodbye';
+    Object.assign(behaviors, { 'ws://balancer': 'refused', 'ws://m5': 5 });
+    scenario.cut();
+    scenario.connected();
+    const attempts = scenario.dialed.map(({ url }) => url).filter((url) => advertised.includes(url));
+    assert.deepEqual(attempts, [...new Set(attempts)], `seed ${seed}`);
+  }
+});
+
 test('the client avoids a member that keeps dropping it soon after the welcome', () => {
   const scenario = new Scenario(healthy, { configured: members });
   scenario.connected();

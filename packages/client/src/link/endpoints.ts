@@ -14,6 +14,8 @@ interface Address {
   isAdvertised: boolean;
   /** A member has welcomed this client at this URL. */
   hasWorked: boolean;
+  /** A member has welcomed this client here, or has turned it away for a reason that may pass. */
+  isReachable: boolean;
   /**
    * Why the last attempt failed, or why the client left the member. `null` if the last attempt succeeded or there was
    * none.
@@ -31,7 +33,7 @@ export interface NextAddress {
   readonly url: string;
   /** The remainder of the retry delay that the member requested. */
   readonly waitMs: number;
-  /** Whether the address is probably unreachable: no member has responded there, although other addresses work. */
+  /** Whether the address is probably unreachable: it has never led to a member, although others have worked. */
   readonly isDoubtful: boolean;
 }
 
@@ -121,6 +123,7 @@ export class Endpoints {
     const address = this.#find(url);
     if (address === undefined) return;
     address.hasWorked = true;
+    address.isReachable = true;
     address.failure = null;
   }
 
@@ -128,6 +131,7 @@ export class Endpoints {
     const address = this.#find(url);
     if (address === undefined) return;
     address.failure = failure;
+    address.isReachable ||= failure.kind === 'left' && failure.error !== null;
     address.notBeforeMs = nowMs + Math.min(failure.retryAfterMs, bounds.backoffCapMs);
   }
 
@@ -193,19 +197,18 @@ export class Endpoints {
     return address.failure === null ? 1 : 2;
   }
 
-  #isDoubtful({ failure, hasWorked, isAdvertised, url }: Address): boolean {
-    const hasSaidGoodbye = failure?.kind === 'left' && failure.error !== null;
-    if (hasWorked || hasSaidGoodbye || !this.#addresses.some((address) => address.hasWorked)) return false;
+  #isDoubtful({ failure, isAdvertised, isReachable, url }: Address): boolean {
+    if (isReachable || !this.#addresses.some((address) => address.hasWorked)) return false;
     return failure !== null || (isAdvertised && !this.#configured.includes(url) && this.#areAdvertisedUnreachable);
   }
 
   /**
-   * Whether to assume that all advertised addresses are unreachable, because one has failed and none has worked.
+   * Whether to assume that all advertised addresses are unreachable, because one has failed and none was reached.
    * Otherwise a client behind a tunnel would wait for each of them in turn.
    */
   get #areAdvertisedUnreachable(): boolean {
     const advertised = this.#addresses.filter(({ isAdvertised }) => isAdvertised);
-    return advertised.some(({ failure }) => failure !== null) && !advertised.some(({ hasWorked }) => hasWorked);
+    return advertised.some(({ failure }) => failure !== null) && !advertised.some(({ isReachable }) => isReachable);
   }
 
   #find(url: string): Address | undefined {
@@ -218,6 +221,7 @@ function createAddress(url: string, isAdvertised: boolean): Address {
     url,
     isAdvertised,
     hasWorked: false,
+    isReachable: false,
     failure: null,
     isTried: false,
     notBeforeMs: 0,

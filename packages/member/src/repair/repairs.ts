@@ -57,7 +57,7 @@ export class Repairs implements Component {
     for (const id of this.#requests.keys()) if (directory.statusOf(id) !== 'member') this.#requests.delete(id);
   }
 
-  /** Closes the open repair once the successor has its role and this leader's state. It may be this leader itself. */
+  /** Closes the open repair once the successor, which may be this leader, has its role and the leader's state. */
   sweep(): void {
     const { lastRepair } = this.#context.machine;
     if (this.#leadership.local === null || lastRepair?.isOpen !== true) return;
