@@ -151,10 +151,7 @@ export class Checkpointer {
   /** Resolves when the checkpoint in progress has finished. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#sweeper.stop();
-    this.#timer?.();
-    this.#rejectWaiters();
-    await this.#running;
+    await this.suspend();
   }
 
   #begin(): void {

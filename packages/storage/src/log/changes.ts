@@ -12,6 +12,7 @@ import type {
   TermRun,
 } from '@conclave/core';
 import { maxEntryBytes, maxPeerStores, maxPersistBytes } from '../bounds.ts';
+import { isMemberId, isUuid } from '../identity.ts';
 import { compareAcknowledged } from '../storage.ts';
 import { assertUse, StorageError, throwMisuse } from '../storage-error.ts';
 
@@ -192,6 +193,7 @@ export function withPeerStore(
   storeUuid: string,
   removed: readonly MemberId[],
 ): PeerStores {
+  assertUse(isMemberId(memberId) && isUuid(storeUuid), `invalid member ID ${memberId} or store UUID ${storeUuid}`);
   assertUse(!removed.includes(memberId), `cannot both record and drop the store of member ${memberId}`);
   const recorded = stores.get(memberId);
   if (recorded === storeUuid) return stores;

@@ -1,6 +1,5 @@
 import type { Entry, Index, MemberId, PersistJob, SnapshotMeta } from '@conclave/core';
 import { anchorSyncPeriodMs, logGarbageBytes, sweptRecordsPerBatch } from '../bounds.ts';
-import { isMemberId, isUuid } from '../identity.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
@@ -107,7 +106,6 @@ export class LevelLog implements LogStore {
 
   async notePeerStore(memberId: MemberId, storeUuid: string, removed: readonly MemberId[] = []): Promise<void> {
     this.#assertOpen();
-    assertUse(isMemberId(memberId) && isUuid(storeUuid), `invalid member ID ${memberId} or store UUID ${storeUuid}`);
     await this.#queue.run(async () => {
       const peerStores = withPeerStore(this.peerStores, memberId, storeUuid, removed);
       if (peerStores === this.peerStores) return;

@@ -1,5 +1,4 @@
 import type { Entry, Index, MemberId, PersistJob } from '@conclave/core';
-import { isMemberId, isUuid } from '../identity.ts';
 import { type LogHead, type LogWrite, mergeJobs, type StateSwitch, withPeerStore } from '../log/changes.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { LogStore, RecoveredLog } from '../storage.ts';
@@ -72,7 +71,6 @@ export class MemoryLog implements LogStore {
 
   async notePeerStore(memberId: MemberId, storeUuid: string, removed: readonly MemberId[] = []): Promise<void> {
     this.#assertOpen();
-    assertUse(isMemberId(memberId) && isUuid(storeUuid), `invalid member ID ${memberId} or store UUID ${storeUuid}`);
     await this.#queue.run(async () => {
       const peerStores = withPeerStore(this.peerStores, memberId, storeUuid, removed);
       if (peerStores === this.peerStores) return;
