@@ -54,6 +54,8 @@ export class MemberOperator implements MemberObserver {
   readonly #world: World;
   /** Join secrets by peer URL. */
   readonly #secrets = new Map<string, Uint8Array>();
+  /** The members whose machine is gone for good. */
+  readonly #destroyed = new Set<number>();
   #leaseReads: boolean;
   #stopped = false;
 
@@ -78,6 +80,12 @@ export class MemberOperator implements MemberObserver {
   /** Adds a voter, even after the faults have stopped. */
   addVoter(): void {
     this.#runOnClient(async (sdk) => this.#addMachine(sdk, 'voter'));
+  }
+
+  /** Repeats the removal of a destroyed machine, even after the faults have stopped. The first call may have failed. */
+  removeIfDestroyed(member: number): void {
+    if (!this.#destroyed.has(member)) return;
+    this.#runOnClient(async (sdk) => this.#perform(sdk, { type: 'memberRole', member, role: 'removed' }));
   }
 
   onApply({ applied: { repeated, response }, command }: AppliedCommand): void {
@@ -207,6 +215,7 @@ export class MemberOperator implements MemberObserver {
       if (this.#stopped || JSON.stringify(this.#agreedConfiguration()) !== JSON.stringify(configuration))
         return host.recover();
       this.counts.wiped++;
+      this.#destroyed.add(host.id);
       this.#runOnClient(async (sdk) => {
         await this.#add(sdk);
         await this.#setRole(sdk, host, 'removed');

@@ -18,7 +18,7 @@ interface World extends Pick<ServerWorld, 'fail' | 'microtasks' | 'print' | 'sch
   readonly oracle: Oracle;
   readonly observers: MemberObserver[];
   readonly join: (joiner: Joiner) => void;
-  readonly operator: Pick<MemberOperator, 'addVoter'>;
+  readonly operator: Pick<MemberOperator, 'addVoter' | 'removeIfDestroyed'>;
 }
 
 /** Mean interval at which each member dials a damaged one. */
@@ -34,8 +34,8 @@ const rereadEveryMs = 500;
 
 /**
  * Damages, wipes and copies disks, and kills the repairs at each step. An operator steps in only if a member cannot be
- * repaired, by putting its intact disk back or by adding the voter that it needs. Disks also fail for a while, and
- * then no operator helps.
+ * repaired, by putting its intact disk back, adding the voter that it needs, or removing a successor whose machine is
+ * gone. Disks also fail for a while, and then no operator helps.
  */
 export class RepairSimulation {
   readonly counts = {
@@ -80,7 +80,7 @@ export class RepairSimulation {
     const timing = { scheduler, random, isOver: () => this.#isStopped };
     repeat(timing, settings.damageEveryMs, () => this.#injectFault());
     repeat(timing, settings.diskFaultEveryMs, () => this.#failDisks());
-    repeat({ scheduler, random, isOver: () => false }, reviewEveryMs, () => this.#restoreOne());
+    repeat({ scheduler, random, isOver: () => false }, reviewEveryMs, () => this.#review());
   }
 
   stopFaults(): void {
@@ -252,6 +252,12 @@ export class RepairSimulation {
       this.counts.refused++;
       return null;
     }
+  }
+
+  #review(): void {
+    const { openRepair } = this.#invariants;
+    if (openRepair !== null) this.#world.operator.removeIfDestroyed(openRepair);
+    this.#restoreOne();
   }
 
   #restoreOne(): void {
