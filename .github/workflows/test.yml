@@ -87,7 +87,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The history decides which of the slow tests come first.
+          # The history decides which slow tests come first, and the upgrade test builds the previous release from it.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - uses: mamba-org/setup-micromamba@v2

@@ -21,6 +21,7 @@ export type Facility =
   | 'firefox'
   | 'gcc'
   | 'git'
+  | 'git-history'
   | 'haproxy'
   | 'helm'
   | 'iptables'
@@ -145,8 +146,15 @@ function describeIfMissing(facility: Facility): string | undefined {
   if (facility === 'python-etcd3') return hasPythonModules('etcd3') ? undefined : 'no python-etcd3';
   if (facility === 'lemonldap') return existsSync('/usr/share/lemonldap-ng/portal') ? undefined : 'no LemonLDAP::NG';
   if (facility === 'namespaces') return hasNamespaces() ? undefined : 'no network and mount namespaces for this user';
+  if (facility === 'git-history') return hasGitHistory() ? undefined : 'no full Git history (git fetch --unshallow)';
   if (facility === 'linux') return process.platform === 'linux' ? undefined : 'no Linux';
   return programPath(facility) === undefined ? `no ${facility}` : undefined;
+}
+
+function hasGitHistory(): boolean {
+  const gitDirectory = join(import.meta.dirname, '../../../../.git');
+  const args = ['--git-dir', gitDirectory, 'rev-parse', '--is-shallow-repository'];
+  return spawnSync('git', args, { encoding: 'utf8' }).stdout?.trim() === 'false';
 }
 
 function hasPlPython(): boolean {
