@@ -17,7 +17,7 @@ import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
-import { catchProtocolError, DamagedStateError, invariant, type Response, UnsupportedLevelError } from './errors.ts';
+import { catchProtocolError, invariant, type Response, UnknownFormatError, UnsupportedLevelError } from './errors.ts';
 import { incidentSet } from './incidents.ts';
 import { compact, historyTrim } from './keys/compaction.ts';
 import { type AppliedEvents, LazyEvents } from './keys/events.ts';
@@ -143,7 +143,8 @@ export function decodeEntry(index: number, term: number, data: Uint8Array): Comm
     if (!(error instanceof ProtocolError)) throw error;
     const message = `entry ${index}: ${error.message}`;
     if (error.code === 'UNSUPPORTED_VERSION') throw new UnsupportedLevelError(message, { cause: error });
-    throw new DamagedStateError(message, { cause: error });
+    // The log has verified the entry's checksum.
+    throw new UnknownFormatError(message, { cause: error });
   }
 }
 

@@ -22,8 +22,13 @@ export function tooLarge(problem: string, limit: number): ProtocolError {
   return new ProtocolError('TOO_LARGE', `the command ${problem}; the limit is ${limit}`, 'not-applied', { limit });
 }
 
-/** An entry or a state needs a newer release. The member must stop, but nothing is damaged. */
-export class UnsupportedLevelError extends Error {
+/** A record or an entry is intact, but has the layout of another release. The member must stop, without a repair. */
+export class UnknownFormatError extends Error {
+  override readonly name: string = 'UnknownFormatError';
+}
+
+/** An entry or a state says that it needs a newer release. */
+export class UnsupportedLevelError extends UnknownFormatError {
   override readonly name = 'UnsupportedLevelError';
 }
 
@@ -57,8 +62,15 @@ export class FailedCommandError extends Error {
 }
 
 export function damagedRecord(key: Uint8Array, problem: string, options?: ErrorOptions): DamagedStateError {
-  const hex = Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('');
-  return new DamagedStateError(`record ${hex}: ${problem}`, options);
+  return new DamagedStateError(`${nameRecord(key)}: ${problem}`, options);
+}
+
+export function unknownRecord(key: Uint8Array, problem: string, options?: ErrorOptions): UnknownFormatError {
+  return new UnknownFormatError(`${nameRecord(key)}: ${problem}`, options);
+}
+
+function nameRecord(key: Uint8Array): string {
+  return `record ${Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
 }
 
 /** Throws `DamagedStateError` if loaded records contradict each other. */

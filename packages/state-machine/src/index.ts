@@ -13,6 +13,7 @@ export {
   FailedCommandError,
   isDiskFault,
   type Response,
+  UnknownFormatError,
   UnsupportedLevelError,
 } from './errors.ts';
 export type { AppliedEvents } from './keys/events.ts';

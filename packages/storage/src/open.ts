@@ -38,7 +38,7 @@ import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import type { Identity, Pace, RecoveredLog, Space, Storage, StoreIdentity } from './storage.ts';
+import type { Identity, Pace, RecoveredLog, Space, StateStore, Storage, StoreIdentity } from './storage.ts';
 import { asStorageError, isErrno, StorageError } from './storage-error.ts';
 
 export interface OpenOptions extends Identity {
@@ -51,6 +51,8 @@ export interface OpenOptions extends Identity {
   readonly bufferScale?: number;
   /** Opens a quarantined directory and reports the quarantine in `notes`. Only for offline tools, which never vote. */
   readonly allowQuarantined?: boolean;
+  /** Sees the state before any file is changed, and can refuse it with a `StorageError`. */
+  readonly checkFormat?: (state: StateStore) => void;
 }
 
 /** Space that opening needs for a MANIFEST and other small files. */
@@ -99,7 +101,7 @@ async function open(
   opened.push(anchor);
   assertSameOwner('anchor', anchor.newest, member);
 
-  const { inspectedState, state } = await checkCopies(layout, inspection, anchor, member);
+  const { inspectedState, state } = await checkCopies(layout, inspection, anchor, member, options);
   noteTornBatch(notes, inspectedState);
 
   // A failed call can make LevelDB read the originals differently, so they are checked too.
@@ -243,6 +245,7 @@ async function checkCopies(
   inspectedLog: Inspection,
   anchor: AnchorFile,
   member: StoreIdentity,
+  { checkFormat }: OpenOptions,
 ): Promise<{ readonly state: LevelOptions; readonly inspectedState: Inspection }> {
   await rm(layout.trial, { recursive: true, force: true });
   try {
@@ -256,6 +259,7 @@ async function checkCopies(
     const { levelState } = await checkState(stateCopy, log, member);
     const damage = await levelState.scrubBlobs(async () => {});
     if (damage !== null) throw new StorageError('corrupt', damage);
+    checkFormat?.(levelState);
     return { state, inspectedState };
   } finally {
     await rm(layout.trial, { recursive: true, force: true });

@@ -6,6 +6,7 @@ export type StorageErrorCode =
   | 'wrong-member'
   | 'wrong-owner'
   | 'unknown-format'
+  | 'needs-migration'
   | 'locked'
   | 'corrupt'
   | 'lost-acknowledged'
@@ -31,7 +32,10 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'half-restored': 'Run the same `conclave snapshot restore` again.',
   'wrong-member': 'Start this member with its own data directory. Never edit member.json.',
   'wrong-owner': 'Run the command as the owner, change the owner with `chown -R`, or use a new subdirectory.',
-  'unknown-format': 'Run the release that wrote it, or a newer one.',
+  'unknown-format': 'Run the release that wrote it (docs/reference/stability.md#stored-data).',
+  'needs-migration':
+    'The data is intact. Stop all members, and run `conclave data migrate` ' +
+    '(docs/operations/upgrading.md#upgrade-from-rc3).',
   locked: 'Stop the process that has it open. Never remove the LOCK file.',
   corrupt:
     'Do not delete or edit files. If this member cannot repair itself (docs/operations/repair.md), replace it ' +

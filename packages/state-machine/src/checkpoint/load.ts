@@ -2,7 +2,7 @@
 // each record's checksum, the digest of the history, and finally the digest of the state.
 import { compareBytes } from '@conclave/protocol';
 import { type Digest, isSameDigest } from '../encoding/digest.ts';
-import { decodeRecord, readingRecord } from '../encoding/record.ts';
+import { decodeRecord } from '../encoding/record.ts';
 import { checkIntact, DamagedStateError, damagedRecord } from '../errors.ts';
 import { assertLevelSupported } from '../level.ts';
 import type { ValueSource } from '../mvcc/block-store.ts';
@@ -26,7 +26,7 @@ export interface LoadOptions {
   readonly maxLevel?: number;
 }
 
-/** Throws `DamagedStateError` at the first inconsistency. */
+/** Throws `DamagedStateError` at the first inconsistency, and `UnknownFormatError` at a record of another release. */
 export class StateLoader {
   readonly #state: State;
   readonly #options: LoadOptions;
@@ -37,6 +37,11 @@ export class StateLoader {
   constructor(options: LoadOptions) {
     this.#options = options;
     this.#state = emptyState(options.values);
+  }
+
+  /** The state that the machine of `finish` works on. Only a migration may change it. */
+  get state(): State {
+    return this.#state;
   }
 
   /** Adds the next batch. Records must arrive in key order. */
@@ -55,17 +60,18 @@ export class StateLoader {
     return (tracker.digest.count + keys.byRevision.end) / (this.#options.digest.count + blocks.storedVersions);
   }
 
-  finish(): StateMachine {
-    return runToCompletion(this.finishInSteps());
+  /** A migration passes the digest that the records have after its changes. */
+  finish(digest?: Digest): StateMachine {
+    return runToCompletion(this.finishInSteps(digest));
   }
 
   /** Incremental `finish`. The longest steps make one pass over all keys. */
-  *finishInSteps(): Steps<StateMachine> {
+  *finishInSteps(digest: Digest = this.#options.digest): Steps<StateMachine> {
     const state = this.#state;
     checkIntact(state.counters.checksum !== null, 'the counters record is missing');
     yield* state.keys.finishLoading();
     for (const { records, table } of this.#loaded.values()) table.restore?.(state, records);
-    const { digest, applied } = this.#options;
+    const { applied } = this.#options;
     const actual = state.tracker.digest;
     if (!isSameDigest(actual, digest)) {
       throw new DamagedStateError(
@@ -82,8 +88,12 @@ export class StateLoader {
     const { records, table } = loaded;
     const { checksum, row } = decodeRecord(key, table.fields, value);
     if (compareBytes(key, keyOf(table, row)) !== 0) throw damagedRecord(key, 'the fields belong to another key');
-    const record = readingRecord(key, () => table.load(state, row));
-    state.tracker.markStored(record, checksum);
-    records.push(record);
+    try {
+      const record = table.load(state, row);
+      state.tracker.markStored(record, checksum);
+      records.push(record);
+    } catch (cause) {
+      throw damagedRecord(key, (cause as Error).message, { cause });
+    }
   }
 }

@@ -15,6 +15,10 @@ export class RunningDigest {
   #high = 0;
   #low = 0;
 
+  constructor(start?: Digest) {
+    if (start !== undefined) [this.#count, this.#high, this.#low] = [start.count, start.high | 0, start.low | 0];
+  }
+
   get value(): Digest {
     return { count: this.#count, high: this.#high >>> 0, low: this.#low >>> 0 };
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { hex } from '../../testing/plain.ts';
-import { DamagedStateError } from '../errors.ts';
+import { UnknownFormatError } from '../errors.ts';
 import { BinaryWriter } from './binary.ts';
 import { bytes, type Field, int32, latin1, list, nullable, struct, text, uint } from './fields.ts';
 import { hashInto } from './hash.ts';
@@ -48,7 +48,7 @@ test('a value that would not load is not written (msgpackr#195)', () => {
   for (const value of [-1, 0.5, 2 ** 53, Number.NaN]) assert.throws(() => encoded(uint, value), /unsigned integer/);
 });
 
-test('hostile MessagePack with a valid checksum is reported as damage', () => {
+test('hostile MessagePack with a valid checksum is reported as an unknown format', () => {
   const shared = [1];
   const hostile: Record<string, readonly [Uint8Array, RegExp]> = {
     'deep nesting': [new Uint8Array(1_000_000).fill(0x91), /call stack/],
@@ -61,11 +61,11 @@ test('hostile MessagePack with a valid checksum is reported as damage', () => {
   };
   for (const [name, [content, message]] of Object.entries(hostile)) {
     const decode = (): unknown => decodeRecord(key, list(list(uint)), withChecksum(content));
-    assert.throws(decode, { name: 'DamagedStateError', message }, name);
+    assert.throws(decode, { name: 'UnknownFormatError', message }, name);
   }
 });
 
-test('a mutated record with a valid checksum either has the declared fields or is reported as damage', () => {
+test('a mutated record with a valid checksum either has the declared fields or an unknown format', () => {
   const row = { n: 2 ** 40, mask: -5, name: 'é', prefix: 'p', values: [Uint8Array.of(1)] };
   const content = encodeRecord(key, fields, row).value.slice(1, -8);
   for (let offset = 0; offset < content.length; offset++) {
@@ -74,7 +74,7 @@ test('a mutated record with a valid checksum either has the declared fields or i
       try {
         decoded = decodeRecord(key, fields, withChecksum(content.with(offset, byte))).row;
       } catch (error) {
-        assert.ok(error instanceof DamagedStateError, String(error));
+        assert.ok(error instanceof UnknownFormatError, String(error));
         continue;
       }
       encoded<unknown>(fields, decoded);

@@ -4,8 +4,8 @@
 //     value   format u8 | fields as MessagePack | checksum of the key and the value
 import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
-import { damagedRecord } from '../errors.ts';
-import { BinaryReader, BinaryWriter, put64, withoutChecksum } from './binary.ts';
+import { unknownRecord } from '../errors.ts';
+import { BinaryReader, BinaryWriter, put64, read32, withoutChecksum } from './binary.ts';
 import type { Field } from './fields.ts';
 import { type Hash64, hashInto } from './hash.ts';
 import { fromLatin1 } from './key-bytes.ts';
@@ -44,12 +44,17 @@ function sizeOf(part: KeyPart): number {
 }
 
 const writer = new BinaryWriter();
-const packer = new Packr({ useRecords: false });
+export const packer: Packr = new Packr({ useRecords: false });
 
 // msgpackr accepts record definitions even with `useRecords: false`, and compiles code for them. It first has to add
 // them to `structures`, which throws if that list is frozen.
 const structures: object[] = [];
-const unpacker = new Unpackr({ useRecords: false, structures, structuredClone: false, copyBuffers: true });
+export const unpacker: Unpackr = new Unpackr({
+  useRecords: false,
+  structures,
+  structuredClone: false,
+  copyBuffers: true,
+});
 Object.freeze(structures);
 
 export function encodeRecord<Row>(
@@ -66,7 +71,10 @@ export function encodeRecord<Row>(
   return { value: writer.finish(checksum), checksum };
 }
 
-/** Verifies and decodes a record. The row shares no memory with `value`. Throws `DamagedStateError`. */
+/**
+ * Verifies and decodes a record. The row shares no memory with `value`. Throws `DamagedStateError` if the checksum is
+ * wrong, and `UnknownFormatError` if only the layout is.
+ */
 export function decodeRecord<Row>(
   key: Uint8Array,
   fields: Field<Row>,
@@ -76,8 +84,12 @@ export function decodeRecord<Row>(
   const checksum = hashKey(key);
   hashInto(checksum, content, 0, content.length);
   verifyRecord(key, value, checksum);
-  // msgpackr has no depth limit. Deep nesting overflows the stack, which is caught here like any other failure.
-  return readingRecord(key, () => ({ row: fields.read(unpacker.unpack(content.subarray(1))), checksum }));
+  try {
+    return { row: fields.read(unpacker.unpack(content.subarray(1))), checksum };
+  } catch (cause) {
+    // msgpackr has no depth limit. Deep nesting overflows the stack, which is caught here like any other failure.
+    throw unknownRecord(key, (cause as Error).message, { cause });
+  }
 }
 
 /** Throws `DamagedStateError` unless the record has the current format and ends with `checksum`. */
@@ -87,13 +99,9 @@ export function verifyRecord(key: Uint8Array, value: Uint8Array, checksum: Hash6
   if (value[0] !== recordFormat) reader.fail(`unknown format ${value[0]}`);
 }
 
-/** Runs a function that interprets a record, and reports its failure as damage to that record. */
-export function readingRecord<T>(key: Uint8Array, read: () => T): T {
-  try {
-    return read();
-  } catch (cause) {
-    throw damagedRecord(key, (cause as Error).message, { cause });
-  }
+/** Returns the checksum with which a record ends. */
+export function checksumOf(value: Uint8Array): Hash64 {
+  return { high: read32(value, value.length - 8) | 0, low: read32(value, value.length - 4) | 0 };
 }
 
 function hashKey(key: Uint8Array): Hash64 {

@@ -18,8 +18,8 @@ import { type Origin, type VersionFields, versionKinds } from './version.ts';
 /** A set of slots fits in a 32-bit mask. */
 export const slotsPerBlock = 32;
 
-/** An emergency is stored as its position in this list. Never reorder. */
-const emergencies: readonly Emergency[] = ['rollback', 'forced'];
+/** An emergency is stored as its position in this list. Never reorder. Only 1.0.0-rc.3 wrote the third. */
+const emergencies: readonly Emergency[] = ['rollback', 'forced', 'forced'];
 
 const originTag = 0xff;
 const itemHeaderBytes = 4;
