@@ -818,6 +818,43 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/migration:
+    dependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
+      '@conclave/core':
+        specifier: workspace:*
+        version: link:../core
+      '@conclave/member':
+        specifier: workspace:*
+        version: link:../member
+      '@conclave/openfeature':
+        specifier: workspace:*
+        version: link:../openfeature
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@conclave/state-machine':
+        specifier: workspace:*
+        version: link:../state-machine
+      '@conclave/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@conclave/trust':
+        specifier: workspace:*
+        version: link:../trust
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/openfeature:
     dependencies:
       '@openfeature/flagd-core':
@@ -963,6 +1000,9 @@ importers:
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
+      '@conclave/migration':
+        specifier: workspace:*
+        version: link:../migration
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol

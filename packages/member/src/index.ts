@@ -1,6 +1,11 @@
 export type { Configuration, MemberId } from '@conclave/core';
 export type { Backlog } from '@conclave/state-machine';
-export { DamagedStateError, FailedCommandError, UnsupportedLevelError } from '@conclave/state-machine';
+export {
+  DamagedStateError,
+  FailedCommandError,
+  UnknownFormatError,
+  UnsupportedLevelError,
+} from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
 export type { ClientCertificate } from './access/credential.ts';
@@ -47,7 +52,8 @@ export { EnrollmentPendingError, PeerRefusedError, type Verdict } from './peers/
 export { PeerProtocolError } from './peers/wire.ts';
 export { QuarantineError } from './quarantine-error.ts';
 export { DamagedMember, type DamagedMemberSettings } from './repair/damaged-member.ts';
-export { StateTooLargeError } from './replication/boot.ts';
+export { readLog, StateTooLargeError } from './replication/boot.ts';
+export { decodeDigest, encodeDigest } from './replication/checkpointer.ts';
 export { TransferError } from './replication/leader-transfers.ts';
 export {
   contentsOf,

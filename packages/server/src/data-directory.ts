@@ -1,5 +1,7 @@
 import type { EnrollmentMethod } from '@conclave/member';
-import { hasMemberFile, initStorage, openStorage, type Storage } from '@conclave/storage';
+import { assertCurrentFormat } from '@conclave/migration';
+import { hasMemberFile, initStorage, openStorage, type StateStore, type Storage } from '@conclave/storage';
+import { explainStateError } from './backup/state-errors.ts';
 import { Founding } from './config/founding.ts';
 import { initialConfiguration, type MemberIdentity } from './config/identity.ts';
 import { OptionError } from './config/options.ts';
@@ -25,7 +27,14 @@ export async function openDataDirectory(
     if (isFounder) origin.assertPossible(clusterId, configuration.voters);
     await initStorage({ directory, clusterId, memberId, configuration, allowOtherFiles: roster !== undefined });
   }
-  const storage = await openStorage({ directory, clusterId, memberId, bufferScale });
+  const checkFormat = (state: StateStore): void => {
+    try {
+      assertCurrentFormat(directory, state);
+    } catch (error) {
+      throw explainStateError(error, directory, 'corrupt');
+    }
+  };
+  const storage = await openStorage({ directory, clusterId, memberId, bufferScale, checkFormat });
   try {
     if (!hasParticipated(storage)) {
       if (isFounder) origin.assertPossible(clusterId, storage.log.recovered.configuration.voters);

@@ -1,3 +1,4 @@
+export { type MigratedData, migrateData } from './backup/migrate-data.ts';
 export type { OnProgress, Progress } from './backup/progress.ts';
 export {
   type InspectedSnapshot,

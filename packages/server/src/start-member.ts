@@ -9,6 +9,7 @@ import {
 } from '@conclave/member';
 import { hasMemberFile, quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
+import { explainStateError } from './backup/state-errors.ts';
 import { bounds } from './bounds.ts';
 import { clientLiveness } from './clients/client-listener.ts';
 import { ClientPorts } from './clients/client-ports.ts';
@@ -115,7 +116,7 @@ async function start(options: MemberOptions, parts: OptionalParts): Promise<Runn
     await storage.close();
     if (error instanceof StateTooLargeError)
       throw new OptionError(describeNeededMemory(memoryLimits(options), error.factor));
-    throw error;
+    throw explainStateError(error, options.directory, 'corrupt');
   }
 }
 

@@ -1,9 +1,9 @@
 import { realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
-import { exportData, type LogExtent, verifyData } from '@conclave/server';
+import { exportData, type LogExtent, migrateData, verifyData } from '@conclave/server';
 import { StorageError, type StorageErrorCode } from '@conclave/storage';
 import { type Command, command } from '../command-line/command.ts';
-import { toggle } from '../command-line/flag.ts';
+import { text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { json, printError, printJson, printLine, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
@@ -67,10 +67,29 @@ const exportTo = command({
   },
 });
 
+const migrate = command({
+  summary: 'Convert the directories of a stopped cluster from the format of 1.0.0-rc.3.',
+  details: [
+    'Name the directories of all members, or pass the same --from on every server. 1.0.0-rc.3 cannot open the result.',
+    'See docs/operations/upgrading.md#upgrade-from-rc3.',
+  ],
+  arguments: ['DIR…'],
+  flags: { from: text('FILE', 'the export of the member with the newest log'), json },
+  async run(flags, directories) {
+    const { contents, migrated, notes } = await migrateData(directories, flags.from);
+    for (const note of notes) printError(`conclave data: note: ${note}`);
+    const line =
+      contents === null
+        ? 'nothing to migrate: the data has the current format'
+        : `migrated ${migrated.join(', ')}: revision ${contents.revision}, ${contents.keys} keys`;
+    report(flags, { migrated, ...contents, notes }, line);
+  },
+});
+
 export const data: Command = {
-  summary: 'Verify or export the data directory of a stopped member.',
-  details: ['The directory is never modified. See docs/operations/disaster.md.'],
-  subcommands: { verify, export: exportTo },
+  summary: 'Verify, export or migrate the data directory of a stopped member.',
+  details: ['Only migrate modifies the directory. See docs/operations/disaster.md.'],
+  subcommands: { verify, export: exportTo, migrate },
 };
 
 async function assertOutsideDirectory(directory: string, file: string): Promise<void> {

@@ -124,7 +124,8 @@ const restore = command({
         restoreMember({ ...options, ...given({ incarnation: flags.incarnation }), file, onProgress }),
       ),
     );
-    const { clusterId, incarnation, keys, previousData, previousName, revision } = restored;
+    const { clusterId, incarnation, keys, notes, previousData, previousName, revision } = restored;
+    for (const note of notes) printError(`conclave snapshot: note: ${note}`);
     if (previousData !== null) printError(`conclave snapshot: the previous data is now in ${previousData}`);
     if (previousName !== cluster) {
       printError(`conclave snapshot: the backup is of the cluster ${previousName}, so its clients must be restarted`);

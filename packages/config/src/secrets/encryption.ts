@@ -56,7 +56,7 @@ function prefixFor(recipients: readonly string[]): string {
   return `age:v1:${shortHash([...new Set(recipients)].toSorted())}`;
 }
 
-function hashOfField({ key, path }: SecretField): string {
+export function hashOfField({ key, path }: SecretField): string {
   return shortHash([key, path]);
 }
 

@@ -74,8 +74,8 @@ export class FrozenRelease {
   }
 
   /** Copies the data directory, and makes it private again, because git keeps no modes. */
-  copyData(directory: string): void {
-    cpSync(this.data, directory, { recursive: true });
+  copyData(directory: string, source: string = this.data): void {
+    cpSync(source, directory, { recursive: true });
     chmodSync(directory, 0o700);
     for (const entry of readdirSync(directory, { recursive: true, withFileTypes: true }))
       chmodSync(join(entry.parentPath, entry.name), entry.isDirectory() ? 0o700 : 0o600);
@@ -89,6 +89,9 @@ export class FrozenRelease {
     return hashes.map(([path, hash]) => `${hash}  ${relative(this.folder, path)}`);
   }
 }
+
+/** Only its data is promised to open, so it has no frames or names. */
+export const rc3: FrozenRelease = new FrozenRelease('1.0.0-rc.3');
 
 export function listFrozenReleases(): FrozenRelease[] {
   const folders = readdirSync(frozenFolder, { withFileTypes: true }).filter((entry) => entry.isDirectory());

@@ -9,15 +9,18 @@ import { loadProgram } from '@conclave/cli/src/commands.ts';
 import { listCronRuns, once } from '@conclave/client/jobs';
 import { createDecrypt, decryptSecrets } from '@conclave/config/internal';
 import { hashFiles } from '@conclave/harness/processes/fingerprint';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { negotiateVersion } from '@conclave/protocol';
 import { fromJson } from '@conclave/protocol/testing/golden.ts';
-import { exportData, verifyData } from '@conclave/server';
+import { exportData, migrateData, verifyData } from '@conclave/server';
 import { root } from '@conclave/tooling/workspace';
+import { assertContains } from './assert-contains.ts';
 import { codecs, toHex } from './frames.ts';
 import { approve, password } from './frozen-contents.ts';
-import { FrozenRelease, listFrozenReleases, readLines } from './frozen-release.ts';
+import { FrozenRelease, listFrozenReleases, rc3, readLines } from './frozen-release.ts';
 import { LoneMember, runJson } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
@@ -30,22 +33,6 @@ const freeze = ['--import', 'tsx', '--conditions=conclave-source', 'packages/e2e
 execFileSync(process.execPath, [...freeze, current.folder], { cwd: root, stdio: 'pipe', timeout: 180_000 });
 
 const releases = [...listFrozenReleases(), current];
-
-/** Like `deepEqual`, except that objects in `actual` may have more fields, as a minor version allows. */
-function assertContains(actual: unknown, expected: unknown, label: string): void {
-  assert.deepEqual({ [label]: withoutNewFields(actual, expected) }, { [label]: expected });
-}
-
-function withoutNewFields(actual: unknown, model: unknown): unknown {
-  if (actual instanceof Uint8Array) return new Uint8Array(actual);
-  if (Array.isArray(actual)) return actual.map((item, i) => withoutNewFields(item, (model as unknown[] | null)?.[i]));
-  if (!isObject(actual) || !isObject(model)) return actual;
-  return Object.fromEntries(Object.keys(model).map((name) => [name, withoutNewFields(actual[name], model[name])]));
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
-}
 
 test('no frozen file has changed', () => {
   for (const release of releases) assert.deepEqual(release.computeChecksums(), readLines(release.checksumFile));
@@ -72,27 +59,10 @@ for (const release of releases) {
   const { expected, version } = release;
   const { admin, reviewer } = expected.credentials;
 
-  test(`${version}: its data directory has the same digest, and inspecting it changes nothing`, async () => {
-    using directory = temporaryDirectory();
-    using scratch = temporaryDirectory();
-    release.copyData(directory.path);
-    const before = hashFiles(directory.path);
-    assertContains(await verifyData(directory.path), expected.verified, 'verified');
-    const { head } = await exportData(directory.path, join(scratch.path, 'export'));
-    assert.equal(toHex(head.digest), expected.digest);
-    assert.deepEqual(hashFiles(directory.path), before);
-  });
-
-  test(`${version}: a member starts on its data directory, and commands print the same JSON`, async () => {
-    using directory = temporaryDirectory();
-    release.copyData(directory.path);
-    await using member = await LoneMember.start(directory.path);
-    assertContains(await member.answer(admin, Object.keys(expected.started)), expected.started, 'answers');
-  });
-
   test(`${version}: its locks, access rules, jobs, secrets, releases and webhooks carry on`, async () => {
     using directory = temporaryDirectory();
     release.copyData(directory.path);
+    await migrateData([directory.path]);
     await using receiver = await WebhookReceiver.start();
     await using member = await LoneMember.start(directory.path, [receiver.webhook]);
     await using client = await member.connect(admin);
@@ -113,8 +83,10 @@ for (const release of releases) {
 
     await approve(approver);
     assert.equal((await client.get('config/limits'))?.text(), '4');
-    await receiver.next('release.completed');
-    const events = receiver.events.filter(({ type }) => !type.startsWith('alarm.'));
+    const isCompleted = (): boolean =>
+      receiver.events.some(({ data, type }) => type === 'release.completed' && data['reason'] === 'waits');
+    await waitFor(isCompleted, waitTimeoutMs, () => 'the webhook has not received the completion');
+    const events = receiver.events.filter(({ data }) => String(data['documents']) === 'config/limits');
     assert.ok(
       events.every(({ data }) => data['reason'] === 'waits'),
       'the webhook gets no earlier release again',
@@ -123,6 +95,30 @@ for (const release of releases) {
       events.every(({ type }) => type !== 'release.proposed'),
       'nor the proposal that it had received',
     );
+  });
+}
+
+// rc3.test.ts has the other tests of that release.
+for (const release of releases.filter(({ version }) => version !== rc3.version)) {
+  const { expected, version } = release;
+  const { admin } = expected.credentials;
+
+  test(`${version}: its data directory has the same digest, and inspecting it changes nothing`, async () => {
+    using directory = temporaryDirectory();
+    using scratch = temporaryDirectory();
+    release.copyData(directory.path);
+    const before = hashFiles(directory.path);
+    assertContains(await verifyData(directory.path), expected.verified, 'verified');
+    const { head } = await exportData(directory.path, join(scratch.path, 'export'));
+    assert.equal(toHex(head.digest), expected.digest);
+    assert.deepEqual(hashFiles(directory.path), before);
+  });
+
+  test(`${version}: a member starts on its data directory, and commands print the same JSON`, async () => {
+    using directory = temporaryDirectory();
+    release.copyData(directory.path);
+    await using member = await LoneMember.start(directory.path);
+    assertContains(await member.answer(admin, Object.keys(expected.started)), expected.started, 'answers');
   });
 
   test(`${version}: its plain and encrypted backups are intact, and a restore has the same contents`, async () => {
@@ -168,8 +164,7 @@ test('a directory of a newer level is rejected and left unmodified', async () =>
   const before = hashFiles(directory.path);
   const expectedError = {
     code: 'unknown-format',
-    message:
-      /is at level 99, but this release supports up to level \d+\. Run the release that wrote it, or a newer one/,
+    message: /is at level 99, but this release supports up to level \d+\. Run the release that wrote it/,
   };
   await assert.rejects(LoneMember.start(directory.path), expectedError);
   await assert.rejects(verifyData(directory.path), expectedError);

@@ -58,7 +58,9 @@ export async function recover(store: Store, options: LoadOptions): Promise<Recov
   if (applied < recovered.base.index) {
     throw new DamagedStateError(`the state ends at ${applied}, but the log starts after ${recovered.base.index}`);
   }
-  const entries = await readEntries(store.log, (applied + 1) as Index, recovered.tail);
+  const entries: Entry[] = [];
+  for await (const batch of readLog(store.log, (applied + 1) as Index, recovered.tail))
+    for (const entry of batch) entries.push(entry);
   return { machine, boot: { ...recovered, applied, entries } };
 }
 
@@ -96,12 +98,12 @@ export async function loadState(
   }
 }
 
-async function readEntries(log: LogStore, from: Index, to: Index): Promise<Entry[]> {
-  const entries: Entry[] = [];
-  for (let next = from; next <= to; next = (from + entries.length) as Index) {
+/** Yields the entries `from` to `to` inclusive, in batches. */
+export async function* readLog(log: LogStore, from: Index, to: Index): AsyncGenerator<readonly Entry[]> {
+  for (let next = from; next <= to; ) {
     const batch = await log.read(next, to, logReadBytes);
     if (batch.length === 0) throw new Error(`log entry ${next} is missing, expected entries up to ${to}`);
-    for (const entry of batch) entries.push(entry);
+    yield batch;
+    next = (next + batch.length) as Index;
   }
-  return entries;
 }

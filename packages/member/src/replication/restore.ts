@@ -11,7 +11,7 @@ import {
 import { decodeEntryPayload, encodeEntryPayload, supportedLevels } from '@conclave/protocol';
 import { assertLevelSupported, type FailedCommandError, StateLoader, type StateMachine } from '@conclave/state-machine';
 import type { SnapshotHead, StateChange, StateRecord, StateStore, Storage } from '@conclave/storage';
-import { loadState, logReadBytes } from './boot.ts';
+import { loadState, logReadBytes, readLog } from './boot.ts';
 import { decodeDigest, encodeDigest } from './checkpointer.ts';
 
 type Batches = AsyncIterable<readonly StateRecord[]>;
@@ -81,17 +81,13 @@ export async function replay(
   const machine = await loadState(store);
   let { configuration } = store.log.recovered;
   const first = machine.applied.index + 1;
-  let next = first;
-  while (next <= until) {
-    const entries = await store.log.read(next as Index, until, logReadBytes);
-    if (entries.length === 0) throw new Error(`log entry ${next} is missing, expected entries up to ${until}`);
+  for await (const entries of readLog(store.log, first as Index, until)) {
     for (const { data, index, kind, term } of entries) {
       machine.apply(index, term, kind === EntryKind.Command ? data : null);
       assertLevelSupported(machine.level, supportedLevels.maxLevel);
       if (kind === EntryKind.Configuration) configuration = decodeConfiguration(data).configuration;
     }
-    next += entries.length;
-    onApplied?.(next - first, until + 1 - first);
+    onApplied?.(machine.applied.index + 1 - first, until + 1 - first);
   }
   return { machine, configuration };
 }

@@ -2,23 +2,17 @@ import { randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import {
-  contentsOf,
-  DamagedStateError,
-  type MemberId,
-  restoreState,
-  type StateContents,
-  UnsupportedLevelError,
-  verifySnapshot,
-} from '@conclave/member';
+import { contentsOf, type MemberId, restoreState, type StateContents, verifySnapshot } from '@conclave/member';
+import { type Backup, openBackup } from '@conclave/migration';
 import { originalClusterId, restoredClusterId } from '@conclave/protocol';
-import { initStorage, moveAside, openSnapshotFile, type SnapshotSummary, StorageError } from '@conclave/storage';
+import { initStorage, moveAside, type SnapshotSummary } from '@conclave/storage';
 import { temporaryPath } from '@conclave/trust/files';
 import { clusterName } from '../config/cluster-id.ts';
 import { foundingIdentity, initialConfiguration } from '../config/identity.ts';
 import { type MemberUrls, OptionError } from '../config/options.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { type OnProgress, readRecordsWithProgress } from './progress.ts';
+import { explainStateError } from './state-errors.ts';
 import { findUsedIncarnation } from './stopped-member.ts';
 
 export interface RestoreOptions {
@@ -54,6 +48,8 @@ export interface RestoredMember extends StateContents {
   readonly previousName: string;
   /** The new path of the directory that `replace` has renamed, or `null`. */
   readonly previousData: string | null;
+  /** What the migration of an older format has changed. */
+  readonly notes: readonly string[];
 }
 
 /**
@@ -68,7 +64,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
   const identity = foundingIdentity({ directory, cluster, id, members });
   if (!(await stat(file)).isFile()) throw new OptionError(`${file} must be a plain file: a restore reads it twice`);
   // Verify the whole file before creating anything.
-  const { contents: saved, head } = await inspectSnapshot(file, onProgress);
+  const { contents: saved, head: savedHead, notes } = await inspectSnapshot(file, onProgress);
   const incarnation = options.incarnation ?? saved.incarnation + 1;
   if (!Number.isInteger(incarnation) || incarnation <= saved.incarnation || incarnation > maxIncarnation) {
     throw new OptionError(
@@ -76,15 +72,16 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     );
   }
   if (options.replace === true) await assertUnusedIncarnation(directory, incarnation);
-  const previousName = clusterName(head.clusterId);
+  const previousName = clusterName(savedHead.clusterId);
   // Keeping the original ID lets running clients reconnect.
-  const baseId = previousName === cluster ? originalClusterId(head.clusterId) : identity.clusterId;
+  const baseId = previousName === cluster ? originalClusterId(savedHead.clusterId) : identity.clusterId;
   const configuration = initialConfiguration(identity.members);
   const clusterId = restoredClusterId(
     baseId,
-    restoreSuffix(head.meta.id, incarnation, configuration.voters, revokeTokens),
+    restoreSuffix(savedHead.meta.id, incarnation, configuration.voters, revokeTokens),
   );
-  await using source = await openSnapshotFile(file);
+  await using source = await openBackup(file);
+  const { head } = source;
   const previousData = options.replace === true ? await moveAside(directory) : null;
   let contents: StateContents | null = null;
   await initStorage({
@@ -103,7 +100,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     },
   });
   if (contents === null) throw new Error('nothing was restored');
-  return { clusterId, id: identity.id, previousData, previousName, ...(contents as StateContents) };
+  return { clusterId, id: identity.id, notes, previousData, previousName, ...(contents as StateContents) };
 }
 
 /** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */
@@ -124,7 +121,7 @@ function restoreSuffix(...inputs: readonly unknown[]): string {
   return crc32(JSON.stringify(inputs)).toString(16).padStart(8, '0');
 }
 
-export interface InspectedSnapshot extends SnapshotSummary {
+export interface InspectedSnapshot extends SnapshotSummary, Pick<Backup, 'notes'> {
   readonly contents: StateContents;
 }
 
@@ -133,16 +130,13 @@ export interface InspectedSnapshot extends SnapshotSummary {
  * StorageError if it is corrupt.
  */
 export async function inspectSnapshot(file: string, onProgress?: OnProgress): Promise<InspectedSnapshot> {
-  await using source = await openSnapshotFile(file);
-  const machine = await verifySnapshot(source.head, readRecordsWithProgress(source, 'verifying', onProgress)).catch(
-    (error: unknown) => {
-      if (error instanceof UnsupportedLevelError)
-        throw new StorageError('unknown-format', `${file} is too new: ${error.message}`, { cause: error });
-      if (!(error instanceof DamagedStateError)) throw error;
-      throw new StorageError('bad-snapshot', `The state in ${file} is damaged: ${error.message}`, { cause: error });
-    },
-  );
-  return { ...source.summary, contents: contentsOf(machine) };
+  try {
+    await using source = await openBackup(file);
+    const machine = await verifySnapshot(source.head, readRecordsWithProgress(source, 'verifying', onProgress));
+    return { ...source.summary, contents: contentsOf(machine), notes: source.notes };
+  } catch (error) {
+    throw explainStateError(error, file, 'bad-snapshot');
+  }
 }
 
 export interface TestRestoreResult {

@@ -1,27 +1,19 @@
 // Offline tools for the data directory of a stopped member. They work on a copy and never change the original.
-import {
-  contentsOf,
-  DamagedStateError,
-  FailedCommandError,
-  replay,
-  replayBefore,
-  type StateContents,
-  UnsupportedLevelError,
-  writeState,
-} from '@conclave/member';
+import { contentsOf, FailedCommandError, replay, replayBefore, type StateContents, writeState } from '@conclave/member';
+import { isRc3, migrate } from '@conclave/migration';
 import {
   createReadOnlyCopy,
   type Identity,
   openStorage,
   readIdentity,
   type Storage,
-  StorageError,
   type WrittenSnapshot,
   writeSnapshotFile,
 } from '@conclave/storage';
 import { isRestored } from '../config/cluster-id.ts';
 import { findKeyDamage, hasParticipated } from '../peers/member-key.ts';
 import type { OnProgress } from './progress.ts';
+import { explainStateError } from './state-errors.ts';
 
 /** The range of a member's log. The most up-to-date log has the highest `lastTerm`, then the highest `last`. */
 export interface LogExtent {
@@ -48,18 +40,22 @@ export interface VerifiedData extends Identity {
   readonly notes: readonly string[];
 }
 
+const needsMigration = 'it has the format of 1.0.0-rc.3: run `conclave data migrate` before you start the member';
+
 /**
  * Runs all startup checks, verifies every state record and the digest, and replays the log. Rejects with StorageError.
  */
 export async function verifyData(directory: string, onProgress?: OnProgress): Promise<VerifiedData> {
   return withStorageCopy(directory, { allowQuarantined: false }, onProgress, async (storage) => {
-    const { log, state } = storage;
+    const { state } = storage;
     let records = 0;
     for await (const batch of state.scan()) {
       records += batch.length;
       onProgress?.({ phase: 'verifying', done: records, total: null, unit: 'records' });
     }
-    const { configuration, machine } = await replay(storage, log.tail, replayProgress(onProgress));
+    await using migrated = isRc3(state) ? await migrate(storage) : null;
+    const current = migrated?.storage ?? storage;
+    const { configuration, machine } = await replay(current, current.log.tail, replayProgress(onProgress));
     const keyDamage = hasParticipated(storage) ? await findKeyDamage(directory) : null;
     return {
       ...storage.identity,
@@ -69,7 +65,7 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
       voters: configuration.voters,
       contents: contentsOf(machine),
       records,
-      notes: keyDamage === null ? storage.notes : [...storage.notes, keyDamage],
+      notes: [...storage.notes, keyDamage ?? [], migrated === null ? [] : needsMigration].flat(),
     };
   });
 }
@@ -100,17 +96,19 @@ export async function exportData(
   { committedOnly = false, onProgress }: ExportOptions = {},
 ): Promise<ExportedData> {
   return withStorageCopy(directory, { allowQuarantined: true }, onProgress, async (storage) => {
-    const { log, snapshots, state } = storage;
-    const notes = [...storage.notes];
+    const { log } = storage;
     const until = committedOnly ? log.recovered.hardState.commit : log.tail;
+    await using migrated = isRc3(storage.state) ? await migrate(storage, until) : null;
+    const current = migrated?.storage ?? storage;
+    const notes = [...storage.notes, ...(migrated?.notes ?? [])];
     const onApplied = replayProgress(onProgress);
-    const { machine, configuration } = await replay(storage, until, onApplied).catch(async (error: unknown) => {
+    const { machine, configuration } = await replay(current, until, onApplied).catch(async (error: unknown) => {
       if (!(error instanceof FailedCommandError)) throw error;
       notes.push(`The export lacks the end of the log, because ${error.message}`);
       return replayBefore(storage, error, onApplied);
     });
-    await writeState(state, machine, configuration);
-    const exported = await snapshots.export();
+    await writeState(current.state, machine, configuration);
+    const exported = await current.snapshots.export();
     try {
       const summary = await writeSnapshotFile(file, exported.chunks(), (done, total) =>
         onProgress?.({ phase: 'writing', done, total, unit: 'bytes' }),
@@ -131,7 +129,9 @@ export async function findUsedIncarnation(directory: string): Promise<number | n
     if (!isRestored((await readIdentity(directory)).clusterId)) return null;
     return await withStorageCopy(directory, { allowQuarantined: true }, undefined, async (storage) => {
       const { base, tail } = storage.log.recovered;
-      return tail === base.index ? null : (await replay(storage, base.index)).machine.incarnation;
+      if (tail === base.index) return null;
+      await using migrated = isRc3(storage.state) ? await migrate(storage) : null;
+      return (await replay(migrated?.storage ?? storage, base.index)).machine.incarnation;
     });
   } catch {
     return null;
@@ -142,13 +142,13 @@ function replayProgress(onProgress: OnProgress | undefined): (done: number, tota
   return (done, total) => onProgress?.({ phase: 'applying the log', done, total, unit: 'entries' });
 }
 
-function extentOf({ log }: Storage): LogExtent {
+export function extentOf({ log }: Storage): LogExtent {
   const { base, hardState, tail, terms } = log.recovered;
   const { commit, term } = hardState;
   return { term, first: base.index + 1, last: tail, lastTerm: terms.at(-1)?.term ?? base.term, commit };
 }
 
-async function withStorageCopy<T>(
+export async function withStorageCopy<T>(
   directory: string,
   { allowQuarantined }: { readonly allowQuarantined: boolean },
   onProgress: OnProgress | undefined,
@@ -172,16 +172,6 @@ async function withStorageCopy<T>(
       await storage.close();
     }
   } catch (error) {
-    throw copy.explain(asStorageError(error));
+    throw copy.explain(explainStateError(error, directory, 'corrupt'));
   }
-}
-
-/** Converts state machine errors, so that the operator gets the same advice as for other storage problems. */
-function asStorageError(error: unknown): unknown {
-  if (error instanceof DamagedStateError) {
-    return new StorageError('corrupt', `The state is damaged: ${error.message}`, { cause: error });
-  }
-  if (!(error instanceof UnsupportedLevelError)) return error;
-  const message = `The log contains an entry that this release cannot apply: ${error.message}`;
-  return new StorageError('unknown-format', message, { cause: error });
 }

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { DamagedMember, type DamagedMemberSettings, DamagedStateError, type MemberId } from '@conclave/member';
+import { DamagedMember, type DamagedMemberSettings, type MemberId } from '@conclave/member';
 import { joinSecretBytes } from '@conclave/protocol';
 import {
   type Damage,
@@ -61,7 +61,7 @@ export async function startOrRepair<Started>(options: MemberOptions, start: () =
 }
 
 function isCorruption(error: unknown): boolean {
-  return error instanceof DamagedStateError || (error instanceof StorageError && error.code === 'corrupt');
+  return error instanceof StorageError && error.code === 'corrupt';
 }
 
 /** Rethrows the error unless a repair can help. */
@@ -69,9 +69,8 @@ async function repairAfter(failure: unknown, options: MemberOptions): Promise<vo
   const unreadable = isDiskError(failure) ? await findUnreadableFile(options.directory) : null;
   // Without a repair, the operator must not give up a file that the disk may read again.
   const error = unreadable === null ? failure : new StorageError('unusable', unreadable.problem, { cause: failure });
-  if (!(error instanceof StorageError || error instanceof DamagedStateError)) throw error;
-  const found = error instanceof StorageError ? error.found : error.message;
-  const code = error instanceof StorageError && unreadable === null ? error.code : 'corrupt';
+  if (!(error instanceof StorageError)) throw error;
+  const code = unreadable === null ? error.code : 'corrupt';
   const credentials = await findCredentials(options);
   if (credentials === null) throw error;
   const isRepairable =
@@ -81,7 +80,7 @@ async function repairAfter(failure: unknown, options: MemberOptions): Promise<vo
         (await resolveIdentity(options)).roster !== undefined
       : damageCodes.includes(code);
   if (!isRepairable) throw error;
-  const problem = found.replace(resolve(options.directory), 'The data directory');
+  const problem = error.found.replace(resolve(options.directory), 'The data directory');
   await repair(options, { problem, isDiverged: code === 'diverged' }, credentials, { unreadable });
 }
 
