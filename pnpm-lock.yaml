@@ -5,10 +5,6 @@ settings:
   excludeLinksFromLockfile: false
 
 catalogs:
-  Skip npm install. Run npm start or npm test, which install what they need:
-    '@biomejs/biome':
-      specifier: 2.6.8
-      version: 2.6.8
   default:
     '@arethetypeswrong/core':
       specifier: 0.18.5
@@ -136,9 +132,6 @@ catalogs:
     jose:
       specifier: 6.3.0
       version: 6.3.0
-    knip:
-      specifier: 6.44.2
-      version: 6.44.2
     linkedom:
       specifier: 0.18.15
       version: 0.18.15
@@ -160,12 +153,6 @@ catalogs:
     oidc-provider:
       specifier: 8.8.1
       version: 8.8.1
-    oxlint:
-      specifier: 1.94.0
-      version: 1.94.0
-    oxlint-tsgolint:
-      specifier: 7.0.2007
-      version: 7.0.2007
     pg:
       specifier: 8.23.1
       version: 8.23.1
@@ -211,9 +198,6 @@ catalogs:
     tsx:
       specifier: 4.23.15
       version: 4.23.15
-    turbo:
-      specifier: 2.11.11
-      version: 2.11.11
     typescript:
       specifier: 7.1.2
       version: 7.1.2
@@ -239,12 +223,14 @@ catalogs:
       specifier: 4.6.7
       version: 4.6.7
 
+pnpmfileChecksum: sha256-ywcpkSgzU9eS66GeOLd+6Y1g2V9I9xiC4Wjq1Q/GOm8=
+
 importers:
 
   .:
     devDependencies:
       '@biomejs/biome':
-        specifier: catalog:Skip npm install. Run npm start or npm test, which install what they need
+        specifier: 2.6.8
         version: 2.6.8
       '@conclave/cli':
         specifier: workspace:*
@@ -280,16 +266,16 @@ importers:
         specifier: 'catalog:'
         version: 6.3.0
       knip:
-        specifier: 'catalog:'
+        specifier: 6.44.2
         version: 6.44.2
       node-sqlite3-wasm:
         specifier: 'catalog:'
         version: 0.8.60
       oxlint:
-        specifier: 'catalog:'
+        specifier: 1.94.0
         version: 1.94.0(oxlint-tsgolint@7.0.2007)
       oxlint-tsgolint:
-        specifier: 'catalog:'
+        specifier: 7.0.2007
         version: 7.0.2007
       pg:
         specifier: 'catalog:'
@@ -298,7 +284,7 @@ importers:
         specifier: 'catalog:'
         version: 4.23.15
       turbo:
-        specifier: 'catalog:'
+        specifier: 2.11.11
         version: 2.11.11
       typescript:
         specifier: 'catalog:'
@@ -1220,6 +1206,9 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
   packages/trust:
     devDependencies:

@@ -1,7 +1,8 @@
 packages:
   - packages/*
 
-# Each dependency has one exact version, so every update is a reviewed change.
+# Each dependency has one exact version, so every update is a reviewed change. The tools that only the root uses have
+# theirs in its package.json.
 catalog:
   '@arethetypeswrong/core': 0.18.5
   '@aws-sdk/client-s3': 3.1193.0
@@ -45,7 +46,6 @@ catalog:
   github-slugger: 2.0.0
   ioredis: 5.11.1
   jose: 6.3.0
-  knip: 6.44.2
   linkedom: 0.18.15
   lru-cache: 11.5.3
   marked: 18.4.1
@@ -53,8 +53,6 @@ catalog:
   node-sqlite3-wasm: 0.8.60
   oauth4webapi: 3.8.9
   oidc-provider: 8.8.1
-  oxlint-tsgolint: 7.0.2007
-  oxlint: 1.94.0
   pg: 8.23.1
   pino: 10.4.0
   playwright-core: 1.65.1
@@ -70,7 +68,6 @@ catalog:
   sorted-btree: 2.1.0
   standardwebhooks: 1.4.2
   tsx: 4.23.15
-  turbo: 2.11.11
   typescript: 7.1.2
   uplot: 1.6.32
   vega: 6.4.0
@@ -79,12 +76,6 @@ catalog:
   ws: 8.23.0
   yaml: 2.9.1
   zod: 4.6.7
-
-# `npm install` fails at the root's first dependency, before any script could explain why. Its error quotes the name
-# of that dependency's catalog, so the name is the explanation.
-catalogs:
-  Skip npm install. Run npm start or npm test, which install what they need:
-    '@biomejs/biome': 2.6.8
 
 # Supply chain protection: a release must be three days old to enter the lockfile, and install scripts are disabled.
 # The native packages ship prebuilt binaries, so they need no script.

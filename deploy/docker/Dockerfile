@@ -11,11 +11,11 @@ RUN npm run pack -- /packed
 # pnpm takes versions and hashes from the lockfile, and selects the native libraries for the target platform.
 FROM $BASE_IMAGE AS install
 WORKDIR /opt/conclave
-COPY package.json pnpm-lock.yaml pnpm-workspace.yaml ./
+COPY .pnpmfile.cjs package.json pnpm-lock.yaml pnpm-workspace.yaml ./
 COPY packages/cli/package.json packages/cli/
 RUN npx --yes "$(node --print 'require("./package.json").packageManager')" install \
     --filter @conclave/cli --prod --frozen-lockfile --ignore-scripts \
-  && rm package.json pnpm-lock.yaml pnpm-workspace.yaml
+  && rm .pnpmfile.cjs package.json pnpm-lock.yaml pnpm-workspace.yaml
 COPY --from=build /packed /packed
 RUN tar -xzf /packed/conclave-cli-*.tgz --directory packages/cli --strip-components 1 --no-same-owner
 

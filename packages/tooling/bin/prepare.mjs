@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Usage: prepare.mjs [unix] [build] [check] [site]
+// Usage: prepare.mjs [unix] [build] [package] [check] [site]
 //
 // The first step of the root npm scripts: installs dependencies if needed, then runs the given steps. It has no
 // dependencies because it runs before the install. All output goes to stderr, which leaves stdout to the command that
@@ -7,7 +7,7 @@
 // oxlint-disable-next-line import/no-unassigned-import -- the check must run before other modules do
 import '../../cli/bin/check-node.js';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnPnpm } from './pnpm.mjs';
 import { root } from './repository.mjs';
@@ -15,8 +15,9 @@ import { root } from './repository.mjs';
 const isWindows = process.platform === 'win32';
 
 const steps = {
-  // turbo needs pnpm on the PATH, which `pnpm exec` provides.
-  build: () => pnpm('exec', 'turbo', 'run', 'build', '--output-logs=errors-only'),
+  build: () => build(),
+  // npm runs this in a clone, and in its own checkout when a project installs the repository.
+  package: () => build('--filter=@conclave/client', '--filter=@conclave/cli'),
   check: () => {
     pnpm('exec', 'tsc', '-b');
     pnpm('exec', 'oxlint', '--type-aware', '--deny-warnings', '.');
@@ -38,6 +39,17 @@ if (unknown.length > 0) {
   process.exit(2);
 }
 
+// `npx conclave` links the clone into npx's cache, and some versions of npm then run `prepare` on every call.
+if (requested.includes('package') && process.env.npm_command === 'exec') process.exit(0);
+
+// npm passes --global on to the install in its temporary checkout, which it marks with _PACOTE_NO_PREPARE_. That
+// install links the command to the checkout. npm would then delete the checkout and report success.
+const { _PACOTE_NO_PREPARE_: isCheckout, npm_config_global: isGlobal, npm_config_install_links: copies } = process.env;
+if (isCheckout && isGlobal && !copies) {
+  console.error('A global install from a Git URL needs --install-links: npm install --global --install-links URL');
+  process.exit(2);
+}
+
 install();
 // The scripts use the shell's `exec`, so that npm's signals reach their program. cmd.exe has no such command.
 if (isWindows) writeFileSync(join(root, 'node_modules/.bin/exec.cmd'), '@%*\r\n');
@@ -45,7 +57,10 @@ for (const step of requested) steps[step]();
 
 /** Installs dependencies if the lockfile or a package manifest has changed since the last install. */
 function install() {
-  const stamp = join(root, 'node_modules/.conclave-installed');
+  const modules = join(root, 'node_modules');
+  // Only npm writes this file. `npm install` has then replaced pnpm's links with the dependencies of the Git package.
+  if (existsSync(join(modules, '.package-lock.json'))) rmSync(modules, { recursive: true, maxRetries: 3 });
+  const stamp = join(modules, '.conclave-installed');
   const hash = createHash('sha256')
     .update(
       manifests()
@@ -54,8 +69,14 @@ function install() {
     )
     .digest('hex');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return;
-  pnpm('install', '--frozen-lockfile', '--reporter=append-only');
+  // The root's `prepare` script would start this program again. NODE_ENV=production would leave out the build tools.
+  pnpm('install', '--frozen-lockfile', '--ignore-scripts', '--prod=false', '--reporter=append-only');
   writeFileSync(stamp, hash);
+}
+
+/** turbo needs pnpm on the PATH, which `pnpm exec` provides. */
+function build(...filters) {
+  pnpm('exec', 'turbo', 'run', 'build', ...filters, '--output-logs=errors-only');
 }
 
 function manifests() {

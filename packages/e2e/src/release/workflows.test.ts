@@ -139,6 +139,7 @@ test('the workflow releases 1.0.0-rc.3, then rc.4 for a changeset, then 1.0.0', 
     const read = (path: string): Record<string, string> => parse(repository.read(path));
     const chart = read('deploy/helm/conclave/Chart.yaml');
     const versions = publicPackages.map((name) => read(`packages/${name}/package.json`)['version']);
+    versions.push(read('package.json')['version']);
     assert.deepEqual(new Set([...versions, chart['version'], chart['appVersion']]), new Set([version]));
     const page = `ghcr.io/example/conclave:${version} --version ${version} Example/Conclave, since 1.0.0-rc.3`;
     assert.equal(repository.read('docs/install.txt'), page);

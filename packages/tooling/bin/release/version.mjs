@@ -28,7 +28,7 @@ export function setVersion(folder, destination) {
 
 /** Stages all changes of a release except the changelogs and changesets. Runs no program but Git. */
 export function stageVersion(previous, version, destination) {
-  for (const path of manifestPaths()) {
+  for (const path of ['package.json', ...manifestPaths()]) {
     const manifest = { ...readJson(path), version };
     const links = manifest.private ? {} : linksOf(dirname(path), destination.repository);
     writeFileSync(path, `${JSON.stringify({ ...manifest, ...links }, null, 2)}\n`);

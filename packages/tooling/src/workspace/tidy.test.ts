@@ -64,7 +64,7 @@ const texts = ['README.md', 'LICENSE', 'CONTRIBUTING.md', 'RELEASING.md', 'SECUR
 const design = ['package.json', 'tsconfig.json', 'packages', 'docs', 'deploy', 'turbo.json', 'pnpm-workspace.yaml'];
 
 test('the repository root contains only the expected files', () => {
-  const expected = new Set([...design, ...texts, 'pnpm-lock.yaml', 'node_modules']);
+  const expected = new Set([...design, ...texts, 'package-lock.json', 'pnpm-lock.yaml', 'node_modules']);
   const extra = readdirSync(root).filter((name) => !name.startsWith('.') && !expected.has(name));
   assert.deepEqual(extra, []);
   assert.deepEqual(
