@@ -1,5 +1,5 @@
-// Follows the README from top to bottom, on the cluster that it starts. Only the ports differ, so that the test can
-// run next to a developer's own cluster.
+// Follows the README's examples, on the cluster that it starts. Only the ports differ, so that the test can run next to
+// a developer's own cluster. packaging/first-install.test.ts runs the install commands.
 import assert from 'node:assert/strict';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +32,6 @@ class Reader implements AsyncDisposable {
 
   /** Runs a line as its comment says, and checks its exit code. */
   async type(line: string): Promise<void> {
-    if (line === 'npm start') return this.#startCluster();
     if (line.includes('until Ctrl-C')) {
       const child = this.#spawn(`exec ${line}`);
       this.#running.push(child);
@@ -58,7 +57,7 @@ class Reader implements AsyncDisposable {
   }
 
   /** cli/dev.test.ts checks that `npm start` is `conclave dev`. */
-  async #startCluster(): Promise<void> {
+  async startCluster(): Promise<void> {
     const cluster = this.#spawn('exec npx conclave dev --port 0');
     await cluster.line(/^Dashboard: /, timeoutMs);
     this.endpoints = [...textOf(cluster).matchAll(/member \d +(ws:\S+)/g)].map(([, url = '']) => url);
@@ -80,7 +79,11 @@ async function interrupt(child: Child): Promise<void> {
 
 test('every example in the README works, in order', async () => {
   await using reader = new Reader();
-  for (const [, code = ''] of readme.matchAll(/^```sh\n(.*?)\n```$/gms))
+  await reader.startCluster();
+  const example = 'docs/examples/ten-lines.ts';
+  assert.deepEqual(readme.match(/(?<=^```ts\n).*?(?=^```$)/gms), [readFileSync(join(root, example), 'utf8')]);
+  await reader.type(`npx tsx ${example}`);
+  for (const [, code = ''] of readme.slice(readme.indexOf('## Example')).matchAll(/^```sh\n(.*?)\n```$/gms))
     for (const line of code.split('\n')) await reader.type(line);
 
   assert.match(textOf(reader.processOf('ten-lines.ts')), /^release written: true, fence \d+$/);
@@ -89,12 +92,6 @@ test('every example in the README works, in order', async () => {
   assert.match(textOf(worker), /^billing 10 orders$/m);
   await reader.stopPrograms();
 
-  const shownPrograms = [...readme.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
-  const files = reader.commands.flatMap(([line]) => /(?<=npx tsx )\S+/.exec(line) ?? []);
-  assert.deepEqual(
-    shownPrograms,
-    files.map((file) => readFileSync(join(root, file), 'utf8')),
-  );
   await using client = await connect({ endpoints: reader.endpoints });
   assert.equal((await client.get('release'))?.text(), '1.0.7');
   assert.equal(await client.election('billing').leader(), null, 'the leader hands over on Ctrl-C');

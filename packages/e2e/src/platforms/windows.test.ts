@@ -57,8 +57,9 @@ describe('on Windows', { skip: requires('wine', 'npm') }, () => {
   });
 
   test("the README's two programs run", async () => {
-    const [lock = '', leader = ''] =
-      readFileSync(join(root, 'README.md'), 'utf8').match(/(?<=```ts\n)[^]*?(?=```)/g) ?? [];
+    const [lock = '', leader = ''] = ['ten-lines.ts', 'worker.ts'].map((name) =>
+      readFileSync(join(root, 'docs/examples', name), 'utf8'),
+    );
     assert.match(await windows.run(await compile(lock)), /^release written: true, fence \d+$/);
     await using instance = windows.start(await compile(leader));
     await instance.line(/^billing 10 orders$/, timeoutMs);

@@ -21,7 +21,7 @@ const withBases = (html) => html.replaceAll('href="/', `href="${withBase('/')}`)
         <Content class="vp-doc example" />
         <p class="small caption">
           <a :href="withBase('/docs/guides/fencing')">The guard</a> makes a late write harmless.
-          <a :href="withBase('/overview#try-it')">Run this in two commands</a>
+          <a :href="withBase('/overview#install-run-and-test')">Run this in two commands</a>
         </p>
       </div>
       <section aria-label="Playground">
