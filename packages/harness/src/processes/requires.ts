@@ -35,6 +35,7 @@ export type Facility =
   | 'linux'
   | 'namespaces'
   | 'nginx'
+  | 'node20'
   | 'node24'
   | 'node26'
   | 'npm'
@@ -90,6 +91,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   kubectl: ['kubectl'],
   kubelet: ['kubelet'],
   nginx: ['nginx'],
+  node20: ['node20'],
   node24: ['node24'],
   node26: ['node26'],
   npm: ['npm'],

@@ -32,7 +32,11 @@ export const suites = [
       ...publicPackages.map((name) => `packages/${name}/package.json`),
       ...['consumer-tools', 'react-tools', 'runtimes'].map((folder) => `packages/e2e/${folder}/`),
       'packages/tooling/bin/bundle',
-      'packages/tooling/bin/pack.mjs',
+      ...['pack', 'pnpm', 'prepare'].map((name) => `packages/tooling/bin/${name}.mjs`),
+      '.npmrc',
+      '.pnpmfile.cjs',
+      'package.json',
+      'package-lock.json',
       ...sources('react'),
       // The pages whose samples it compiles.
       'docs/guides/',
