@@ -40,6 +40,8 @@ async function useCluster(user: NewUser, folder: string, command: string, progra
 async function runFirstProgram(user: NewUser, project: string): Promise<void> {
   writeFileSync(join(project, 'deploy.mts'), /(?<=```ts\n)[^]*?(?=```)/.exec(readme)?.[0] ?? '');
   await useCluster(user, project, 'npx conclave dev', 'npx --yes tsx deploy.mts');
+  // The help loads every command, and so fails if one of them needs a package that is not installed.
+  await user.run('npx conclave help', project);
 }
 
 /** The internals of the SDK refuse a client that another copy of the SDK has created. */

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { build } from 'rolldown';
 
-const fileOfLibrary = /readFileSync\(new URL\(import\.meta\.resolve\('([a-z][^']+)'\)\), 'utf8'\)/g;
+const fileOfLibrary = /readFileSync\(new URL\(import\.meta\.resolve\('([@a-z][^']+)'\)\), 'utf8'\)/g;
 
 /**
  * Writes the JavaScript of a package and its source maps. The code is not minified, so stack traces are readable
