@@ -7,6 +7,7 @@ import { basename, join } from 'node:path';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
 import { openOutputFile, type TemporaryPath, temporaryPath } from '@conclave/trust/files';
+import { type FlagTable, parsed, text } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { decryptWith, isEncrypted } from './encryption.ts';
@@ -78,6 +79,14 @@ export interface SourceFlags {
   readonly identity: string | undefined;
   readonly sha256: string | undefined;
 }
+
+export const sourceFlags: FlagTable<SourceFlags> = {
+  identity: text('FILE', 'age private key that decrypts the backup'),
+  sha256: parsed('HASH', 'refuse the backup unless it has the hash that `schedule` printed', (label, value) => {
+    if (/^[\da-f]{64}$/i.test(value)) return value.toLowerCase();
+    throw new UsageError(`${label} must be 64 hexadecimal digits, got ${JSON.stringify(value)}`);
+  }),
+};
 
 /**
  * Calls `use` with the path of a local, unencrypted snapshot file that has the content of `source`. Rejects with the

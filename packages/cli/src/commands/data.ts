@@ -1,7 +1,8 @@
 import { realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
-import { exportData, type LogExtent, migrateData, verifyData } from '@conclave/server';
+import { exportData, type LogExtent, type MigratedData, migrateData, verifyData } from '@conclave/server';
 import { StorageError, type StorageErrorCode } from '@conclave/storage';
+import { sourceFlags, withBackup } from '../backups/transfer.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
@@ -74,14 +75,17 @@ const migrate = command({
     'See docs/operations/upgrading.md#upgrade-from-rc3.',
   ],
   arguments: ['DIR…'],
-  flags: { from: text('FILE', 'the export of the member with the newest log'), json },
+  flags: { from: text('FILE', 'the export of the member with the newest log'), ...sourceFlags, json },
   async run(flags, directories) {
-    const { contents, migrated, notes } = await migrateData(directories, flags.from);
+    const migrateFrom = async (file?: string): Promise<MigratedData> => migrateData(directories, file);
+    const { contents, migrated, notes } = await (flags.from === undefined
+      ? migrateFrom()
+      : withBackup(flags.from, flags, undefined, migrateFrom));
     for (const note of notes) printError(`conclave data: note: ${note}`);
     const line =
       contents === null
         ? 'nothing to migrate: the data has the current format'
-        : `migrated ${migrated.join(', ')}: revision ${contents.revision}, ${contents.keys} keys`;
+        : `migrated ${migrated.join(', ')}: revision ${contents.revision}, ${contents.keys} keys, digest ${contents.digest}`;
     report(flags, { migrated, ...contents, notes }, line);
   },
 });

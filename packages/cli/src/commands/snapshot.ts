@@ -3,10 +3,10 @@ import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclav
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
 import { openStore, parseLocation } from '../backups/location.ts';
 import { listBackups } from '../backups/store.ts';
-import { type SourceFlags, withBackup, withSpool } from '../backups/transfer.ts';
+import { sourceFlags, withBackup, withSpool } from '../backups/transfer.ts';
 import { withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { type FlagTable, given, integer, parsed, text, toggle } from '../command-line/flag.ts';
+import { given, integer, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { json, type OutputFlags, printError, printJson, printLine, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
@@ -15,13 +15,6 @@ import { backupFlags, chunkTimeoutMs, lowerCpuPriority, schedule } from './snaps
 
 const maxIncarnation = 4_096;
 
-const sourceFlags: FlagTable<SourceFlags> = {
-  identity: text('FILE', 'age private key that decrypts the backup'),
-  sha256: parsed('HASH', 'refuse the backup unless it has the hash that `schedule` printed', (label, value) => {
-    if (/^[\da-f]{64}$/i.test(value)) return value.toLowerCase();
-    throw new UsageError(`${label} must be 64 hexadecimal digits, got ${JSON.stringify(value)}`);
-  }),
-};
 const sourceDetails =
   'URL is s3://BUCKET/PATH. With a URL, /dev/stdin, --identity or --sha256, $TMPDIR needs room for two copies.';
 

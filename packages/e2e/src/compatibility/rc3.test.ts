@@ -91,7 +91,7 @@ test('a data directory of rc.3 keeps its keys, history, sessions, rules, documen
   using directory = temporaryDirectory();
   rc3.copyData(directory.path);
   const { contents, notes } = await migrateData([directory.path]);
-  assert.deepEqual(contents, { ...expected.verified.contents, applied: expected.verified.log.last + 1 });
+  assertContains(contents, { ...expected.verified.contents, applied: expected.verified.log.last + 1 }, 'contents');
   assert.match(notes.join(), /the role logged-reviewer had been changed, so it is now logged-reviewer-custom/);
   assert.deepEqual((await migrateData([directory.path])).migrated, []);
   await using member = await LoneMember.start(directory.path);
@@ -130,7 +130,9 @@ test('a damaged backup of rc.3 is refused, and migrates no directory', async () 
   writeFileSync(file, readFileSync(rc3.backup).subarray(0, -100));
   const before = hashFiles(data);
   await assert.rejects(migrateData([data], file), { code: 'bad-snapshot' });
-  await assert.rejects(migrateData([data], rc3.backup), /has newer log entries than/);
+  const migrate = ['data', 'migrate', data, '--from', rc3.encryptedBackup];
+  assert.match((await runConclave(migrate)).stderr, /is encrypted: pass its private key/);
+  assert.match((await runConclave([...migrate, '--identity', rc3.identityFile])).stderr, /has newer log entries than/);
   assert.deepEqual(hashFiles(data), before);
 });
 
@@ -175,6 +177,12 @@ describe('three members of rc.3', () => {
     await exportData(directories[1], file);
     for (const each of directories) await runJson(['data', 'migrate', each, '--from', file]);
     await assertCarriesOn(directories);
+  });
+
+  test('a directory that is named twice changes nothing', async () => {
+    using directory = temporaryDirectory();
+    const directories = copyMembers(directory.path);
+    await assert.rejects(migrateData([...directories, directories[0]]), /second directory of member 1/);
   });
 
   test('they refuse the export of another cluster', async () => {

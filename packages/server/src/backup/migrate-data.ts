@@ -13,7 +13,7 @@ export interface MigratedData {
   /** The directories that have changed. The others were migrated before. */
   readonly migrated: readonly string[];
   /** Their state, or `null` if there are none. */
-  readonly contents: StateContents | null;
+  readonly contents: (StateContents & { readonly digest: string }) | null;
   readonly notes: readonly string[];
 }
 
@@ -23,6 +23,8 @@ interface StoppedMember {
   readonly memberId: number;
   readonly log: LogExtent;
   readonly isRc3: boolean;
+  /** The digest of its checkpoint. */
+  readonly digest: string;
 }
 
 /**
@@ -32,7 +34,12 @@ interface StoppedMember {
  */
 export async function migrateData(directories: readonly string[], from?: string): Promise<MigratedData> {
   const members: StoppedMember[] = [];
-  for (const directory of directories) members.push(await describe(directory));
+  for (const directory of directories) {
+    const member = await describe(directory);
+    if (members.some(({ memberId }) => memberId === member.memberId))
+      throw new OptionError(`${directory} is a second directory of member ${member.memberId}. Nothing was changed`);
+    members.push(member);
+  }
   if (from === undefined && !members.some((member) => member.isRc3)) return { migrated: [], contents: null, notes: [] };
   const newest = members.toSorted((a, b) => compareLogs(b.log, a.log))[0]!;
   await using source = from === undefined ? await convertDirectory(newest) : await convertFile(from);
@@ -51,7 +58,17 @@ export async function migrateData(directories: readonly string[], from?: string)
         'or export one with `conclave data export` and pass that file as --from on every server. Nothing was changed',
     );
   }
-  const outdated = members.filter((member) => compareLogs(member.log, log) < 0);
+  const digest = digestOf(source.storage);
+  // A member that has run since its migration gets all it needs from its leader.
+  const unstarted = members.filter((member) => member.isRc3 || member.log.last < member.log.first);
+  const other = unstarted.find((each) => !each.isRc3 && compareLogs(each.log, log) === 0 && each.digest !== digest);
+  if (other !== undefined) {
+    throw new OptionError(
+      `${other.directory} was migrated from another export, and has the digest ${other.digest} instead of ${digest}. ` +
+        'Restore one export on every member with `conclave snapshot restore --replace`. Nothing was changed',
+    );
+  }
+  const outdated = unstarted.filter((member) => compareLogs(member.log, log) < 0);
   const ahead = members.find((member) => member.isRc3 && !outdated.includes(member));
   if (ahead !== undefined) {
     throw new OptionError(
@@ -61,7 +78,7 @@ export async function migrateData(directories: readonly string[], from?: string)
   }
   for (const { directory } of outdated) await install(directory, source.storage, machine.level);
   const migrated = outdated.map(({ directory }) => directory);
-  return { migrated, contents: migrated.length === 0 ? null : contentsOf(machine), notes: source.notes };
+  return { migrated, contents: migrated.length === 0 ? null : { ...contentsOf(machine), digest }, notes: source.notes };
 }
 
 async function describe(directory: string): Promise<StoppedMember> {
@@ -70,7 +87,12 @@ async function describe(directory: string): Promise<StoppedMember> {
     ...storage.identity,
     log: extentOf(storage),
     isRc3: isRc3(storage.state),
+    digest: digestOf(storage),
   }));
+}
+
+function digestOf({ state }: Storage): string {
+  return Buffer.from(state.checkpointed?.digest ?? []).toString('hex');
 }
 
 /** Orders logs as an election does. */
