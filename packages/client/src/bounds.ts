@@ -61,10 +61,10 @@ export const bounds = {
   blindRenewalMs: 30_000,
   /** The client closes a session that it opened for a lock's `ttlMs` once no lock has used it for this long. */
   unusedSessionMs: 30_000,
-  /** Time that a call for a lock gives the cluster, however short its `timeoutMs`. It outlasts an ordinary election. */
+  /** Time that a call for a lock gives the cluster if its `timeoutMs` is 0. It outlasts an ordinary election. */
   singleAttemptMs: 5_000,
-  /** At the end of a wait for a lock, a quorum gets at least this long to confirm that the lock is busy. */
-  busyCheckMs: 1_000,
+  /** How long after its `timeoutMs` a call may still finish an attempt. The rest of a second is for late timers. */
+  timeoutGraceMs: 900,
   /** How long every `close()` and disposal waits for the cluster. */
   closeTimeoutMs: 2_000,
   /** An idle client in a large fleet waits before it reconnects, for up to this share of the time that it can spare. */

@@ -213,3 +213,12 @@ test('the cache provides a consistent set of documents until all are valid in th
   await until(() => !config.fromCache);
   assert.deepEqual(config.value, { limits: { perSecond: 2 }, rollout: { percent: 1 } });
 });
+
+test('a cache that hangs does not keep the call beyond its timeoutMs', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  network.cutOff();
+  const cache = { load: (): Promise<never> => new Promise(() => {}), save: async (): Promise<void> => {} };
+  const call = client.config('limits', limitsSchema, { cache, timeoutMs: 200 });
+  await assert.rejects(Promise.race([call, harness.sleep(1_200)]), { code: 'DEADLINE_EXCEEDED' });
+});

@@ -1,7 +1,15 @@
 import type { Revision } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { checkArgumentCount, checkOptions } from '../call/argument.ts';
-import { Condition, createDeferred, type Deadline, noDeadline, signalRules, toCallOptions } from '../call/call.ts';
+import {
+  Condition,
+  createDeferred,
+  type Deadline,
+  noDeadline,
+  signalRules,
+  toCallOptions,
+  waitFor,
+} from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError, timeoutError } from '../call/error.ts';
 import type { Client } from '../client.ts';
@@ -125,7 +133,7 @@ export class ConfigHandle<T> implements Config<T> {
   /** Resolves once the cluster, the defaults or the cache provide a valid value. */
   async start(deadline: Deadline, cacheAfterMs: number = bounds.cacheAfterMs): Promise<void> {
     const useCacheAtMs = this.#core.environment.clock.nowMs() + cacheAfterMs;
-    const loading = this.#cache === null ? null : this.#load(this.#cache);
+    const loading = this.#cache === null ? null : this.#load(this.#cache, deadline);
     this.#cachedRevision = loading?.then((contents) => revisionOf(contents?.documents ?? [])) ?? null;
     const cached = loading === null ? null : await loading;
     const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
@@ -222,9 +230,10 @@ export class ConfigHandle<T> implements Config<T> {
     }
   }
 
-  async #load(cache: ConfigCache): Promise<CacheContents | null> {
+  async #load(cache: ConfigCache, { atMs }: Deadline): Promise<CacheContents | null> {
     try {
-      const text = await cache.load();
+      const options = { label: 'load', deadline: { atMs: atMs + bounds.timeoutGraceMs }, lastError: (): null => null };
+      const text = await waitFor(this.#core.environment, Promise.resolve(cache.load()), options);
       if (text === null) return null;
       const contents = await decodeCache(text, this.#shape.documents);
       for (const [index, document] of this.#documents.entries()) document.isCached = contents.documents[index] !== null;

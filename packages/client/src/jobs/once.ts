@@ -1,5 +1,15 @@
 import { callback, check, checkArgumentCount, checkOptions, checkSize, type Rules } from '../call/argument.ts';
-import { type CallOptions, callRules, toCallOptions, waitBriefly } from '../call/call.ts';
+import {
+  type CallOptions,
+  callRules,
+  type Deadline,
+  pickCallOptions,
+  shareDeadline,
+  toCallOptions,
+  waitBriefly,
+  waitFor,
+  waitUntilSent,
+} from '../call/call.ts';
 import { ConclaveError, canceledError, withUnknownOutcome } from '../call/error.ts';
 import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
@@ -62,44 +72,53 @@ export async function once<T>(
   checkClient(client);
   check('run', run, callback);
   checkOptions(options, onceRules);
-  const { session, signal, ttlMs } = options;
+  const { session, ttlMs } = options;
   const job = { kind: 'once', name } as const;
   const key = jobKey(job);
   const { environment } = getCore(client);
-  const { waitUntilMs } = planWait(environment, true, options);
-  const read = async (): Promise<OnceInfo | null> =>
-    inspectOnce(client, name, toCallOptions(environment, planWait(environment, false, options).deadline));
+  // One `timeoutMs` covers all steps before the job. Without one, each request has its default limit.
+  const call = pickCallOptions(options.timeoutMs === undefined ? options : shareDeadline(environment, options));
+  const deadline = (): Deadline => planWait(environment, false, call).deadline;
+  const read = async (): Promise<OnceInfo | null> => inspectOnce(client, name, toCallOptions(environment, deadline()));
   const recorded = await read();
   if (recorded?.state === 'done') return recorded.result as T;
 
   const lock = await client.lock(key, {
-    ...toCallOptions(environment, { atMs: waitUntilMs, signal }),
+    ...call,
     ...(ttlMs !== undefined && { ttlMs }),
     ...(session !== undefined && { session }),
   });
+  let hasRun = false;
+  const work = (context: JobContext): unknown => {
+    hasRun = true;
+    return run(context);
+  };
   try {
     // The previous lock holder may have finished the job.
     const previous = await read();
     if (previous?.state === 'done') return previous.result as T;
     const turn = new Turn(client, job, lock, options, (error) => environment.report(error, `once ${name}`));
-    return (await attempt(environment, turn, previous, run, signal)) as T;
+    return (await attempt(environment, turn, previous, work, deadline())) as T;
   } finally {
-    await lock[Symbol.asyncDispose]();
+    const atMs = hasRun ? Number.POSITIVE_INFINITY : deadline().atMs;
+    const release = Promise.resolve(lock[Symbol.asyncDispose]());
+    await waitFor(environment, release, { label: key, deadline: { atMs } }).catch(() => waitUntilSent(environment));
   }
 }
 
-/** Records the start, runs the job and records the outcome. Settles like the job. */
+/** Records the start by the deadline, runs the job and records the outcome. Settles like the job. */
 async function attempt(
   environment: Environment,
   turn: Turn,
   previous: OnceInfo | null,
   run: (context: JobContext) => unknown,
-  signal: AbortSignal | undefined,
+  { atMs, signal }: Deadline,
 ): Promise<unknown> {
   const label = `once ${turn.job.name}`;
   const start = turn.describeStart((previous?.attempt ?? 0) + 1);
   const lastFailure = previous?.state === 'failed' ? previous : (previous?.lastFailure ?? null);
-  await writeRecord(turn, { state: 'running', ...start, lastFailure });
+  const recorded = writeRecord(turn, { state: 'running', ...start, lastFailure });
+  await waitFor(environment, recorded, { label, deadline: { atMs }, outcome: 'unknown' });
   // The caller may have canceled while the start was being recorded.
   if (signal?.aborted === true) {
     await waitBriefly(environment, writeRecord(turn, previous));

@@ -39,8 +39,8 @@ import { type Limited, maxHoldRule, runWithLock } from './work.ts';
 export interface HoldOptions extends CallOptions {
   /**
    * How long to wait, in milliseconds, 0 to `Infinity`. The call then rejects with `LOCK_BUSY` if others are still
-   * ahead, or with `DEADLINE_EXCEEDED` if the cluster does not respond. Even 0 makes one attempt, for which the
-   * cluster gets five seconds. Default: no limit for calls that wait, and 30,000 for `try…` calls.
+   * ahead, or with `DEADLINE_EXCEEDED` if the cluster does not respond. That can take up to a second longer. 0 makes
+   * one attempt of at most 5,000 ms. Default: no limit for calls that wait, and 30,000 for `try…` calls.
    */
   readonly timeoutMs?: number;
   /**

@@ -13,7 +13,6 @@ import {
   type LockState,
   unnumbered,
 } from '@conclave/protocol';
-import { bounds } from '../bounds.ts';
 import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call/call.ts';
 import { asConclaveError, ConclaveError, withUnknownOutcome } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
@@ -108,9 +107,8 @@ class GrantWaiter implements GrantListener {
 
   /** Rethrows `error` unless it only says that the wait is over. */
   async #askQuorum(query: Poll, error: unknown): Promise<Status> {
-    const { clock, linkError } = this.#environment;
-    if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || linkError?.()) throw error;
-    return query({ ...this.#deadline, atMs: Math.max(this.#deadline.atMs, clock.nowMs() + bounds.busyCheckMs) });
+    if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || this.#environment.linkError?.()) throw error;
+    return query(this.#deadline);
   }
 
   async #followQueue(status: Status, poll: Poll, heldFence: Fence): Promise<Status> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import type { CallOptions } from '../call/call.ts';
+import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { once } from '../jobs.ts';
 
@@ -53,8 +54,61 @@ test('a short wait is busy once its attempt has said so, even if the cluster the
   await assert.rejects(client.lock('a', { timeoutMs: 1 }), { code: 'LOCK_BUSY' });
 });
 
-test('a short wait still reports an outage', async (context) => {
-  const { client, network } = await (await Harness.start(context, 1)).client();
+const attempts: Readonly<Record<string, Wait>> = {
+  ...waits,
+  upgrade: async (client, name, options) => (await client.lock(name, { mode: 'shared', ...options })).upgrade(options),
+  tryLock: (client, name, options) => client.tryLock(name, options),
+  tryLockAll: (client, name, options) => client.tryLockAll([name], options),
+  tryAcquire: (client, name, options) => client.semaphore(name, { permits: 1 }).tryAcquire(options),
+};
+
+for (const [call, attempt] of Object.entries(attempts)) {
+  test(`${call} keeps its timeoutMs to within a second, wherever an outage begins`, async (context) => {
+    const harness = await Harness.start(context, 1);
+    const { clock } = harness.cluster.world;
+    for (const timeoutMs of [1, 200, 3_000]) {
+      for (let responses = 0; ; responses++) {
+        const { client, network } = await harness.client();
+        network.roundTripMs = 20;
+        let left = responses;
+        network.filters.toClient = () => left-- > 0;
+        const startMs = clock.nowMs();
+        const error = await attempt(client, `${timeoutMs}-${responses}`, { timeoutMs }).then(
+          () => null,
+          (failure: ConclaveError) => failure,
+        );
+        const tookMs = clock.nowMs() - startMs;
+        network.filters = {};
+        await client.close();
+        // The limit of `once` ends when its job starts.
+        if (error?.code === 'LOCK_LOST' || error === null) break;
+        assert.equal(error.code, 'DEADLINE_EXCEEDED');
+        assert.ok(tookMs >= timeoutMs && tookMs <= timeoutMs + 1_000, `${tookMs} ms after ${responses} responses`);
+      }
+    }
+  });
+}
+
+test('once keeps its timeoutMs if its first read uses up the wait', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { clock } = harness.cluster.world;
+  const { client, network } = await harness.client();
+  network.roundTripMs = 800;
+  network.filters.toMember = ({ type }) => type !== 'mutate';
+  const startMs = clock.nowMs();
+  await assert.rejects(
+    once(client, 'a', () => {}, { timeoutMs: 200 }),
+    { code: 'DEADLINE_EXCEEDED' },
+  );
+  assert.ok(clock.nowMs() - startMs <= 1_200, `${clock.nowMs() - startMs} ms`);
+});
+
+test('the single attempt of a timeoutMs of 0 outlasts a short outage, but not a long one', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  await client.lock('opens the session');
+  void harness.sleep(1_500).then(network.holdBack());
+  await client.lock('a', { timeoutMs: 0 });
   network.cutOff();
-  await assert.rejects(client.lock('a', { timeoutMs: 1 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(client.lock('b', { timeoutMs: 0 }), { code: 'DEADLINE_EXCEEDED' });
 });

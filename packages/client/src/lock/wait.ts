@@ -9,18 +9,16 @@ export interface WaitPlan {
   readonly wait: boolean;
   /** The monotonic time at which the call leaves the queue. */
   readonly waitUntilMs: number;
-  /** The deadline for responses from the cluster. It is later than `waitUntilMs` if the wait is short. */
+  /** The deadline for responses from the cluster. It leaves time to finish an attempt, or to find the lock busy. */
   readonly deadline: Deadline;
 }
 
-/** `mayWait` is false for the `try…` calls. A short `timeoutMs` shortens the wait, but never the attempt. */
+/** `mayWait` is false for the `try…` calls. */
 export function planWait(environment: Environment, mayWait: boolean, options: CallOptions): WaitPlan {
   const { atMs, signal } = toDeadline(environment, options, mayWait ? Number.POSITIVE_INFINITY : undefined);
-  return {
-    wait: mayWait && options.timeoutMs !== 0,
-    waitUntilMs: atMs,
-    deadline: { atMs: Math.max(atMs, environment.clock.nowMs() + bounds.singleAttemptMs), signal },
-  };
+  const isSingleAttempt = options.timeoutMs === 0;
+  const graceMs = isSingleAttempt ? bounds.singleAttemptMs : bounds.timeoutGraceMs;
+  return { wait: mayWait && !isSingleAttempt, waitUntilMs: atMs, deadline: { atMs: atMs + graceMs, signal } };
 }
 
 export type Acquired<T, MayWait extends boolean> = MayWait extends true ? T : T | null;

@@ -155,7 +155,6 @@ const jobRows = [
   row('once', ({ client, work }, options) => jobs.once(client, 'j', work, options), {
     block: ({ other }) => other.lock('jobs/once/j'),
     isDone: async ({ other }) => (await jobs.inspectOnce(other, 'j'))?.state === 'done',
-    outlastsTimeout: 'the limit ends when the call has the lock',
   }),
   given(lastFired(2024))('cron', runCron, {
     isDone: async ({ other }) => (await jobs.listCronRuns(other, 'j')).some(({ state }) => state === 'done'),

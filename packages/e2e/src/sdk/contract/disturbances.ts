@@ -19,8 +19,8 @@ export interface Disturbance {
   heal?(stage: Stage, cells: readonly Cell[]): void;
 }
 
-/** A call for a lock gives the cluster this long, even if its timeout is shorter. */
-const timeoutMs = 5_000;
+/** Long enough for every call to reach its moment. */
+const timeoutMs = 1_000;
 
 const abort: Disturbance = {
   name: 'an abort',

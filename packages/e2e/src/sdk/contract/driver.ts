@@ -12,7 +12,8 @@ const quietMs = 400;
 const outageMs = 7_000;
 const recoveryMs = 3_000;
 const closeLimitMs = 2_000;
-const busyCheckMs = 1_000;
+/** What a call for a lock may add to its timeout. With the slack, that makes a second. */
+const lockGraceMs = 900;
 const slackMs = 100;
 
 /** Prepares the cells, runs `play`, looks for leftovers, and fails if any rule was broken. */
@@ -88,7 +89,8 @@ function checkDuration(cell: Cell, { ends, timeoutMs }: Disturbance, ending: End
   if (ends === 'client' || (ends === 'signal' && options.includes('signal')))
     cell.expect(ending.tookMs <= 2 * quietMs, `outlasts its ${ends}: ${ending.tookMs} ms`);
   if (timeoutMs === undefined || !options.includes('timeoutMs') || row.outlastsTimeout || runs.begun > 0) return;
-  const limitMs = timeoutMs + (cell.blocker ? busyCheckMs : 0) + slackMs;
+  const asksForLock = 'block' in row || /\.(?:try|downgrade)/.test(row.name);
+  const limitMs = timeoutMs + (asksForLock ? lockGraceMs : 0) + slackMs;
   cell.expect(ending.tookMs <= limitMs, `outlasts its timeout: ${ending.tookMs} ms`);
 }
 
