@@ -5,7 +5,7 @@ import { type Held, markAsLost } from '../lock/handle.ts';
 import type { Limited } from '../lock/work.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Guard, lostError } from '../session/hold.ts';
-import { startLimit, type TimeLimit } from '../session/time-limit.ts';
+import { TimeLimit } from '../session/time-limit.ts';
 
 /** The lock or leadership under which a function runs. It can be destructured. */
 export interface HoldContext {
@@ -17,6 +17,8 @@ export interface HoldContext {
   readonly remainingMs: () => number;
   /** Throws `LOCK_LOST` if another instance may have taken over. */
   readonly assertHeld: () => void;
+  /** Gives this run or term a new `maxHoldMs`, which counts from now. See `Held.extend`. */
+  readonly extend: (maxHoldMs: number) => void;
   /** Returns a condition for `txn` that is true only until another instance can take over. */
   readonly guard: () => Guard;
 }
@@ -27,7 +29,7 @@ export interface HoldContext {
  */
 export class HoldScope implements Limited {
   readonly context: HoldContext;
-  readonly limit: TimeLimit | null;
+  readonly limit: TimeLimit;
   readonly #controller = new AbortController();
   readonly #listeners: Cancel[];
   #abortError: ConclaveError | null = null;
@@ -38,27 +40,27 @@ export class HoldScope implements Limited {
     this.#listeners = [held.signal, signal].map((source) =>
       onAbort(source, () => this.#controller.abort(source?.reason)),
     );
-    this.limit = startLimit(environment, maxHoldMs);
-    if (this.limit !== null) {
-      const stopListening = this.limit.onReached((loss) => {
-        markAsLost(held, loss);
-        this.#abortError = lostError(granted, loss);
-        this.#controller.abort(this.#abortError);
-      });
-      this.#listeners.push(stopListening);
-    }
+    this.limit = new TimeLimit(environment, maxHoldMs);
+    const stopListening = this.limit.onReached((loss) => {
+      markAsLost(held, loss);
+      this.#abortError = lostError(granted, loss);
+      this.#controller.abort(this.#abortError);
+    });
+    this.#listeners.push(stopListening);
     const guard = (): Guard => {
-      this.limit?.check();
+      this.limit.check();
       if (this.#abortError !== null) throw this.#abortError;
       return held.guard();
     };
     this.context = {
       signal: this.signal,
       fence: held.fence,
-      remainingMs: limitArguments('remainingMs', 0, () =>
-        Math.min(held.remainingMs(), this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY),
-      ),
+      remainingMs: limitArguments('remainingMs', 0, () => Math.min(held.remainingMs(), this.limit.remainingMs())),
       assertHeld: limitArguments('assertHeld', 0, () => void guard()),
+      extend: limitArguments('extend', 1, (newMaxHoldMs: number) => {
+        guard();
+        this.limit.restart(newMaxHoldMs);
+      }),
       guard: limitArguments('guard', 0, guard),
     };
   }

@@ -162,6 +162,8 @@ class LeaderLoop {
     try {
       await this.#lead({
         ...context,
+        // The limit of a term belongs to the leadership, which ends without waiting for the function.
+        extend: (...given) => leadership.extend(...given),
         proof: (...given) => leadership.proof(...given),
         proclaim: (...given) => leadership.proclaim(...given),
       });

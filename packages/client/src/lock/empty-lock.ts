@@ -7,7 +7,7 @@ import type { ClientCore } from '../client-core.ts';
 import type { Cancel } from '../platform/environment.ts';
 import { emptyGuard, type Guard, type HoldEvents } from '../session/hold.ts';
 import { clientClosed, type Loss, released } from '../session/loss.ts';
-import { startLimit, type TimeLimit } from '../session/time-limit.ts';
+import { TimeLimit } from '../session/time-limit.ts';
 import { type Lock, registerEmptyLock } from './handle.ts';
 
 /** The lock for an empty list of names. It excludes nobody, so the cluster never hears of it. */
@@ -16,18 +16,18 @@ export class EmptyLock implements Lock {
   /** Smaller than every real fence, so it cannot make a resource reject a real holder. */
   readonly fence = 0;
   readonly isContended = false;
-  readonly limit: TimeLimit | null;
+  readonly limit: TimeLimit;
   readonly #core: ClientCore;
   readonly #controller = new AbortController();
   readonly #events: Emitter<HoldEvents>;
-  readonly #liftLimit: Cancel | undefined;
+  readonly #liftLimit: Cancel;
   readonly #close = async (): Promise<void> => this.#end(clientClosed);
 
   constructor(core: ClientCore, maxHoldMs: number | undefined) {
     this.#core = core;
     this.#events = new Emitter(core.environment.report, ['contended']);
-    this.limit = startLimit(core.environment, maxHoldMs);
-    this.#liftLimit = this.limit?.onReached((loss) => this.#end(loss));
+    this.limit = new TimeLimit(core.environment, maxHoldMs);
+    this.#liftLimit = this.limit.onReached((loss) => this.#end(loss));
     core.closeTasks.add(this.#close);
     registerEmptyLock(this);
   }
@@ -39,15 +39,21 @@ export class EmptyLock implements Lock {
   /** Is finite like that of any other lock, because callers pass it to timers. */
   remainingMs(): number {
     checkArgumentCount('remainingMs', arguments, 0);
-    this.limit?.check();
+    this.limit.check();
     if (this.signal.aborted) return 0;
-    return Math.min(limits.defaultTtlMs, this.limit?.remainingMs() ?? Number.POSITIVE_INFINITY);
+    return Math.min(limits.defaultTtlMs, this.limit.remainingMs());
   }
 
   assertHeld(): void {
     checkArgumentCount('assertHeld', arguments, 0);
-    this.limit?.check();
+    this.limit.check();
     this.signal.throwIfAborted();
+  }
+
+  extend(maxHoldMs: number): void {
+    checkArgumentCount('extend', arguments, 1);
+    this.assertHeld();
+    this.limit.restart(maxHoldMs);
   }
 
   guard(): Guard {
@@ -68,7 +74,7 @@ export class EmptyLock implements Lock {
   async release(options: CallOptions = {}): Promise<void> {
     checkArgumentCount('release', arguments, 1);
     checkOptions(options, callRules);
-    this.limit?.check();
+    this.limit.check();
     this.#end(released);
   }
 
@@ -77,7 +83,7 @@ export class EmptyLock implements Lock {
   }
 
   #end({ details, reason }: Loss): void {
-    this.#liftLimit?.();
+    this.#liftLimit();
     this.#core.closeTasks.delete(this.#close);
     const message = `the empty list of locks is no longer held: ${reason}`;
     const { fence, name } = this;

@@ -21,7 +21,7 @@ import type { Cancel } from '../platform/environment.ts';
 import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { type Loss, revoked } from '../session/loss.ts';
-import { startLimit, type TimeLimit } from '../session/time-limit.ts';
+import { TimeLimit } from '../session/time-limit.ts';
 import { type Conversion, convertLock, type Grant, releaseLock } from './request.ts';
 import { busyError, planWait } from './wait.ts';
 
@@ -51,6 +51,12 @@ export interface Held extends AsyncDisposable {
    * @throws `LOCK_LOST` if the lock was released or lost.
    */
   assertHeld(): void;
+  /**
+   * Replaces this handle's `maxHoldMs` with one that counts from now, or sets one. Call it whenever the work makes
+   * progress. It takes effect at once and sends no request.
+   * @throws `LOCK_LOST` if the lock was released or lost.
+   */
+  extend(maxHoldMs: number): void;
   /**
    * Returns a condition for `txn` that is true only while the lock is held under the current fence.
    * @throws `LOCK_LOST` if the lock was released or lost.
@@ -167,11 +173,12 @@ const proofsByHold = new WeakMap<Hold, Map<string, CachedProof>>();
 
 export class LockHandle implements Lock {
   readonly name: string;
-  readonly limit: TimeLimit | null;
+  readonly limit: TimeLimit;
   protected readonly core: ClientCore;
   protected readonly grant: Grant;
   protected readonly hold: Hold;
-  protected readonly liftLimit: Cancel | null;
+  /** `null` while there is no limit. The hold checks each one that it knows of in every call of the client. */
+  protected liftLimit: Cancel | null;
   #released: Promise<boolean> | null = null;
 
   constructor(core: ClientCore, grant: Grant, name: string, maxHoldMs: number | undefined) {
@@ -179,8 +186,8 @@ export class LockHandle implements Lock {
     this.core = core;
     this.grant = grant;
     this.hold = grant.hold;
-    this.limit = startLimit(core.environment, maxHoldMs);
-    this.liftLimit = this.limit && this.hold.addLimit(this.limit);
+    this.limit = new TimeLimit(core.environment, maxHoldMs);
+    this.liftLimit = maxHoldMs === undefined ? null : this.hold.addLimit(this.limit);
     grants.set(this, grant);
   }
 
@@ -206,6 +213,13 @@ export class LockHandle implements Lock {
     checkArgumentCount('assertHeld', arguments, 0);
     this.core.checkDeadlines();
     if (this.hold.hasEnded) throw this.hold.signal.reason;
+  }
+
+  extend(maxHoldMs: number): void {
+    checkArgumentCount('extend', arguments, 1);
+    this.assertHeld();
+    this.limit.restart(maxHoldMs);
+    this.liftLimit ??= this.hold.addLimit(this.limit);
   }
 
   guard(): Guard {

@@ -19,6 +19,7 @@ import { encode } from '../exchange/exchange.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
 import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
 import { roundTtl } from '../session/sessions.ts';
+import { maxHoldRule } from '../session/time-limit.ts';
 import { EmptyLock } from './empty-lock.ts';
 import {
   type Held,
@@ -33,7 +34,7 @@ import { describeClaims, type LockChoice, modeRule, toClaims } from './name-list
 import { acquireReentrant } from './reentrant.ts';
 import { type Grant, requestLock } from './request.ts';
 import { type Acquired, orBusy, planWait, type WaitPlan } from './wait.ts';
-import { type Limited, maxHoldRule, runWithLock } from './work.ts';
+import { type Limited, runWithLock } from './work.ts';
 
 /** Options for acquiring a lock, a permit or a leadership. */
 export interface HoldOptions extends CallOptions {
@@ -45,7 +46,8 @@ export interface HoldOptions extends CallOptions {
   readonly timeoutMs?: number;
   /**
    * How long the lock may be held, in milliseconds from its grant, 1 to about 24 days. Its signal then aborts, the next
-   * waiter gets it, and it is recorded as lost. Default: no limit, so a lock that is never released stays held.
+   * waiter gets it, and it is recorded as lost. `extend` moves the limit. Default: no limit, so a lock that is never
+   * released stays held.
    */
   readonly maxHoldMs?: number;
   /** The session that holds the lock. Default: a session that the client manages. */

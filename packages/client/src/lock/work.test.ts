@@ -6,8 +6,9 @@ import type { Client } from '../client.ts';
 import { cron, listCronRuns, once, runAsLeader } from '../jobs.ts';
 import type { Held } from './handle.ts';
 import type { HoldOptions } from './lock.ts';
+import type { WorkOptions } from './work.ts';
 
-type Context = Pick<Held, 'guard' | 'remainingMs' | 'signal'>;
+type Context = Pick<Held, 'extend' | 'guard' | 'remainingMs' | 'signal'>;
 type Limited = (client: Client, work: (context: Context) => Promise<void>) => Promise<void>;
 
 const owner = {};
@@ -136,4 +137,105 @@ test('a job that uses up its time without yielding is not done', async (context)
     while (remainingMs() > 0) network.skippedMs += 100;
   };
   await assert.rejects(once(client, 'a', work, { maxHoldMs }), timeLimit);
+});
+
+type Holding = (client: Client, options: WorkOptions, work: (context: Context) => Promise<void>) => Promise<unknown>;
+
+/** Each settles once its hold has ended. */
+const holdings: Readonly<Record<string, Holding>> = {
+  ...Object.fromEntries(
+    Object.entries(acquires).map(([name, acquire]): [string, Holding] => [
+      name,
+      async (client, options, work) => {
+        const held = (await acquire(client, options)) as Held;
+        void work(held);
+        await until(() => held.signal.aborted);
+      },
+    ]),
+  ),
+  withLock: (client, options, work) => assert.rejects(client.withLock('a', work, options), timeLimit),
+  'a reentrant withLock': (client, options, work) =>
+    assert.rejects(client.withLock('a', work, { ...options, owner }), timeLimit),
+  'an empty list': (client, options, work) => assert.rejects(client.withLock([], work, options), timeLimit),
+  once: (client, options, work) => assert.rejects(once(client, 'a', work, options), timeLimit),
+  cron: async (client, options, work) => {
+    await using _job = cron(client, 'a', '*/10 * * * * *', work, options);
+    await until(async () => (await listCronRuns(client, 'a')).some(({ state }) => state === 'failed'));
+  },
+  runAsLeader: async (client, options, work) => {
+    const stop = new AbortController();
+    const lead = async (context: Context): Promise<void> => {
+      void work(context);
+      await until(() => context.signal.aborted);
+      stop.abort();
+    };
+    await runAsLeader(client, 'a', lead, { ...options, signal: stop.signal, onError: () => {} });
+  },
+};
+
+for (const [name, hold] of Object.entries(holdings)) {
+  for (const options of [{}, { maxHoldMs: 1_500 }, { maxHoldMs: 60_000 }]) {
+    test(`extend() keeps ${name} with ${JSON.stringify(options)} until the work hangs`, async (context) => {
+      const harness = await Harness.start(context, 1);
+      const { client } = await harness.client();
+      const started: Context[] = [];
+      const ended = hold(client, options, async (held) => new Promise(() => void started.push(held)));
+      await until(() => started.length > 0);
+      const [held] = started as [Context];
+      for (let step = 0; step < 5; step++) {
+        await harness.sleep(1_000);
+        held.extend(maxHoldMs);
+      }
+      await harness.sleep(maxHoldMs - 100);
+      assert.ok(!held.signal.aborted && held.remainingMs() <= 100, `${held.remainingMs()} ms are left`);
+      await harness.sleep(101);
+      assert.equal(held.signal.reason?.details.cause, 'time-limit');
+      assert.throws(() => held.extend(maxHoldMs), timeLimit);
+      await ended;
+      await harness.sleep(100);
+      if (name !== 'an empty list') await assertRecordedAsLost(client);
+    });
+  }
+}
+
+test('extend() revives no hold, even if the timer of its limit has not fired', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  const overrun = async ({ extend }: Context): Promise<void> => {
+    network.skippedMs += maxHoldMs;
+    assert.throws(() => extend(maxHoldMs), timeLimit);
+  };
+  await assert.rejects(once(client, 'a', overrun, { maxHoldMs }), timeLimit);
+  for (const names of [['a'], []]) {
+    const lock = await client.lockAll(names, { maxHoldMs });
+    network.skippedMs += maxHoldMs;
+    assert.throws(() => lock.extend(maxHoldMs), timeLimit);
+  }
+});
+
+test('extend() refuses a wrong limit and a released lock, and leaves no timer', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  const lock = await client.lock('a');
+  for (const wrong of [0, 1.5, Number.POSITIVE_INFINITY, undefined])
+    assert.throws(() => lock.extend(wrong as number), { code: 'INVALID_ARGUMENT', message: /^maxHoldMs must be/ });
+  lock.extend(maxHoldMs);
+  lock.extend(maxHoldMs);
+  await lock.release();
+  assert.throws(() => lock.extend(maxHoldMs), { code: 'LOCK_LOST', message: /released/ });
+  await once(client, 'a', ({ extend }) => extend(maxHoldMs));
+  await client.withLock([], async (empty) => empty.extend(maxHoldMs));
+  await client.close();
+  assert.equal(network.timersRunning, 0);
+});
+
+test('extend() moves only the limit of its own reentrant handle', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const outer = await client.lock('a', { owner, maxHoldMs });
+  await client.withLock('a', async (inner) => inner.extend(100), { owner });
+  await harness.sleep(1_000);
+  const inner = await client.lock('a', { owner });
+  inner.extend(10 * maxHoldMs);
+  assert.ok(inner.remainingMs() < maxHoldMs, `${inner.remainingMs()} ms are left`);
+  await harness.sleep(maxHoldMs);
+  assert.throws(() => outer.assertHeld(), timeLimit);
 });

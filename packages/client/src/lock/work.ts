@@ -1,5 +1,5 @@
 // Runs the application's function under a lock, within its `maxHoldMs`.
-import { integer, type Rule } from '../call/argument.ts';
+import { createDeferred } from '../call/call.ts';
 import { ConclaveError, withUnknownOutcome } from '../call/error.ts';
 import type { Environment } from '../platform/environment.ts';
 import type { TimeLimit } from '../session/time-limit.ts';
@@ -9,39 +9,36 @@ import type { Lock } from './handle.ts';
 export interface WorkOptions {
   /**
    * Milliseconds that the function may take, from 1 to about 24 days. Its signal then aborts, the run is recorded as
-   * failed, and the lock is given up without waiting for the function to end. Default: no limit.
+   * failed, and the lock is given up without waiting for the function to end. The function can move the limit with
+   * `extend`. Default: no limit.
    */
   readonly maxHoldMs?: number;
 }
 
-/** The maximum is that of a timer. */
-export const maxHoldRule: Rule = integer(1, 0x7fff_ffff);
-
 /** A function's view of its lock. Its signal aborts at the limit. */
 export interface Limited {
   readonly signal: AbortSignal;
-  readonly limit: TimeLimit | null;
+  readonly limit: TimeLimit;
 }
 
 /** Settles like `work`, unless the limit is reached first. Then rejects with the reason of the signal. */
 export async function runWithinLimit<T>(environment: Environment, held: Limited, work: () => Promise<T>): Promise<T> {
-  const { limit } = held;
   const running = work();
-  if (limit === null) return running;
-  return new Promise((resolve, reject) => {
-    const stopListening = limit.onReached(() => {
-      if (wasReleased(held)) return;
-      reject(held.signal.reason);
-      running.catch((error: unknown) => {
-        if (!isAbortError(error, held.signal)) environment.report(error, 'a function that has exceeded maxHoldMs');
-      });
-    });
-    const finish = (): void => {
-      limit.check();
-      stopListening();
-    };
-    running.finally(finish).then(resolve, reject);
+  let isReached = false;
+  const { promise: ended, resolve: end } = createDeferred<unknown>();
+  const stopListening = held.limit.onReached((loss) => {
+    isReached = true;
+    end(loss);
   });
+  running.then(end, end);
+  await ended;
+  held.limit.check();
+  stopListening();
+  if (!isReached || wasReleased(held)) return running;
+  running.catch((error: unknown) => {
+    if (!isAbortError(error, held.signal)) environment.report(error, 'a function that has exceeded maxHoldMs');
+  });
+  throw held.signal.reason;
 }
 
 /** Whether the error only says that the signal aborted. Libraries throw the reason, wrap it, or throw an AbortError. */

@@ -1,15 +1,19 @@
+import { check, integer, type Rule } from '../call/argument.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Loss, timeLimitReached } from './loss.ts';
 
-/** A `maxHoldMs` that starts now. Its timer runs only while it has listeners. */
+/** The maximum is that of a timer. */
+export const maxHoldRule: Rule = integer(1, 0x7fff_ffff);
+
+/** A `maxHoldMs` that starts now, and is infinite by default. Its timer runs only while it has listeners. */
 export class TimeLimit {
   readonly #environment: Environment;
-  readonly #maxHoldMs: number;
-  readonly #startMs: number;
   readonly #listeners = new Set<(loss: Loss) => void>();
+  #maxHoldMs: number;
+  #startMs: number;
   #cancelTimer: Cancel | null = null;
 
-  constructor(environment: Environment, maxHoldMs: number) {
+  constructor(environment: Environment, maxHoldMs: number = Number.POSITIVE_INFINITY) {
     this.#environment = environment;
     this.#maxHoldMs = maxHoldMs;
     this.#startMs = environment.clock.nowMs();
@@ -19,10 +23,18 @@ export class TimeLimit {
     return Math.max(0, this.#maxHoldMs - (this.#environment.clock.nowMs() - this.#startMs));
   }
 
-  /** Listeners run once, in the order in which they were added. */
+  /** Replaces the limit with one that starts now. The caller must have checked that its hold has not ended. */
+  restart(maxHoldMs: number): void {
+    check('maxHoldMs', maxHoldMs, maxHoldRule);
+    this.#maxHoldMs = maxHoldMs;
+    this.#startMs = this.#environment.clock.nowMs();
+    this.#resetTimer();
+  }
+
+  /** Listeners run once. */
   onReached(listener: (loss: Loss) => void): Cancel {
     this.#listeners.add(listener);
-    this.#cancelTimer ??= this.#environment.timers.after(Math.ceil(this.remainingMs()), () => this.#reach());
+    if (this.#cancelTimer === null) this.#resetTimer();
     return () => this.#remove(listener);
   }
 
@@ -40,13 +52,13 @@ export class TimeLimit {
 
   #remove(listener: (loss: Loss) => void): void {
     this.#listeners.delete(listener);
-    if (this.#listeners.size > 0) return;
+    if (this.#listeners.size === 0) this.#resetTimer();
+  }
+
+  #resetTimer(): void {
     this.#cancelTimer?.();
     this.#cancelTimer = null;
+    if (this.#listeners.size > 0 && Number.isFinite(this.#maxHoldMs))
+      this.#cancelTimer = this.#environment.timers.after(Math.ceil(this.remainingMs()), () => this.#reach());
   }
-}
-
-/** Returns `null` if there is no limit. */
-export function startLimit(environment: Environment, maxHoldMs: number | undefined): TimeLimit | null {
-  return maxHoldMs === undefined ? null : new TimeLimit(environment, maxHoldMs);
 }

@@ -119,6 +119,7 @@ const lockInvocations = [
   ...methods('Held', lock, {
     remainingMs: [],
     assertHeld: [],
+    extend: [60_000],
     guard: [],
     proof: ['db', { name: NAME }],
     on: ['contended', work],
@@ -136,6 +137,7 @@ const lockInvocations = [
   ...methods('Held', ({ client }) => client.lockAll([]), {
     'remainingMs, of no lock': [],
     'assertHeld, of no lock': [],
+    'extend, of no lock': [60_000],
     'guard, of no lock': [],
     'on, of no lock': ['contended', work],
   }),
@@ -172,7 +174,7 @@ const jobInvocations = [
     listCronRuns: [NAME, {}],
     deleteCron: [NAME, {}],
   }),
-  ...methods('HoldContext', leaderContext, { remainingMs: [], assertHeld: [], guard: [] }),
+  ...methods('HoldContext', leaderContext, { remainingMs: [], assertHeld: [], extend: [60_000], guard: [] }),
   ...methods('LeaderContext', leaderContext, { proof: ['db', {}], proclaim: ['v', {}] }),
 ];
 

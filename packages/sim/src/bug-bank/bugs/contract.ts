@@ -93,13 +93,13 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'client/src/jobs/hold-context.ts',
-        find: '        this.#controller.abort(this.#abortError);\n',
+        find: '      this.#controller.abort(this.#abortError);\n',
         replace: '',
       },
       {
         file: 'client/src/lock/work.ts',
-        find: 'reject(held.signal.reason);',
-        replace: "reject(held.signal.reason ?? new ConclaveError('LOCK_LOST', 'too slow'));",
+        find: 'throw held.signal.reason;',
+        replace: "throw held.signal.reason ?? new ConclaveError('LOCK_LOST', 'too slow');",
       },
     ],
   },
