@@ -126,6 +126,8 @@ export const bounds = {
   maxRelayedBytes: 8_388_608,
   /** The longest wait for a lock or for a change of a key. */
   maxHttpWaitMs: 300_000,
+  /** How long after its `waitMs` an HTTP request may still finish. The rest of a second is for late timers. */
+  httpWaitGraceMs: 900,
   /** Interval of heartbeats on an idle event stream. Most proxies close a connection after 30 s or more of silence. */
   watchHeartbeatMs: 5_000,
   /** Events that wait to be written to one event stream. Further ones are read from history later. */

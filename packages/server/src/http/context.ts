@@ -79,6 +79,15 @@ export class HttpContext extends RequestScope {
     return this.unlessEnded((resolve, reject) => void service.joinSession(this.client, secret).then(resolve, reject));
   }
 
+  /** Fails the request shortly after `waitMs`, whatever it then waits for. A `waitMs` of 0 sets no limit. */
+  limitTo(waitMs: number): void {
+    if (waitMs === 0 || this.hasEnded) return;
+    const cancel = this.member.timers.after(waitMs + bounds.httpWaitGraceMs, () => {
+      this.end(new ProtocolError('DEADLINE_EXCEEDED', `the cluster did not respond within a waitMs of ${waitMs}`));
+    });
+    this.exchange.signal.addEventListener('abort', cancel);
+  }
+
   /** Waits for `event`, but at most `waitMs`. */
   async waitFor(event: Promise<unknown>, waitMs: number): Promise<void> {
     let cancel: Cancel | undefined;

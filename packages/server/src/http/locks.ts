@@ -43,6 +43,7 @@ const acquire = route({
   },
   async handle({ body, headers, http, name, respond }) {
     const number = body.sequence;
+    http.limitTo(body.waitMs);
     const session = await join(http, headers);
     const claim = { mode: body.mode, name: toLockName(name) };
     if (body.waitMs > 0) http.exchange.keepOpen();

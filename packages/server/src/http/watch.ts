@@ -41,6 +41,7 @@ export async function readKey(
   }
   const range = { key, end: null };
   if (timeoutMs !== undefined) {
+    http.limitTo(timeoutMs);
     const current = await http.query(rangeQuery(range, { keysOnly: true }), { consistency });
     if ((current.entries[0]?.modRevision ?? 0) === seenRevision) {
       http.exchange.keepOpen();
