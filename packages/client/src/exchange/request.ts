@@ -47,7 +47,7 @@ export interface MutationSession {
   identify(slot: SequenceSlot): Identity;
   /**
    * Takes the number back from a mutation that was certainly not applied. While it waits for its retry, it would
-   * otherwise make the cluster keep all later results.
+   * otherwise make the cluster keep all later results. A lock request without a number needs no cancel.
    */
   withdraw(slot: SequenceSlot): void;
   /** Attaches the session to the current connection. */
@@ -169,9 +169,7 @@ export class OutgoingRequest {
 
   /** Records a rejection that will be retried. */
   markRejected(error: ErrorBody): void {
-    if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
-    const { session, slot } = this.spec;
-    if (this.#attemptsInDoubt === 0 && slot !== undefined) session?.withdraw(slot);
+    this.#endAttempt(error);
     this.rejections++;
     this.trace?.recordRejection(error.code);
     this.#lastError = fromBody(error);
@@ -186,11 +184,17 @@ export class OutgoingRequest {
 
   /** Fails the request with the member's error. The reported outcome covers all attempts (P4). */
   reject(error: ErrorBody): void {
-    if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
+    this.#endAttempt(error);
     // The state machine does not cache LIMIT_EXCEEDED, and never sees plaintext, so another attempt may still succeed.
     const isUncached = error.code === 'LIMIT_EXCEEDED' || error.details['rule'] === 'plaintext';
     const coversAllAttempts = this.spec.mutates && !memberErrors.has(error.code) && !isUncached;
     this.fail(fromBody(error, coversAllAttempts ? error.outcome : this.outcome));
+  }
+
+  #endAttempt({ outcome }: ErrorBody): void {
+    if (outcome === 'not-applied') this.#attemptsInDoubt--;
+    const { session, slot } = this.spec;
+    if (this.#attemptsInDoubt === 0 && slot !== undefined) session?.withdraw(slot);
   }
 
   timeOut(linkError: ConclaveError | null): void {

@@ -65,6 +65,22 @@ async function startClients(context: TestContext): Promise<{ client: Client; net
   return { client, network, other };
 }
 
+test('a failed acquire is canceled only if it may have been applied', async (context) => {
+  const { client, network } = await startClients(context);
+  const cancelsAfter = async (outcome: 'not-applied' | 'unknown'): Promise<number> => {
+    let cancels = 0;
+    network.filters.reject = (message) => {
+      const type = message.type === 'mutate' ? decodeOperation(message.operation).type : null;
+      if (type === 'lockCancel') cancels++;
+      return type === 'lockAcquire' ? { code: 'INTERNAL', message: 'not now', outcome, details: {} } : null;
+    };
+    await assert.rejects(client.lock('l'), { code: 'INTERNAL' });
+    await client.put('after the cancel', '');
+    return cancels;
+  };
+  assert.deepEqual([await cancelsAfter('not-applied'), await cancelsAfter('unknown')], [0, 1]);
+});
+
 test('a release is retried until it commits', async (context) => {
   const { client, network, other } = await startClients(context);
   for (const code of memberErrors) {
