@@ -8,6 +8,7 @@ import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatLimits, measureLimits } from './benchmarks/fleet-limits.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
+import { formatOverload, measureOverload } from './benchmarks/overload.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
@@ -29,6 +30,7 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- overload [--only TEXT] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rollout [--connections N] [--sessions N] [--rounds N] [--ttl-ms MS] [--directory DIR] [--json]
        npm run bench -- etcd-api [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json]
        npm run bench -- kubernetes [--keys N] [--rounds N] [--etcd PATH] [--directory DIR] [--json]
@@ -116,6 +118,10 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   hostile: async ({ directory, only, 'same-address': sameAddress, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '5');
     return toOutcome(await measureHostile({ directory, only, sameAddress, progress, seconds }), formatHostile);
+  },
+  overload: async ({ directory, only, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '20');
+    return toOutcome(await measureOverload({ directory, only, progress, seconds }), formatOverload);
   },
   rollout: async (values) => {
     const { directory } = values;

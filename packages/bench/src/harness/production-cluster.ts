@@ -15,7 +15,7 @@ export interface Access {
   readonly credentials?: string;
 }
 
-interface ProductionOptions extends Pick<ClusterOptions, 'etcd' | 'members' | 'tls'> {
+interface ProductionOptions extends Pick<ClusterOptions, 'etcd' | 'members' | 'proxied' | 'tls'> {
   /** Starts the Node.js process of a member. */
   readonly spawn?: typeof startProgram;
 }
