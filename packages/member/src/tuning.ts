@@ -13,8 +13,6 @@ export interface LeaseCheckpointSchedule {
 
 /** A full batch of writes. It becomes one log entry and travels in one peer frame. */
 const batchBytes = 262_144;
-/** Writes in flight from one follower. The leader can propose all of them in one turn. */
-const forwardWindowBytes = 4_194_304;
 /** Time for a peer to respond to a request. */
 const peerTimeoutMs = 3_000;
 const maxProposalsPerTurn = 1_024;
@@ -28,10 +26,11 @@ export const defaultTuning = {
 
   /** Replaces the defaults of the Raft core. */
   raft: {} as Partial<Omit<RaftOptions, 'id' | 'electionMs' | 'heartbeatMs'>>,
-  /** Work per turn of the Raft driver. The last proposal may exceed the byte limit. */
+  /** Work per turn of the Raft driver. */
   maxInputsPerTurn: 4_096,
   maxProposalsPerTurn,
-  maxProposedBytesPerTurn: forwardWindowBytes,
+  /** Bounds of the `SendWindow`. The largest matches Raft's append window. */
+  sendWindowBytes: { min: 8_192, max: 4_194_304 },
   /** The leader proposes no further write while those in flight could take this long to apply. */
   maxUnappliedMs: 500,
   /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
@@ -66,9 +65,7 @@ export const defaultTuning = {
 
   /** Target size of a peer frame. The last message may exceed it. */
   peerFrameBytes: batchBytes,
-  /** Forwarded writes that the leader has not acknowledged. The last write may exceed the byte limit. */
-  forwardWindowBytes,
-  /** The same limit for the time that they can take to apply. */
+  /** Time that it can take to apply the forwarded writes that the leader has not acknowledged. */
   forwardWindowMs: 250,
   /** Enough for the leader's next turn, while the responses from its last one are on their way. */
   forwardWindowRequests: 2 * maxProposalsPerTurn,

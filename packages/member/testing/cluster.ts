@@ -8,6 +8,10 @@ import {
   type World,
 } from '@conclave/member/in-memory';
 import { unpack } from 'msgpackr/unpack';
+import type { Channel } from '../src/environment.ts';
+import { endsOf } from '../src/in-memory/member-cluster.ts';
+import { decodePeerFrame } from '../src/peers/codec.ts';
+import { channelOf } from '../src/peers/messenger.ts';
 import { runningTimes } from './until.ts';
 
 const realTime: World = {
@@ -37,6 +41,7 @@ export type ClusterSettings = Partial<Omit<MemberClusterOptions, 'urls'>>;
 export class VirtualCluster extends MemberCluster {
   readonly virtualTime: VirtualTime;
   readonly #time: { skippedMs: number; readonly pausedTurns: (() => void)[] };
+  readonly #links: { bytesPerSecond: number };
 
   constructor(urls: readonly string[], settings: ClusterSettings = {}) {
     const time = { skippedMs: 0, pausedTurns: [] as (() => void)[] };
@@ -53,14 +58,31 @@ export class VirtualCluster extends MemberCluster {
     });
     const world = virtualTime.world();
     const clock = { ...world.clock, nowMs: () => virtualTime.nowMs + time.skippedMs };
-    super({ ...world, clock }, { urls, heartbeatMs: 30, electionMs: 300, ...settings });
+    const links = { bytesPerSecond: Number.POSITIVE_INFINITY };
+    const busyUntilMs = new Map<string, number>();
+    const carry: World['carry'] = (path, deliver, frame) => {
+      const send = (): void => world.carry(path, deliver, frame);
+      if (links.bytesPerSecond === Number.POSITIVE_INFINITY) return send();
+      const connection = `${path} ${channelOfFrame(path, frame)}`;
+      const startMs = Math.max(virtualTime.nowMs, busyUntilMs.get(connection) ?? 0);
+      const endMs = startMs + (1_000 * frame.length) / links.bytesPerSecond;
+      busyUntilMs.set(connection, endMs);
+      virtualTime.scheduler.at(endMs, send);
+    };
+    super({ ...world, clock, carry }, { urls, heartbeatMs: 30, electionMs: 300, ...settings });
     this.virtualTime = virtualTime;
     this.#time = time;
+    this.#links = links;
     runningTimes.add(virtualTime);
   }
 
   async sleep(ms: number): Promise<void> {
     await this.virtualTime.sleep(ms);
+  }
+
+  /** Limits the rate of each peer connection from now on. */
+  throttlePeers(bytesPerSecond: number): void {
+    this.#links.bytesPerSecond = bytesPerSecond;
   }
 
   /** Advances the members' monotonic clock without running their timers. */
@@ -85,6 +107,11 @@ export class VirtualCluster extends MemberCluster {
     await super.stop();
     runningTimes.delete(this.virtualTime);
   }
+}
+
+function channelOfFrame(path: string, frame: Uint8Array): Channel {
+  const first = decodePeerFrame(frame, ...endsOf(path))[0]!;
+  return first.type === 'raft' && first.message.type === 'append' ? 'bulk' : channelOf(first.type);
 }
 
 /** Starts members in this process, in virtual time. */

@@ -43,7 +43,7 @@ const relations: Readonly<Record<string, readonly number[]>> = {
   'the default TTLs are valid': [limits.minTtlMs, tuning.defaultTtl.shortMs, tuning.defaultTtl.longMs, limits.maxTtlMs],
   'forwarded writes are never dropped': [
     tuning.peerFrameBytes,
-    2 * tuning.forwardWindowBytes,
+    2 * tuning.sendWindowBytes.max,
     server.maxPeerBufferedBytes,
   ],
   'one follower cannot fill the window of the leader': [tuning.forwardWindowMs, tuning.maxUnappliedMs],

@@ -12,11 +12,11 @@ export const bounds = {
   /** Sanity limit, far above the `peerFrameBytes` at which members start a new frame. */
   maxPeerFrameBytes: 67_108_864,
   /**
-   * Unsent bytes per connection. Further frames are dropped, and Raft resends them. This is more than twice
-   * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write. It also caps the data in
+   * Unsent bytes per connection. Further frames are dropped, and Raft resends them. This is more than twice the
+   * largest send window, so a member that respects that window never drops a forwarded write. It also caps the data in
    * flight that can extend the silence timeout of any connection.
    */
-  maxPeerBufferedBytes: 4 * defaultTuning.forwardWindowBytes,
+  maxPeerBufferedBytes: 4 * defaultTuning.sendWindowBytes.max,
   /** Bytes that a peer may send before its handshake is accepted. */
   maxPeerHelloBytes: 8_192,
   /** First delay of the backoff between attempts to connect. It grows up to `peerProbeMs`. */

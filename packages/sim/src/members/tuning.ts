@@ -23,7 +23,7 @@ export function randomTuning(random: Random, distanceMs: number): Tuning {
   const limits = some<Tuning>({
     maxInputsPerTurn: [2, 8],
     maxProposalsPerTurn: [1, 3],
-    maxProposedBytesPerTurn: [1, 1_000],
+    sendWindowBytes: [1, 1_000, 100_000].map((max) => ({ min: 1, max })),
     maxUnappliedMs: [1, 5],
     fullBatchBytes: [1, 1_000],
     batchHold: waits,
@@ -37,7 +37,6 @@ export function randomTuning(random: Random, distanceMs: number): Tuning {
     windowRequests: [2, 8],
     writePoolUs: [100, 1_000],
     peerFrameBytes: [1],
-    forwardWindowBytes: [1_000, 100_000],
     forwardWindowMs: [1, 5],
     forwardWindowRequests: [1, 3],
     // If the timeout is shorter than a write takes, followers resend all their writes on every sweep. Those duplicates

@@ -92,6 +92,8 @@ for (const oneWayMs of [1, 10, 50]) {
     await fixture.run(async (leader) => {
       const write = await connect(leader);
       for (const valueBytes of [256, 65_536]) {
+        // The first burst opens the send window.
+        await concurrently(24, async () => write('k', valueBytes));
         await fixture.sleep(commitMs);
         for (let i = 0; i < 5; i++) await fixture.assertWithin(commitMs, write('k', valueBytes));
         // A put can also find the disk busy with the previous batch.

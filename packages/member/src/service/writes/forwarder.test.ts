@@ -294,9 +294,9 @@ test('a write that has timed out keeps its room in the window until the leader r
   const keepWriting = (): void => world.write(`${world.nowMs}`, newClient(), megabyte, keepWriting, world.nowMs + 100);
   for (let i = 0; i < 10; i++) keepWriting();
   world.run(defaultTuning.forwardTimeoutMs);
-  assert.equal(world.log.length, 5);
-  world.run(60_000, () => world.log.length > 5);
-  assert.ok(world.log.length > 5);
+  assert.equal(world.log.length, 1);
+  world.run(60_000, () => world.log.length > 1);
+  assert.ok(world.log.length > 1);
 });
 
 test('a write whose response is lost is retried, whether or not other responses arrive', () => {

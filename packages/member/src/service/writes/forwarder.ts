@@ -7,6 +7,7 @@ import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { Tuning } from '../../tuning.ts';
 import type { Mutation } from './mutation.ts';
+import { SendWindow, type Sent } from './send-window.ts';
 
 /** Bounds the backoff for a slow leader, to about the default deadline of a write. */
 const maxBackoff = 8;
@@ -14,9 +15,8 @@ const maxBackoff = 8;
 interface Forwarded {
   /** `null` once the write has been given up. */
   mutation: Mutation | null;
-  readonly bytes: number;
-  readonly share: number;
-  readonly sentAtMs: number;
+  readonly sent: Sent;
+  readonly workMs: number;
   /** When a sweep first noticed that the leader had acknowledged a later request. */
   overtakenMs: number | null;
 }
@@ -32,31 +32,31 @@ export class Forwarder {
   readonly #clock: Clock;
   readonly #tuning: Tuning;
   readonly #inFlight = new IdMap<Forwarded>();
-  #bytes = 0;
-  #share = 0;
+  readonly #window: SendWindow;
+  #workMs = 0;
   /** Time of the leader's last response, including responses to requests that counted as lost. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
   /** Multiplies the timeout. Each late response doubles it, or else writes to a slow leader would be resent forever. */
   #backoff = 1;
 
-  constructor({ clock, tuning }: MemberContext, messenger: PeerMessenger) {
+  constructor(context: MemberContext, messenger: PeerMessenger) {
     this.#messenger = messenger;
-    this.#clock = clock;
-    this.#tuning = tuning;
+    this.#clock = context.clock;
+    this.#tuning = context.tuning;
+    this.#window = new SendWindow(context);
   }
 
-  /** Returns the free share of the window. It can be negative, because the last write may exceed the window. */
-  freeShare(leader: MemberId): number {
-    const { forwardWindowBytes, forwardWindowRequests } = this.#tuning;
+  /** Returns a function that gives the share of the free room that a write takes, or `null` if there is no room. */
+  measureRoom(leader: MemberId): ((mutation: Mutation) => number) | null {
+    const { forwardWindowMs, forwardWindowRequests, sendWindowBytes } = this.#tuning;
     // Requests that count as lost may still fill the socket buffer, and the transport would drop frames behind them.
-    if (this.#messenger.bulkBacklogBytes(leader) > forwardWindowBytes) return 0;
-    return this.#inFlight.size >= forwardWindowRequests ? 0 : 1 - this.#share;
+    if (this.#messenger.bulkBacklogBytes(leader) > sendWindowBytes.max) return null;
+    // The leader serves a follower's writes in order, so their work is also what a newcomer must wait for.
+    const [roomBytes, roomMs] = [this.#window.roomBytes, forwardWindowMs - this.#workMs];
+    if (Math.min(roomBytes, roomMs, forwardWindowRequests - this.#inFlight.size) <= 0) return null;
+    return ({ bytes, worstCost }) => Math.max(bytes / roomBytes, worstCost.workMs / roomMs);
   }
-
-  /** The leader serves a follower's writes in order, so their work is also what a newcomer must wait for. */
-  readonly shareOf = ({ bytes, worstCost }: Mutation): number =>
-    Math.max(bytes / this.#tuning.forwardWindowBytes, worstCost.workMs / this.#tuning.forwardWindowMs);
 
   /** Throws, without any effect, if the write cannot be encoded. */
   send(leader: MemberId, mutation: Mutation): void {
@@ -64,10 +64,9 @@ export class Forwarder {
     const request = this.#messenger.nextRequestId();
     mutation.trace?.enter('forward');
     mutation.unresolvedAttempts++;
-    const [bytes, share] = [mutation.bytes, this.shareOf(mutation)];
-    this.#bytes += bytes;
-    this.#share += share;
-    this.#inFlight.set(request, { mutation, bytes, share, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
+    const { workMs } = mutation.worstCost;
+    this.#workMs += workMs;
+    this.#inFlight.set(request, { mutation, sent: this.#window.add(mutation.bytes), workMs, overtakenMs: null });
     this.#messenger.send(leader, { type: 'forward', request, command });
   }
 
@@ -81,6 +80,7 @@ export class Forwarder {
     }
     // Only known requests count. A response to a previous process of this member may have a larger ID.
     this.#newestAcknowledged = Math.max(this.#newestAcknowledged, request);
+    this.#window.measure(forwarded.sent);
     this.#forget(request, forwarded);
     if (this.#inFlight.size === 0) this.#backoff = 1;
     return forwarded.mutation;
@@ -114,12 +114,12 @@ export class Forwarder {
   takeTimedOut(nowMs: number): Mutation[] {
     const { forwardTimeoutMs, peerFrameBytes } = this.#tuning;
     // The leader cannot respond before a whole frame has arrived, so the timeout allows for the largest one.
-    const inFlightBytes = Math.min(this.#bytes, peerFrameBytes + limits.maxOperationBytes);
+    const inFlightBytes = Math.min(this.#window.bytes, peerFrameBytes + limits.maxOperationBytes);
     const silenceMs = this.#backoff * forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
       if (forwarded.mutation?.isRetryable === false && forwarded.mutation.intent.ifLost !== 'fail') return false;
       if (request > this.#newestAcknowledged)
-        return nowMs - Math.max(forwarded.sentAtMs, this.#lastResponseMs) >= silenceMs;
+        return nowMs - Math.max(forwarded.sent.atMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;
       return nowMs - forwarded.overtakenMs >= forwardTimeoutMs;
     });
@@ -135,9 +135,9 @@ export class Forwarder {
     return removed;
   }
 
-  #forget(request: PeerRequestId, { bytes, share }: Forwarded): void {
+  #forget(request: PeerRequestId, { sent, workMs }: Forwarded): void {
     this.#inFlight.delete(request);
-    this.#bytes -= bytes;
-    this.#share -= share;
+    this.#window.remove(sent);
+    this.#workMs -= workMs;
   }
 }

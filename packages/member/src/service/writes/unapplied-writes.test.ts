@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import type { Index } from '@conclave/core';
 import { type Command, encodeOperation, type Relation } from '@conclave/protocol';
 import { bytes } from '../../../testing/raw-client.ts';
-import { stub } from '../../../testing/stubs.ts';
+import { stub, stubContext } from '../../../testing/stubs.ts';
 import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
 
 /** Runs one entry of 400 ms through the log. Returns the room afterward, and after a further minute. */
 function roomAfter(commitMs: number, applyMs: number): number[] {
   let nowMs = 0;
-  const unapplied = new UnappliedWrites({ nowMs: () => nowMs, wallMs: () => 0 });
+  const unapplied = new UnappliedWrites(stubContext({ clock: { nowMs: () => nowMs } }));
   const index = 1 as Index;
   unapplied.add(index, [{ bytes: 0, worstCost: { workMs: 400, memoryBytes: 0 } }]);
   assert.equal(unapplied.roomMs(500), 100);

@@ -9,8 +9,10 @@ import {
   type StateMachine,
 } from '@conclave/state-machine';
 import { costMs, stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
+import type { MemberContext } from '../../component.ts';
 import { decodeKnown } from '../../decode-known.ts';
 import type { Clock } from '../../environment.ts';
+import { SendWindow, type Sent } from './send-window.ts';
 
 /** The work of applying writes, and the memory that they add to the state. */
 export interface Cost {
@@ -56,7 +58,7 @@ const slowdownHalfLifeMs = 10_000;
 
 interface UnappliedEntry extends Cost {
   readonly index: Index;
-  readonly bytes: number;
+  readonly sent: Sent;
   /** The estimated work of this entry and of those ahead of it, when it was proposed. */
   readonly backlogMs: number;
   committedAtMs: number | null;
@@ -74,14 +76,17 @@ interface UnappliedEntry extends Cost {
 export class UnappliedWrites {
   bytes = 0;
   memoryBytes = 0;
+  /** Holds the writes that are not committed yet. */
+  readonly window: SendWindow;
   readonly #clock: Clock;
   readonly #entries: UnappliedEntry[] = [];
   #workMs = 0;
   /** The highest ratio of measured to estimated time, and when it was measured. It decays from there. */
   #peak = { slowdown: 1, atMs: 0 };
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(context: MemberContext) {
+    this.window = new SendWindow(context);
+    this.#clock = context.clock;
   }
 
   /** Returns the estimated work that can be added, so that applying everything takes at most `maxMs`. */
@@ -104,22 +109,26 @@ export class UnappliedWrites {
     this.bytes += bytes;
     this.#workMs += workMs;
     this.memoryBytes += memoryBytes;
-    this.#entries.push({ index, bytes, workMs, memoryBytes, backlogMs: this.#workMs, committedAtMs: null });
+    const sent = this.window.add(bytes);
+    this.#entries.push({ index, sent, workMs, memoryBytes, backlogMs: this.#workMs, committedAtMs: null });
   }
 
   committedUpTo(index: Index): void {
     const nowMs = this.#clock.nowMs();
     for (const entry of this.#entries) {
       if (entry.index > index) return;
-      entry.committedAtMs ??= nowMs;
+      if (entry.committedAtMs !== null) continue;
+      entry.committedAtMs = nowMs;
+      this.window.measure(entry.sent);
+      this.window.remove(entry.sent);
     }
   }
 
   appliedUpTo(index: Index): void {
     const first = this.#entries.findIndex((entry) => entry.index > index);
     const applied = this.#entries.splice(0, first === -1 ? this.#entries.length : first);
-    for (const { bytes, memoryBytes, workMs } of applied) {
-      this.bytes -= bytes;
+    for (const { memoryBytes, sent, workMs } of applied) {
+      this.bytes -= sent.bytes;
       this.#workMs -= workMs;
       this.memoryBytes -= memoryBytes;
     }

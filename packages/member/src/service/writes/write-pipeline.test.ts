@@ -15,10 +15,13 @@ const bytesOfEach = 100_000;
 const count = 100;
 const ignore = (): void => {};
 
+/** The send window is as wide as on a fast network. */
 function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerMessage) => void): WritePipeline {
   const stamp = { clusterTimeMs: 0, wallTimeMs: 0 };
+  const { max } = defaultTuning.sendWindowBytes;
   const context = stubContext({
     clock,
+    tuning: { sendWindowBytes: { min: max, max } },
     machine: { level: 1, estimateDeletions: () => 0, estimateResponseBytes: () => 0 },
   });
   const writes = new WritePipeline(context, {
@@ -79,7 +82,7 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
     const bytes = taken.reduce((sum, { data }) => sum + data.length, 0);
     // An entry is a little larger than its operation.
     const overhead = taken.length * 100;
-    assert.ok(bytes <= defaultTuning.maxProposedBytesPerTurn + bytesOfEach + overhead, `${bytes} bytes in one turn`);
+    assert.ok(bytes <= defaultTuning.sendWindowBytes.max + bytesOfEach + overhead, `${bytes} bytes in one turn`);
     proposed += taken.length;
     turns.push(taken.length);
     assert.equal(wakes > 0, proposed < count, 'there is another turn as long as something waits');

@@ -105,7 +105,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#transfers = transfers;
     this.#messenger = messenger;
     this.#queue = new WriteQueue(context.tuning);
-    this.#unapplied = new UnappliedWrites(context.clock);
+    this.#unapplied = new UnappliedWrites(context);
     this.#pacer = new BatchPacer(context, () => driver.wake());
     this.#forwarder = new Forwarder(context, messenger);
     this.#reviews = new Reviews(context, admission, (mutation, outcome) => this.#reviewed(mutation, outcome));
@@ -179,9 +179,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
     return [];
   }
 
-  #dequeue(max: number, maxWeight: number, weightOf: (mutation: Mutation) => number): Mutation[] {
+  #dequeue(max: number, shareOfRoom: (mutation: Mutation) => number): Mutation[] {
     const nowMs = this.#context.clock.nowMs();
-    const batch = this.#queue.take(max, maxWeight, weightOf).filter((mutation) => {
+    const batch = this.#queue.take(max, 1, shareOfRoom).filter((mutation) => {
       // After a process pause this can run before the sweep, so check the deadline here too.
       const isOverdue = mutation.deadlineMs <= nowMs;
       if (isOverdue) this.#timeOut(mutation);
@@ -192,15 +192,14 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
-    const { maxProposedBytesPerTurn, maxUnappliedMs } = this.#context.tuning;
-    const roomMs = this.#unapplied.roomMs(maxUnappliedMs);
-    const roomBytes = Math.min(maxProposedBytesPerTurn, this.#checkpointer.roomBytes - this.#unapplied.bytes);
+    const roomMs = this.#unapplied.roomMs(this.#context.tuning.maxUnappliedMs);
+    const roomBytes = Math.min(this.#unapplied.window.roomBytes, this.#checkpointer.roomBytes - this.#unapplied.bytes);
     const roomMemoryBytes = leader.space.headroomBytes - this.#unapplied.memoryBytes;
     if (Math.min(roomMs, roomBytes, roomMemoryBytes) <= 0 || this.#transfers.isInProgress) return [];
     if (!this.#pacer.isDue(this.#queue.length, this.#queue.bytes)) return [];
     const shareOfBatch = ({ bytes, worstCost }: Mutation): number =>
       Math.max(bytes / roomBytes, worstCost.workMs / roomMs, worstCost.memoryBytes / roomMemoryBytes);
-    const batch = this.#dequeue(max, 1, shareOfBatch).filter((mutation) => {
+    const batch = this.#dequeue(max, shareOfBatch).filter((mutation) => {
       try {
         return this.#prepare(leader, mutation);
       } catch (error) {
@@ -320,10 +319,10 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #forward(leaderId: MemberId, max: number): void {
-    const freeShare = this.#isDisconnected ? 0 : this.#forwarder.freeShare(leaderId);
+    const shareOfRoom = this.#isDisconnected ? null : this.#forwarder.measureRoom(leaderId);
     // The leader's next response wakes the driver again, and so does the next sweep.
-    if (freeShare <= 0) return;
-    for (const mutation of this.#dequeue(max, freeShare, this.#forwarder.shareOf)) {
+    if (shareOfRoom === null) return;
+    for (const mutation of this.#dequeue(max, shareOfRoom)) {
       try {
         // A write travels one hop at most. The peer that sent it here retries with the real leader.
         if (mutation.origin.from === 'client') this.#forwarder.send(leaderId, mutation);
@@ -361,7 +360,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#pacer.reset();
-    this.#unapplied = new UnappliedWrites(this.#context.clock);
+    this.#unapplied = new UnappliedWrites(this.#context);
     this.#isDisconnected = false;
     this.#retryForwarded();
     this.#wakeIfQueued();

@@ -22,21 +22,21 @@ export class WriteQueue {
   bytes = 0;
   /** The first lane in the map is served next. */
   readonly #lanes = new Map<Lane, FairQueue<Mutation>>();
-  readonly #tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>;
+  readonly #tuning: Pick<Tuning, 'forwardWindowRequests' | 'sendWindowBytes'>;
   /** The leader's own commands that were put back since the last `take`. */
   #commandsPutBack = 0;
   /** True if the last turn went to another lane while one of the leader's commands was waiting. */
   #isLeaderNext = false;
 
-  constructor(tuning: Pick<Tuning, 'forwardWindowBytes' | 'forwardWindowRequests'>) {
+  constructor(tuning: Pick<Tuning, 'forwardWindowRequests' | 'sendWindowBytes'>) {
     this.#tuning = tuning;
   }
 
   /** Returns whether to accept another write from `peer`. No pool counts them, because their clients are elsewhere. */
   hasRoomFor(peer: MemberId): boolean {
     const { length = 0, weight = 0 } = this.#lanes.get(peer) ?? {};
-    const { forwardWindowBytes, forwardWindowRequests } = this.#tuning;
-    return Math.max(weight / forwardWindowBytes, length / forwardWindowRequests) < maxWindowsPerPeer;
+    const { forwardWindowRequests, sendWindowBytes } = this.#tuning;
+    return Math.max(weight / sendWindowBytes.max, length / forwardWindowRequests) < maxWindowsPerPeer;
   }
 
   /** Requeues a write from the last `take`. The leader's commands stay in order, because later ones depend on them. */
