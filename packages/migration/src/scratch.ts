@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { MemberId } from '@conclave/core';
 import { supportedLevels } from '@conclave/protocol';
 import {
@@ -39,7 +39,7 @@ export async function createScratch(
   } catch (error) {
     await folder[Symbol.asyncDispose]();
     if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
-    throw new Error(`${tmpdir()} is full: set TMPDIR to a folder with room for two copies of the data`, {
+    throw new Error(`${dirname(folder.path)} is full: set TMPDIR to a folder with room for two copies of the data`, {
       cause: error,
     });
   }
