@@ -96,6 +96,7 @@ export { type CronAction, controlCron, findHeldUp } from './jobs/cron-state.ts';
 export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-reader.ts';
 export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
 export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
+export { stopAndDeleteCron, stopJob } from './jobs/stop-job.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';

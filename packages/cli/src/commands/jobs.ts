@@ -15,10 +15,11 @@ import {
   parseJobName,
   readJob,
   runsForStatus,
+  stopAndDeleteCron,
+  stopJob,
   suggestName,
   unwrap,
 } from '@conclave/client/internal';
-import { deleteCron } from '@conclave/client/jobs';
 import { formatDuration } from '@conclave/operator';
 import { type Connection, clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
@@ -84,13 +85,15 @@ const check = command({
 });
 
 interface Change extends Pick<Command, 'summary' | 'details'> {
+  /** Default: only scheduled jobs. */
+  readonly appliesTo?: readonly JobName['kind'][];
   /** Returns false if there was nothing to change. */
   readonly apply: (job: ScopedJob, write: WriteConnection['write']) => Promise<boolean>;
   /** Each follows the job's name. */
   readonly messages: { readonly changed: string; readonly unchanged: string };
 }
 
-function changeCommand({ apply, messages, ...help }: Change): Command {
+function changeCommand({ apply, appliesTo = ['cron'], messages, ...help }: Change): Command {
   return command({
     ...help,
     json: '{namespace,name,changed}',
@@ -98,8 +101,9 @@ function changeCommand({ apply, messages, ...help }: Change): Command {
     flags: { reason, ...jobFlags },
     async run(flags, operand) {
       await withClient(flags, async (connection) => {
-        const job = await findScheduledJob(flags, connection, operand);
-        const changed = await apply(job, connection.write);
+        const [job, ...namesakes] = await findTargets(flags, connection, operand, appliesTo);
+        let changed = false;
+        for (const each of [job, ...namesakes]) changed ||= await apply(each, connection.write);
         const message = `${job.namespace}${job.name} ${changed ? messages.changed : messages.unchanged}`;
         report(flags, { namespace: job.namespace, name: job.name, changed }, message);
       });
@@ -121,9 +125,21 @@ const runNow = changeCommand({
   messages: { changed: 'will run as soon as an instance is free.', unchanged: 'is already waiting to run.' },
 });
 
+const stop = changeCommand({
+  summary: 'End the current run of a job.',
+  details: [
+    'Aborts its signal and records it as failed, with your name and reason. No instance starts that run again.',
+    'A scheduled job goes on with its next run after one TTL, unless you pause it first. A one-time job refuses its',
+    'callers until you delete the key jobs/once/NAME.',
+  ],
+  appliesTo: kinds,
+  apply: async (job, write) => stopJob(job.client, job, write),
+  messages: { changed: 'was told to stop. This run will not start again.', unchanged: 'is not running.' },
+});
+
 const pause = changeCommand({
   summary: 'Stop a scheduled job from firing.',
-  details: ['A run in progress continues. A paused job does not fail `conclave jobs check`.'],
+  details: ['A run in progress continues, unless you stop it. A paused job does not fail `conclave jobs check`.'],
   apply: control('pause'),
   messages: { changed: 'is paused.', unchanged: 'is already paused.' },
 });
@@ -137,27 +153,35 @@ const resume = changeCommand({
 
 const remove = changeCommand({
   summary: 'Delete a scheduled job and its history.',
-  details: ['An instance that still has the job registers it again, and it then fires even if it was paused.'],
-  apply: async ({ client, name }, write) => deleteCron(client, name, write),
+  details: [
+    'Stops a run in progress first.',
+    'An instance that still has the job registers it again, and it then fires even if it was paused.',
+  ],
+  apply: async ({ client, name }, write) => stopAndDeleteCron(client, name, write),
   messages: { changed: 'is deleted.', unchanged: 'was already deleted.' },
 });
 
 export const jobs: Command = {
-  summary: 'Inspect the jobs of `cron()` and `once()`, and control the scheduled ones.',
+  summary: 'Inspect and control the jobs of `cron()` and `once()`.',
   details: [
     'Without --namespace, these commands cover every namespace that you may see, and NAME may start with one.',
     'Exits with 1 if there is no such job. See docs/guides/jobs.md.',
   ],
-  subcommands: { list, inspect, check, run: runNow, pause, resume, delete: remove },
+  subcommands: { list, inspect, check, run: runNow, stop, pause, resume, delete: remove },
 };
 
-async function findScheduledJob(flags: NamespaceFlags, connection: Connection, name: string): Promise<ScopedJob> {
+/** Returns more than one job only if a scheduled and a one-time job share the name. */
+async function findTargets(
+  flags: NamespaceFlags,
+  connection: Connection,
+  name: string,
+  allowed: readonly JobName['kind'][],
+): Promise<[ScopedJob, ...ScopedJob[]]> {
   const found = await findJobs(flags, connection, [name]);
-  const [job, ...others] = found.filter(({ kind }) => kind === 'cron');
-  if (job === undefined)
-    throw new NegativeResult(`${name} is a one-time job: unless it has succeeded, it runs when once() is next called`);
-  if (others.length === 0) return job;
-  const namespaces = [job, ...others].map((each) => each.namespace || "''");
+  const [job, ...others] = found.filter(({ kind }) => allowed.includes(kind));
+  if (job === undefined) throw new NegativeResult(`${name} is a one-time job, which only a call of once() starts`);
+  const namespaces = [...new Set([job, ...others].map((each) => each.namespace || "''"))];
+  if (namespaces.length === 1) return [job, ...others];
   throw new UsageError(`there is a job ${name} in ${namespaces.join(' and ')}: choose with --namespace`);
 }
 

@@ -5,7 +5,7 @@ import { type Connection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given } from '../command-line/flag.ts';
 import { missingCommand } from '../command-line/missing-command.ts';
-import { CommandFailed, exitCode } from '../exit.ts';
+import { CommandFailed, exitCode, NegativeResult } from '../exit.ts';
 import { resolveKillAfter, type SessionFlags, sessionFlags } from '../hold.ts';
 import { namespaceEnvironment } from '../namespace.ts';
 import { printError } from '../output.ts';
@@ -23,7 +23,7 @@ export const once: Command = command({
     'Execution is at least once: if this process dies or loses its session, COMMAND is killed and another caller',
     'starts over. The same holds if a signal interrupts this process, even if COMMAND then exits with 0.',
     '',
-    'To run it again after a success, delete the key jobs/once/NAME, with NAME URL-encoded.',
+    'To run it again after a success or `jobs stop`, delete the key jobs/once/NAME, with NAME URL-encoded.',
     'Environment of COMMAND: CONCLAVE_ONCE, CONCLAVE_FENCE, CONCLAVE_ATTEMPT, CONCLAVE_NAMESPACE',
   ],
   json: '{name,ran,state:"done"|"failed"} on stderr',
@@ -100,6 +100,8 @@ async function runJob(
       return code;
     }
     if (!ConclaveError.is(error)) throw error;
+    // An operator has stopped the job.
+    if (error.code === 'CANCELLED' && !interrupted.signal.aborted) throw new NegativeResult(error.message);
     const gaveUp = interrupted.signal.aborted || error.code === 'LOCK_BUSY';
     if (!gaveUp) throw error;
     const cause = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';

@@ -6,22 +6,14 @@ import type { Client } from '../client.ts';
 import { checkClient } from '../client-handle.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
-import type { Firing } from './cron-state.ts';
 import { runsPrefix } from './names.ts';
-import { type JobOutcome, RecordFields, type RunEnd } from './records.ts';
+import { type FinishedRun, RecordFields, type RunEnd } from './records.ts';
 
 export const defaultKeep = 100;
 /** Without these, a job that runs every minute would have forgotten the night's failure by morning. */
 const maxOlderFailures = 20;
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
-
-/** A run of a scheduled job that has ended. */
-export type FinishedRun = JobOutcome &
-  Firing & {
-    /** The firing that had to wait for this run to end, or `null`. */
-    readonly heldUp: Date | null;
-  };
 
 /** Consecutive firings that did not run. The fields of a run describe the instance that noticed. */
 export interface SkippedFirings extends RunEnd {
@@ -53,6 +45,15 @@ export function describeSkipped({ cause, firing, firstFiring }: SkippedFirings):
   const [first, last] = [firstFiring.toISOString(), firing.toISOString()];
   const firings = first === last ? `the firing of ${last}` : `the firings from ${first} to ${last}`;
   return `${firings}, because ${skipCauses[cause]}`;
+}
+
+export function describeInterruptions(attempts: number): string {
+  return `the job was interrupted ${attempts === 1 ? 'once' : `${attempts} times`}`;
+}
+
+/** Whether a quota or a missing permission keeps a request from the history. The job must go on without it. */
+export function isHistoryRefusal(error: unknown): error is ConclaveError {
+  return ConclaveError.is(error, 'LIMIT_EXCEEDED') || ConclaveError.is(error, 'PERMISSION_DENIED');
 }
 
 export function runStep(name: string, run: CronRun): TxnStep {

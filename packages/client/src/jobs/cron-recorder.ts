@@ -1,31 +1,20 @@
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
-import type { TxnStep } from '../keys/txn.ts';
 import {
   type CronRun,
-  type FinishedRun,
+  describeInterruptions,
+  isHistoryRefusal,
   listCronRuns,
   planTrim,
   runStep,
   type SkippedFirings,
 } from './cron-history.ts';
-import type { CronPlanner, Skip } from './cron-planner.ts';
-import {
-  type CronInfo,
-  type Firing,
-  findHeldUp,
-  readCron,
-  type StoredCron,
-  serializeCron,
-  startedUntil,
-} from './cron-state.ts';
-import type { JobOutcome } from './records.ts';
-import { recordTimeoutMs, type Turn } from './turn.ts';
+import type { CronPlanner } from './cron-planner.ts';
+import { type CronInfo, endRun, readCron, type StoredCron, serializeCron } from './cron-state.ts';
+import { type Missed, type Obstacle, splitByCause } from './missed-firings.ts';
+import type { FinishedRun, Firing, JobOutcome } from './records.ts';
+import type { Turn } from './turn.ts';
 
-/**
- * Writes the record and the history of a scheduled job during one turn. Operators change the record without the lock,
- * so a method that takes `stored` writes nothing and returns `null` if that is out of date.
- */
+/** Writes the record and the history of a scheduled job during one turn. */
 export class CronRecorder {
   readonly #client: Client;
   readonly #turn: Turn;
@@ -37,45 +26,49 @@ export class CronRecorder {
     this.#planner = planner;
   }
 
-  async update(stored: StoredCron, changed: CronInfo, more: readonly TxnStep[] = []): Promise<StoredCron | null> {
+  /**
+   * Changes the record and adds `runs` to the history. If the cluster refuses the history's keys, this still changes
+   * the record, so that the job goes on. Returns `null` if `stored` is out of date.
+   */
+  async update(stored: StoredCron, changed: CronInfo, runs: readonly CronRun[] = []): Promise<StoredCron | null> {
     const { key } = stored;
-    const info = this.#planner.withNext(changed);
-    const modRevision = await this.#turn.write([...more, { put: key, value: serializeCron(info) }], stored);
-    return modRevision === null ? null : { key, modRevision, info };
+    const info = this.#planner.complete(stored.info, changed);
+    const history = runs.map((run) => runStep(this.#turn.job.name, run));
+    try {
+      const modRevision = await this.#turn.write([...history, { put: key, value: serializeCron(info) }], stored);
+      return modRevision === null ? null : { key, modRevision, info };
+    } catch (error) {
+      const run = runs.at(-1);
+      if (run === undefined || !isHistoryRefusal(error)) throw error;
+      const updated = await this.update(stored, changed);
+      this.#turn.reportRefusal(`the run of ${run.firing.toISOString()} is missing from the history`, error);
+      return updated;
+    }
   }
 
-  /** Marks the firings as handled. The planner does not read the history, so it cannot blame the previous run. */
-  async skip(stored: StoredCron, { cause, firing, firstFiring }: Skip): Promise<SkippedFirings | null> {
-    const [previous] = await listCronRuns(this.#client, this.#turn.job.name, { limit: 1 });
-    const wasRunning = previous && previous.state !== 'skipped' && previous.endedAt >= firstFiring;
+  /** Returns the history's items for the firings. The planner makes no requests, so this adds the previous run. */
+  async describeMissed(missed: Missed): Promise<SkippedFirings[]> {
+    const previous = await this.#readLatest();
+    const obstacles = [...missed.obstacles, ...(previous === null ? [] : toObstacles(previous))];
     const start = this.#turn.describeStart(1);
-    const skipped: SkippedFirings = {
-      state: 'skipped',
-      ...start,
-      endedAt: start.startedAt,
-      firstFiring,
-      firing,
-      cause: cause === 'no-instance' && wasRunning ? 'previous-run' : cause,
-    };
-    return (await this.#addToHistory(stored, { ...stored.info, last: firing }, skipped)) ? skipped : null;
+    const skipped = { state: 'skipped', ...start, endedAt: start.startedAt } as const;
+    return splitByCause({ ...missed, obstacles }).map((part) => ({ ...skipped, ...part }));
   }
 
   /** Ends the current run, however long that takes. Returns it as it appears in the history. */
   async finish(ended: JobOutcome & Firing): Promise<FinishedRun> {
-    let run: FinishedRun = { ...ended, heldUp: null };
-    await this.#turn.keepRecording(async () => {
+    return this.#turn.keepRecording(async () => {
       for (;;) {
-        const stored = await readCron(this.#client, this.#turn.job.name, { timeoutMs: recordTimeoutMs });
-        // An earlier try has recorded the run, or an operator has deleted the job.
-        if (stored?.info.running?.fence !== run.fence) return;
-        const { info } = stored;
-        run = { ...ended, heldUp: findHeldUp(info, ended.endedAt.getTime()) };
-        const troubledAt = run.state === 'failed' || run.heldUp !== null ? run.endedAt : info.troubledAt;
-        const changed = { ...info, last: startedUntil(info), running: null, troubledAt };
-        if (await this.#addToHistory(stored, changed, run)) return;
+        const stored = await readCron(this.#client, this.#turn.job.name, {});
+        if (stored?.info.running?.fence !== ended.fence) {
+          // An earlier try has recorded the run, or an operator has stopped it or deleted the job.
+          const run = await this.#readLatest();
+          return run?.fence === ended.fence && run.state !== 'skipped' ? run : { ...ended, heldUp: null };
+        }
+        const { finished, info } = endRun(stored.info, ended);
+        if ((await this.update(stored, info, [finished])) !== null) return finished;
       }
     });
-    return run;
   }
 
   async trimHistory(keep: number): Promise<void> {
@@ -83,15 +76,19 @@ export class CronRecorder {
     if (steps.length > 0) await this.#turn.write(steps);
   }
 
-  /** If the cluster refuses the history's key, this still changes the record, so that the job goes on. */
-  async #addToHistory(stored: StoredCron, changed: CronInfo, run: CronRun): Promise<boolean> {
+  async #readLatest(): Promise<CronRun | null> {
     try {
-      return (await this.update(stored, changed, [runStep(this.#turn.job.name, run)])) !== null;
+      return (await listCronRuns(this.#client, this.#turn.job.name, { limit: 1 }))[0] ?? null;
     } catch (error) {
-      if (!ConclaveError.is(error) || !['LIMIT_EXCEEDED', 'PERMISSION_DENIED'].includes(error.code)) throw error;
-      const updated = await this.update(stored, changed);
-      this.#turn.reportRefusal(`the run of ${run.firing.toISOString()} is missing from the history`, error);
-      return updated !== null;
+      if (isHistoryRefusal(error)) return null;
+      throw error;
     }
   }
+}
+
+/** The end of an interrupted run is only the time at which somebody gave up on it. */
+function toObstacles(run: CronRun): Obstacle[] {
+  if (run.state === 'skipped') return [];
+  if (run.state === 'failed' && run.error.startsWith(describeInterruptions(run.attempt))) return [];
+  return [{ cause: 'previous-run', fromMs: run.startedAt.getTime(), untilMs: run.endedAt.getTime() }];
 }

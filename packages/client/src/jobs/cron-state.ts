@@ -6,7 +6,7 @@ import type { Client } from '../client.ts';
 import { beginCall, checkClient } from '../client-handle.ts';
 import type { Entry } from '../keys/entry.ts';
 import { jobKey, runsPrefix } from './names.ts';
-import { RecordFields, type RunStart } from './records.ts';
+import { type FinishedRun, type Firing, type JobOutcome, RecordFields, type RunStart } from './records.ts';
 import { now } from './turn.ts';
 
 export const maxScheduleBytes = 1_024;
@@ -14,14 +14,7 @@ export const maxScheduleBytes = 1_024;
 const recordBytes = 640;
 /** A run may end this long after the next firing without counting as having held it up. */
 const overrunToleranceMs = 3_000;
-
-/** The occasion for a run of a scheduled job: a time in its schedule, or a request by an operator. */
-export interface Firing {
-  /** The scheduled time. For a manual run, the time of its first attempt. */
-  readonly firing: Date;
-  /** Whether an operator asked for the run. */
-  readonly isManual: boolean;
-}
+const maxUtcOffsetMs = 86_400_000;
 
 /** The result of `inspectCron`. */
 export interface CronInfo {
@@ -31,11 +24,15 @@ export interface CronInfo {
   readonly timezone: string;
   /** All firings up to and including this time have run or were skipped. */
   readonly last: Date;
+  /** The offset of `timezone` at the latest firing, by the rules of the instance that reached it first, or `null`. */
+  readonly utcOffsetMs: number | null;
   /** The first firing that has not started, or `null` if there is none. It is in the past if the job is overdue. */
   readonly next: Date | null;
   /** The run that has started and has no recorded outcome yet. */
   readonly running: (RunStart & Firing) | null;
   readonly isPaused: boolean;
+  /** When an operator paused the job. `null` once an instance has skipped the firings of the pause. */
+  readonly pausedAt: Date | null;
   /** When an operator resumed the job. `null` once an instance has skipped the firings until then. */
   readonly resumedAt: Date | null;
   /** When an operator asked for a manual run. `null` once that has started. */
@@ -68,15 +65,18 @@ export async function readCron(client: Client, name: string, call: CallOptions):
 export function parseCronInfo(entry: Entry): CronInfo {
   const fields = RecordFields.of(entry);
   const last = fields.date('last');
+  const offsetMs = fields.get('utcOffsetMs');
   const run = fields.optional('running');
   const running = run && { ...run.runStart(), firing: run.date('firing'), isManual: run.get('isManual') === true };
   return {
     schedule: fields.text('schedule', maxScheduleBytes),
     timezone: fields.text('timezone', maxScheduleBytes),
     last,
+    utcOffsetMs: typeof offsetMs === 'number' && Math.abs(offsetMs) < maxUtcOffsetMs ? offsetMs : null,
     next: fields.optionalDate('next'),
     running: running !== null && (running.isManual || running.firing > last) ? running : null,
     isPaused: fields.get('isPaused') === true,
+    pausedAt: fields.optionalDate('pausedAt'),
     resumedAt: fields.optionalDate('resumedAt'),
     requestedAt: fields.optionalDate('requestedAt'),
     troubledAt: fields.optionalDate('troubledAt'),
@@ -98,12 +98,19 @@ export function findHeldUp({ isPaused, next, running }: CronInfo, nowMs: number)
   return nowMs - Math.max(next.getTime(), running.startedAt.getTime()) > overrunToleranceMs ? next : null;
 }
 
+/** Returns the record after its current run has ended, and the history's item for that run. */
+export function endRun(before: CronInfo, ended: JobOutcome & Firing): { info: CronInfo; finished: FinishedRun } {
+  const finished = { ...ended, heldUp: findHeldUp(before, ended.endedAt.getTime()) };
+  const troubledAt = finished.state === 'failed' || finished.heldUp !== null ? finished.endedAt : before.troubledAt;
+  return { info: { ...before, last: startedUntil(before), running: null, troubledAt }, finished };
+}
+
 export type CronAction = 'run' | 'pause' | 'resume';
 
 /** Each returns `null` if the job is already in that state. */
 const actions: Readonly<Record<CronAction, (info: CronInfo, time: Date) => CronInfo | null>> = {
   run: (info, time) => (info.requestedAt === null ? { ...info, requestedAt: time } : null),
-  pause: (info) => (info.isPaused ? null : { ...info, isPaused: true }),
+  pause: (info, time) => (info.isPaused ? null : { ...info, isPaused: true, pausedAt: info.pausedAt ?? time }),
   resume: (info, time) => (info.isPaused ? { ...info, isPaused: false, resumedAt: time } : null),
 };
 
@@ -130,7 +137,7 @@ export async function controlCron(
 
 /**
  * Deletes a scheduled job and its history, even if its record is invalid. An instance that still has the job registers
- * it again, starting from now. Returns `false` if there was no such job.
+ * it again, starting from now. A run in progress continues. Returns `false` if there was no such job.
  */
 export async function deleteCron(client: Client, name: string, options: WriteOptions = {}): Promise<boolean> {
   checkArgumentCount('deleteCron', arguments, 3);

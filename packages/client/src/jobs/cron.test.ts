@@ -317,8 +317,9 @@ test('inspectCron and listCronRuns show a job without registering it, and follow
   await until(async () => (await listCronRuns(client, 'job')).length > 0);
   await handle.close();
   assert.deepEqual(seen, ['web-1', next]);
-  const idle = { running: null, isPaused: false, resumedAt: null, requestedAt: null, troubledAt: null };
-  assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, next, ...idle });
+  const idle = { running: null, isPaused: false, pausedAt: null, resumedAt: null, requestedAt: null };
+  const expected = { schedule, timezone: 'UTC', last, utcOffsetMs: 0, next, ...idle, troubledAt: null };
+  assert.deepEqual(await inspectCron(client, 'job'), expected);
 
   const moved = cron(client, 'job', schedule, () => {}, { timezone: 'Asia/Tokyo' });
   await until(async () => (await inspectCron(client, 'job'))?.timezone === 'Asia/Tokyo');

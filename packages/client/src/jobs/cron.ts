@@ -19,12 +19,12 @@ import { checkClient, getCore, getInternals } from '../client-handle.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { WorkOptions } from '../lock/work.ts';
 import type { Environment } from '../platform/environment.ts';
-import { defaultKeep, describeSkipped, type FinishedRun, isUnintended, type SkippedFirings } from './cron-history.ts';
-import { CronPlanner, type Step } from './cron-planner.ts';
+import { defaultKeep, describeInterruptions, describeSkipped, isUnintended } from './cron-history.ts';
+import { type Change, CronPlanner, type Step } from './cron-planner.ts';
 import { CronRecorder } from './cron-recorder.ts';
 import {
   type CronInfo,
-  type Firing,
+  endRun,
   maxScheduleBytes,
   readCron,
   type StoredCron,
@@ -33,7 +33,7 @@ import {
 } from './cron-state.ts';
 import { registerLoop } from './duplicate-loops.ts';
 import { type JobName, jobKey } from './names.ts';
-import type { JobOutcome } from './records.ts';
+import type { FinishedRun, Firing, RunStart } from './records.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { type Registration, Scheduler } from './scheduler.ts';
 import { isStillHeld, type JobContext, now, retryMs, runRules, Turn } from './turn.ts';
@@ -54,8 +54,8 @@ export interface CronOptions extends WorkOptions {
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
   /**
-   * How many milliseconds late a firing may still start, 0 to `Infinity`. Default: 25,000 with `catchUp: 'none'`, and
-   * otherwise `Infinity`.
+   * How many milliseconds late an instance may find a firing and still run it, 0 to `Infinity`. The time that it then
+   * needs to take the lock does not count. Default: 25,000 with `catchUp: 'none'`, and otherwise `Infinity`.
    */
   readonly graceMs?: number;
   /**
@@ -215,8 +215,8 @@ class CronInstance implements CronHandle {
     let backoffMs = retryMs;
     while (!this.#isStopping) {
       try {
-        const idleMs = await this.#scheduler.reads.run(async () => this.#look());
-        await (idleMs > 0 ? this.#sleep(idleMs) : this.#contend());
+        const { idleMs, stored } = await this.#scheduler.reads.run(async () => this.#look());
+        await (idleMs > 0 ? this.#sleep(idleMs) : this.#contend(stored));
         backoffMs = retryMs;
       } catch (error) {
         if (this.#isStopping) return;
@@ -238,8 +238,8 @@ class CronInstance implements CronHandle {
     reportTo(onError && (() => onError(error)), this.#environment.report)(error, this.#label);
   }
 
-  /** Reads the record without the lock. Returns the time until there is something to do, which may be 0. */
-  async #look(): Promise<number> {
+  /** Reads the record without the lock. `idleMs` is the time until there is something to do, which may be 0. */
+  async #look(): Promise<{ stored: StoredCron; idleMs: number }> {
     this.#outdated = new AbortController();
     const call = { signal: this.#stopping.signal };
     const stored = await readCron(this.#client, this.#job.name, call);
@@ -251,18 +251,21 @@ class CronInstance implements CronHandle {
     const step = this.#plan(stored.info);
     if (step.type === 'wait') {
       const idleMs = (step.until?.getTime() ?? Number.POSITIVE_INFINITY) - now(this.#client).getTime();
-      return Math.min(Math.max(1, idleMs), this.#registration.isWatched() ? maxSleepMs : maxUnwatchedSleepMs);
+      const limitMs = this.#registration.isWatched() ? maxSleepMs : maxUnwatchedSleepMs;
+      return { stored, idleMs: Math.min(Math.max(1, idleMs), limitMs) };
     }
     const { running } = stored.info;
-    return running !== null && (await isStillHeld(this.#client, this.#job, running, call)) ? this.#pollMs : 0;
+    if (running === null || !(await isStillHeld(this.#client, this.#job, running, call))) return { stored, idleMs: 0 };
+    this.#planner.sawRunning(running, now(this.#client));
+    return { stored, idleMs: this.#pollMs };
   }
 
-  #plan(info: CronInfo): Step {
+  #plan(info: CronInfo, staggeredMs = 0): Step {
     const time = now(this.#client);
     if (this.#isAhead(info, time)) return { type: 'wait', until: startedUntil(info) };
     const { catchUp = 'latest' } = this.#options;
     const { graceMs = catchUp === 'none' ? noCatchUpGraceMs : Number.POSITIVE_INFINITY } = this.#options;
-    return this.#planner.plan(info, time, { which: catchUp === 'all' ? 'first' : 'last', graceMs });
+    return this.#planner.plan(info, time, { which: catchUp === 'all' ? 'first' : 'last', graceMs, staggeredMs });
   }
 
   /** Whether the job has started firings that are in this instance's future. Reports the problem once. */
@@ -281,18 +284,23 @@ class CronInstance implements CronHandle {
   }
 
   /** Tries for the job's lock after a delay. Most instances learn before then that another one was quicker. */
-  async #contend(): Promise<void> {
+  async #contend(stored: StoredCron): Promise<void> {
     const { runs } = this.#scheduler;
-    await this.#sleep(staggerMs(this.#environment.random.fraction()));
-    await this.#sleep(Math.min(maxBusyDelayMs, runs.used * delayPerRunMs));
+    const randomMs = staggerMs(this.#environment.random.fraction());
+    await this.#sleep(randomMs);
+    const busyMs = Math.min(maxBusyDelayMs, runs.used * delayPerRunMs);
+    await this.#sleep(busyMs);
     const hadTurn = await runs.run(async () => {
       if (this.#isStopping || this.#outdated.signal.aborted) return false;
+      // The plan holds for the whole turn, however long the cluster takes.
+      const step = this.#plan(stored.info, randomMs + busyMs);
+      if (step.type === 'wait') return false;
       const { ttlMs } = this.#options;
       const options = { signal: this.#stopping.signal, ...(ttlMs !== undefined && { ttlMs }) };
       const lock = await this.#client.tryLock(jobKey(this.#job), options);
       if (lock === null) return false;
       try {
-        await this.#takeTurn(lock);
+        await this.#takeTurn(lock, stored, step);
         return true;
       } finally {
         await lock[Symbol.asyncDispose]();
@@ -302,57 +310,54 @@ class CronInstance implements CronHandle {
     if (!hadTurn) await this.#sleep(retryMs);
   }
 
-  /** Brings the record up to date, and makes at most one run. */
-  async #takeTurn(lock: Lock): Promise<void> {
+  /** Does nothing if the record is no longer `stored`. */
+  async #takeTurn(lock: Lock, stored: StoredCron, { info, missed, run }: Change): Promise<void> {
     const turn = new Turn(this.#client, this.#job, lock, this.#options, (error) => this.#handleError(error));
     const recorder = new CronRecorder(this.#client, turn, this.#planner);
-    while (!this.#isStopping) {
-      const stored = await readCron(this.#client, this.#job.name, { signal: this.#stopping.signal });
-      if (stored === null) return;
-      const step = this.#plan(stored.info);
-      if (step.type === 'wait') return;
-      if (step.type === 'update') {
-        await recorder.update(stored, step.info);
-        continue;
-      }
-      if (step.type === 'run') await this.#execute(turn, recorder, stored, step);
-      else this.#warnOf(await recorder.skip(stored, step));
-      await recorder.trimHistory(this.#options.keep ?? defaultKeep);
-      if (step.type === 'run') return;
-    }
-  }
-
-  #warnOf(skipped: SkippedFirings | null): void {
-    if (skipped === null || !isUnintended(skipped)) return;
-    this.#environment.warn?.(`${this.#label}: skipped ${describeSkipped(skipped)}`);
-  }
-
-  async #execute(turn: Turn, recorder: CronRecorder, stored: StoredCron, { firing, isManual }: Firing): Promise<void> {
-    const { info } = stored;
+    const skipped = missed === null ? [] : await recorder.describeMissed(missed);
+    if (this.#isStopping) return;
     const { running: interrupted } = info;
-    const attempts = interrupted?.attempt ?? 0;
-    if (interrupted !== null && attempts >= (this.#options.maxAttempts ?? defaultMaxAttempts)) {
-      const error = `the job was interrupted ${attempts} times`;
-      this.#handleError(new Error(`${this.#label}: ${error}`));
-      return this.#finish(recorder, { ...interrupted, state: 'failed', error, endedAt: now(this.#client) }, null);
+    if (interrupted !== null && interrupted.attempt >= (this.#options.maxAttempts ?? defaultMaxAttempts)) {
+      await this.#giveUp(recorder, stored, interrupted);
+    } else {
+      const running = run && { ...turn.describeStart((interrupted?.attempt ?? 0) + 1), ...run };
+      const requestedAt = run?.isManual && interrupted === null ? null : info.requestedAt;
+      const updated = await recorder.update(stored, { ...info, requestedAt, running }, skipped);
+      if (updated === null) return;
+      for (const firings of skipped.filter(isUnintended))
+        this.#environment.warn?.(`${this.#label}: skipped ${describeSkipped(firings)}`);
+      // The instance may have been told to stop while it recorded the start. That uses up no attempt.
+      if (running !== null && this.#isStopping) await recorder.update({ ...updated, info: stored.info }, info);
+      else if (running !== null) await this.#execute(turn, recorder, running);
     }
-    const start = turn.describeStart(attempts + 1);
-    const requestedAt = isManual && interrupted === null ? null : info.requestedAt;
-    const started = await recorder.update(stored, { ...info, requestedAt, running: { ...start, firing, isManual } });
-    if (started === null) return;
-    // The instance may have been told to stop while it recorded the start. That uses up no attempt.
-    if (this.#isStopping) return void (await recorder.update(started, info));
+    await recorder.trimHistory(this.#options.keep ?? defaultKeep);
+  }
+
+  async #giveUp(recorder: CronRecorder, stored: StoredCron, interrupted: RunStart & Firing): Promise<void> {
+    const error = describeInterruptions(interrupted.attempt);
+    const { finished, info } = endRun(stored.info, {
+      ...interrupted,
+      state: 'failed',
+      error,
+      endedAt: now(this.#client),
+    });
+    if ((await recorder.update(stored, info, [finished])) === null) return;
+    this.#handleError(new Error(`${this.#label}: ${error}`));
+    this.#reportRun(finished, null);
+  }
+
+  async #execute(turn: Turn, recorder: CronRecorder, { firing, isManual, ...start }: RunStart & Firing): Promise<void> {
     const ended = createDeferred();
     this.#jobEnded = ended.promise;
     const called = turn.call(start, (context) => this.#run({ ...context, firing }));
-    const { outcome, value } = await called.finally(ended.resolve);
+    const { outcome, value } = await turn.untilRevoked(called).finally(ended.resolve);
+    this.#planner.sawRunning(start, outcome.endedAt);
     if (!isManual) this.#planner.ran();
     if (outcome.state === 'failed') this.#handleError(value);
-    await this.#finish(recorder, { ...outcome, firing, isManual }, outcome.state === 'failed' ? value : null);
+    this.#reportRun(await recorder.finish({ ...outcome, firing, isManual }), outcome.state === 'failed' ? value : null);
   }
 
-  async #finish(recorder: CronRecorder, ended: JobOutcome & Firing, cause: unknown): Promise<void> {
-    const run = await recorder.finish(ended);
+  #reportRun(run: FinishedRun, cause: unknown): void {
     void callSafely(
       () => this.#options.onRun?.(run, cause),
       (error) => this.#environment.report(error, `${this.#label}: onRun`),

@@ -11,8 +11,8 @@ import { type JobName, jobKey, runsPrefix } from './names.ts';
 import { parseOnceInfo } from './once.ts';
 import { isStillHeld } from './turn.ts';
 
-/** A status needs this many runs, because the last outcome can be followed by skipped firings of two causes. */
-export const runsForStatus = 3;
+/** A status needs this many runs, because the last outcome can be followed by skipped firings of several causes. */
+export const runsForStatus = 6;
 
 interface ReadJobOptions extends CallOptions {
   readonly maxRuns: number;

@@ -59,7 +59,7 @@ function assessRun({ cron, isInterrupted }: Job, { by, startedAt }: RunStart, no
   const isOverdue = cron === null ? nowMs - startedAt.getTime() > maxOnceMs : findHeldUp(cron, nowMs) !== null;
   if (!isOverdue) return { tone: 'accent', text: 'Running' };
   const problem = cron === null ? 'began over an hour ago' : 'holds up the next one';
-  const advice = `The current run on ${by} ${problem}. If it hangs, restart that instance.`;
+  const advice = `The current run on ${by} ${problem}. If it hangs, stop it.`;
   return { tone: 'warn', text: 'Overdue', advice };
 }
 

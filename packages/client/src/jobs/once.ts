@@ -53,6 +53,14 @@ export type OnceInfo =
   | (RunEnd & { readonly state: 'done'; readonly result: unknown; readonly lastFailure: FailedRun | null })
   | FailedRun;
 
+interface StoredOnce {
+  readonly info: OnceInfo | null;
+  readonly modRevision: number;
+}
+
+/** Replaces or deletes the job's record. Throws CANCELLED if an operator has stopped the job. */
+type Writer = (record: OnceInfo | null) => Promise<void>;
+
 /**
  * Runs a job on one instance, unless it has already succeeded, and resolves with its result. Concurrent callers wait.
  * If the job throws, this call rejects with the exception, and the next caller runs the job again.
@@ -61,6 +69,7 @@ export type OnceInfo =
  * as it was stored, which is JSON of at most 64 KiB. `timeoutMs` limits the wait for others, and `maxHoldMs` the job.
  * @throws `LOCK_BUSY` if another instance is still running the job after `timeoutMs`.
  * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
+ * @throws `CANCELLED` if an operator has stopped the job, until `deleteOnce` is called.
  */
 export async function once<T>(
   client: Client,
@@ -79,8 +88,8 @@ export async function once<T>(
   // One `timeoutMs` covers all steps before the job. Without one, each request has its default limit.
   const call = pickCallOptions(options.timeoutMs === undefined ? options : shareDeadline(environment, options));
   const deadline = (): Deadline => planWait(environment, false, call).deadline;
-  const read = async (): Promise<OnceInfo | null> => inspectOnce(client, name, toCallOptions(environment, deadline()));
-  const recorded = await read();
+  const read = async (): Promise<StoredOnce> => readUnlessStopped(client, name, toCallOptions(environment, deadline()));
+  const { info: recorded } = await read();
   if (recorded?.state === 'done') return recorded.result as T;
 
   const lock = await client.lock(key, {
@@ -95,10 +104,10 @@ export async function once<T>(
   };
   try {
     // The previous lock holder may have finished the job.
-    const previous = await read();
+    const { info: previous, modRevision } = await read();
     if (previous?.state === 'done') return previous.result as T;
     const turn = new Turn(client, job, lock, options, (error) => environment.report(error, `once ${name}`));
-    return (await attempt(environment, turn, previous, work, deadline())) as T;
+    return (await attempt(environment, turn, createWriter(client, turn, modRevision), previous, work, deadline())) as T;
   } finally {
     const atMs = hasRun ? Number.POSITIVE_INFINITY : deadline().atMs;
     const release = Promise.resolve(lock[Symbol.asyncDispose]());
@@ -110,6 +119,7 @@ export async function once<T>(
 async function attempt(
   environment: Environment,
   turn: Turn,
+  write: Writer,
   previous: OnceInfo | null,
   run: (context: JobContext) => unknown,
   { atMs, signal }: Deadline,
@@ -117,24 +127,25 @@ async function attempt(
   const label = `once ${turn.job.name}`;
   const start = turn.describeStart((previous?.attempt ?? 0) + 1);
   const lastFailure = previous?.state === 'failed' ? previous : (previous?.lastFailure ?? null);
-  const recorded = writeRecord(turn, { state: 'running', ...start, lastFailure });
+  const recorded = write({ state: 'running', ...start, lastFailure });
   await waitFor(environment, recorded, { label, deadline: { atMs }, outcome: 'unknown' });
   // The caller may have canceled while the start was being recorded.
   if (signal?.aborted === true) {
-    await waitBriefly(environment, writeRecord(turn, previous));
+    await waitBriefly(environment, write(previous));
     throw canceledError(signal, label);
   }
   try {
     const { outcome, value } = await turn.call(start, run);
     if (outcome.state === 'failed') {
       // The caller needs the job's exception more than the reason why it is not on record.
-      await recordOutcome(turn, outcome, { ...outcome, error: 'a quota left no room for the error' }).catch(() => {});
+      const short = { ...outcome, error: 'a quota left no room for the error' };
+      await recordOutcome(turn, write, outcome, short).catch(() => {});
       throw value;
     }
     // The job has succeeded, and must not run again just because its result cannot be stored.
     const { problem, result } = toStoredResult(value);
     const done = { ...outcome, lastFailure, result };
-    const isWhole = await recordOutcome(turn, done, { ...done, result: undefined });
+    const isWhole = await recordOutcome(turn, write, done, { ...done, result: undefined });
     if (isWhole && problem === null) return result;
     const reason = problem ?? 'a quota left no room for it';
     environment.warn?.(`${label}: later callers get undefined, because the result cannot be stored: ${reason}`);
@@ -145,23 +156,40 @@ async function attempt(
 }
 
 /** Returns false if a quota had room only for the short record. */
-async function recordOutcome(turn: Turn, whole: OnceInfo, short: OnceInfo): Promise<boolean> {
+async function recordOutcome(turn: Turn, write: Writer, whole: OnceInfo, short: OnceInfo): Promise<boolean> {
   return turn.keepRecording(async () => {
     try {
-      await writeRecord(turn, whole);
+      await write(whole);
       return true;
     } catch (error) {
       if (!ConclaveError.is(error, 'LIMIT_EXCEEDED')) throw error;
-      await writeRecord(turn, short);
+      await write(short);
       return false;
     }
   });
 }
 
-async function writeRecord(turn: Turn, record: OnceInfo | null): Promise<void> {
+/** An operator writes the record without the lock, and a stop must not be overwritten. */
+function createWriter(client: Client, turn: Turn, readRevision: number): Writer {
   const key = jobKey(turn.job);
-  const padding = ' '.repeat(record?.state === 'running' ? reservedBytes : 0);
-  await turn.write([record === null ? { delete: key } : { put: key, value: JSON.stringify(record) + padding }]);
+  let modRevision = readRevision;
+  return async (record) => {
+    const padding = ' '.repeat(record?.state === 'running' ? reservedBytes : 0);
+    const step = record === null ? { delete: key } : { put: key, value: JSON.stringify(record) + padding };
+    for (;;) {
+      const written = await turn.write([step], { key, modRevision });
+      modRevision = written ?? (await readUnlessStopped(client, turn.job.name, {})).modRevision;
+      if (written !== null) return;
+    }
+  };
+}
+
+async function readUnlessStopped(client: Client, name: string, call: CallOptions): Promise<StoredOnce> {
+  const entry = await client.get(jobKey({ kind: 'once', name }), call);
+  const info = entry && parseOnceInfo(entry);
+  if (info?.state !== 'failed' || info.stoppedBy === undefined) return { info, modRevision: entry?.modRevision ?? 0 };
+  const advice = `To let it run again, call deleteOnce() or delete the key ${entry?.key}`;
+  throw new ConclaveError('CANCELLED', `once ${name}: ${info.error}. ${advice}`);
 }
 
 /** Passes the job's return value through JSON, so that this instance sees what the others will see. */
@@ -191,8 +219,8 @@ export async function inspectOnce(client: Client, name: string, options: CallOpt
 
 export function parseOnceInfo(entry: Entry): OnceInfo {
   const fields = RecordFields.of(entry);
-  const state = fields.oneOf('state', ['running', 'done', 'failed']);
-  if (state === 'failed') return fields.failure();
+  const state = fields.oneOf('state', ['running', 'done', 'failed', 'stopped']);
+  if (state === 'failed' || state === 'stopped') return fields.failure();
   const lastFailure = fields.optional('lastFailure')?.failure() ?? null;
   if (state === 'running') return { state, ...fields.runStart(), lastFailure };
   return { state, ...fields.runEnd(), result: fields.get('result'), lastFailure };

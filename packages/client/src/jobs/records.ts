@@ -25,12 +25,29 @@ export interface RunEnd extends RunStart {
 
 export interface FailedRun extends RunEnd {
   readonly state: 'failed';
-  /** The message of the job's exception, with its causes. */
+  /** The message of the job's exception with its causes, or why the run was ended. */
   readonly error: string;
+  /** The operator who ended the run with `conclave jobs stop`, if one did. */
+  readonly stoppedBy?: string;
 }
 
 /** A run that has ended. */
 export type JobOutcome = (RunEnd & { readonly state: 'done' }) | FailedRun;
+
+/** The occasion for a run of a scheduled job: a time in its schedule, or a request by an operator. */
+export interface Firing {
+  /** The scheduled time. For a manual run, the time of its first attempt. */
+  readonly firing: Date;
+  /** Whether an operator asked for the run. */
+  readonly isManual: boolean;
+}
+
+/** A run of a scheduled job that has ended. */
+export type FinishedRun = JobOutcome &
+  Firing & {
+    /** The firing that had to wait for this run to end, or `null`. */
+    readonly heldUp: Date | null;
+  };
 
 /** One object in a stored record. Each method throws INVALID_ARGUMENT for an invalid field. */
 export class RecordFields {
@@ -95,7 +112,8 @@ export class RecordFields {
   }
 
   failure(): FailedRun {
-    return { state: 'failed', ...this.runEnd(), error: this.text('error') };
+    const stopped = this.#has('stoppedBy') && { stoppedBy: this.text('stoppedBy', maxByBytes) };
+    return { state: 'failed', ...this.runEnd(), error: this.text('error'), ...stopped };
   }
 
   #has(name: string): boolean {

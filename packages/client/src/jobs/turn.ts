@@ -1,7 +1,7 @@
 // Calls a job and writes its records under its lock, for both `once` and `cron`.
 import { processName } from '@conclave/protocol';
 import { abortSignal, type Rules, shortText } from '../call/argument.ts';
-import { type CallOptions, sleep } from '../call/call.ts';
+import { type CallOptions, onAbort, sleep } from '../call/call.ts';
 import { ConclaveError, canceledError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
@@ -21,7 +21,7 @@ import { type JobOutcome, maxByBytes, type RunStart } from './records.ts';
 /** The pause after a failed request. */
 export const retryMs = 1_000;
 /** The client retries a request silently for this long. A lasting failure is reported afterward. */
-export const recordTimeoutMs = 10_000;
+const recordTimeoutMs = 10_000;
 /** How long an instance that may not record its outcome keeps the job from the instances that may. */
 const maxDeniedMs = 600_000;
 
@@ -101,6 +101,17 @@ export class Turn {
     }
   }
 
+  /** Settles like `called`, but rejects once an operator has revoked the lock. The job may hang and never notice. */
+  async untilRevoked<T>(called: Promise<T>): Promise<T> {
+    const { signal } = this.#lock;
+    return new Promise((resolve, reject) => {
+      const stopListening = onAbort(signal, () => {
+        if ((signal.reason as ConclaveError).details['cause'] === 'revoked') reject(signal.reason);
+      });
+      called.finally(stopListening).then(resolve, reject);
+    });
+  }
+
   /**
    * Repeats `record` until it succeeds, for as long as the lock is held. The next holder would otherwise take the run
    * for an interrupted one, and run it again.
@@ -114,7 +125,7 @@ export class Turn {
       try {
         return await record();
       } catch (error) {
-        if (!ConclaveError.is(error) || error.code === 'LOCK_LOST' || error.code === 'CLIENT_CLOSED') throw error;
+        if (!ConclaveError.is(error) || ['LOCK_LOST', 'CLIENT_CLOSED', 'CANCELLED'].includes(error.code)) throw error;
         this.#lock.assertHeld();
         if (error.code === 'PERMISSION_DENIED' && environment.clock.nowMs() >= deniedUntilMs) throw error;
         if (error.code !== reportedCode)
@@ -133,7 +144,8 @@ export class Turn {
   }
 
   /**
-   * Applies the steps and returns their revision, or `null` if the key `unchanged` has been written since.
+   * Applies the steps and returns their revision, or `null` if somebody else has written the key `unchanged` since.
+   * The last step must write that key. A slow cluster gets as long as the lock is held.
    * @throws `LOCK_LOST` if another instance may have taken over the job.
    */
   async write(steps: readonly TxnStep[], unchanged?: Pick<KeyEntry, 'key' | 'modRevision'>): Promise<number | null> {
@@ -148,15 +160,21 @@ export class Turn {
       then: steps,
       else: keys.map(({ key }) => ({ get: key })),
     };
-    // The client's default session may have a shorter TTL, which is too short for this process.
-    const done = await txn(core, space, request, { timeoutMs: recordTimeoutMs }, sessionOf(this.#lock)).catch(
-      (error: unknown) => {
+    for (let timeoutMs = recordTimeoutMs; ; timeoutMs *= 2) {
+      // The client's default session may have a shorter TTL, which is too short for this process.
+      const done = await txn(core, space, request, { timeoutMs }, sessionOf(this.#lock)).catch((error: unknown) => {
         this.#lock.assertHeld();
-        throw error;
-      },
-    );
-    if (done.ok) return done.revision;
-    if (done.results[0]?.modRevision !== unchanged?.modRevision) return null;
+        if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || this.#options.signal?.aborted) throw error;
+        if (timeoutMs === recordTimeoutMs) this.reportRefusal('the job is waiting for a slow write', error);
+        return null;
+      });
+      if (done === null) continue;
+      if (done.ok) return done.revision;
+      const [current, last] = [done.results[0], steps.at(-1)];
+      if ((current?.modRevision ?? 0) === (unchanged?.modRevision ?? 0)) break;
+      // A try that timed out may have been applied.
+      return current && last && 'put' in last && last.value === current.text() ? current.modRevision : null;
+    }
     this.#lock.assertHeld();
     throw lostError(guard, revoked);
   }

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import { cron, inspectCron, listCronRuns, once } from '@conclave/client/jobs';
+import { cron, inspectCron, type JobContext, listCronRuns, once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -64,4 +65,46 @@ test('a monitor learns which jobs have failed, and with write access runs, pause
   await expectJobs('delete nightly/report', 0, /is deleted/);
   await expectJobs('check', 0, /No problems found in 1 job/);
   await expectJobs('check --namespace bank/', 7, /keys read/);
+});
+
+test("a namespace's on-call role stops a run, and deleting a job stops its run too", async () => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  const endpoints = [`unix:${adminSocketPath(cluster.directoryOf(1))}`];
+  await using host = await connect({ endpoints, timeoutMs: waitTimeoutMs, onError: () => {} });
+  await createNamespace(host, 'shop/');
+  const { token } = await createToken(host, 'bo', { roles: ['shop-oncall'] });
+  await setAccessMode(host, 'enforce');
+  const env = { ...cluster.environment, CONCLAVE_TOKEN: token, CONCLAVE_NAMESPACE: 'shop/' };
+  const run = async (line: string): Promise<string> => {
+    const { stderr, stdout } = await runConclave(line.split(' '), { env });
+    return stdout + stderr;
+  };
+  const signals: AbortSignal[] = [];
+  const work = async ({ signal }: JobContext): Promise<void> => {
+    signals.push(signal);
+    await sleep(600_000, null, { signal });
+  };
+  const until = async (condition: () => unknown): Promise<unknown> =>
+    waitFor(condition, waitTimeoutMs, () => String(condition));
+  const shop = host.namespace('shop/');
+  for (const [i, action] of ['stop', 'delete'].entries()) {
+    cron(shop, action, '@yearly', work);
+    await until(async () => inspectCron(shop, action));
+    await run(`jobs run ${action}`);
+    await until(() => signals[i]);
+    assert.match(await run(`jobs ${action} ${action} --reason harmful`), /was told to stop|is deleted/);
+    await until(() => signals[i]?.aborted);
+  }
+  assert.match(await run('jobs inspect stop'), /\nfailed .*, manual: stopped by bo: harmful$/);
+  assert.match(await run('jobs stop stop'), /is not running/);
+
+  const migration = assert.rejects(once(shop, 'migrate', work, { ttlMs: 60_000 }), { code: 'LOCK_LOST' });
+  await until(() => signals[2]);
+  assert.match(await run('jobs stop migrate'), /keys write.*shop\/jobs\/once\/migrate/);
+  const asAdmin = ['--namespace', 'shop/', '--data', cluster.directoryOf(1)];
+  await runConclave(['jobs', 'stop', 'migrate', ...asAdmin]);
+  await migration;
+  const { code, stderr } = await runConclave(['once', 'migrate', ...asAdmin, '--', 'true']);
+  assert.match(stderr, /stopped by .* delete the key jobs\/once\/migrate/);
+  assert.equal(code, 1);
 });

@@ -143,6 +143,7 @@ const data: readonly Step[] = [
     before: async () =>
       client.put('jobs/cron/report', JSON.stringify({ schedule: '@daily', timezone: 'UTC', last: new Date() })),
   },
+  { script: 'conclave jobs stop report' },
   { script: 'conclave jobs pause report' },
   { script: 'conclave jobs resume report' },
   { script: 'conclave jobs delete report', refusal: 1 },

@@ -100,6 +100,7 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'locks revoke --fence': ['locks revoke deploy --fence 99999', /not held with fence/],
   'jobs inspect NAME': ['jobs inspect migarte', 'migrate'],
   'jobs run NAME': ['jobs run migarte', 'migrate'],
+  'jobs stop NAME': ['jobs stop migarte', 'migrate'],
   'jobs pause NAME': ['jobs pause migarte', 'migrate'],
   'jobs resume NAME': ['jobs resume migarte', 'migrate'],
   'jobs delete NAME': ['jobs delete migarte', 'migrate'],

@@ -1,6 +1,7 @@
 // The overview, the timeline and failed jobs. The tests share one member, and depend on running in order.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import type { Client } from '@conclave/client';
 import { revokeLock } from '@conclave/client/admin';
 import { cron } from '@conclave/client/jobs';
@@ -119,6 +120,24 @@ test('on call sees the cause of a failure and its host, and pauses, runs and res
     await expectText(job, result);
   }
   assert.equal(runs, 2);
+});
+
+test('on call stops a run, and the history says who did', options, async () => {
+  const schedule = '0 0 29 2 *';
+  await team.app.put('jobs/cron/reprice', JSON.stringify({ schedule, timezone: 'UTC', last: new Date('2020-02-29') }));
+  await using _job = cron(team.app, 'reprice', schedule, async ({ signal }) => setTimeout(600_000, null, { signal }), {
+    onError: () => {},
+  });
+  await goTo('Jobs');
+  await page.getByRole('link', { name: 'reprice' }).click();
+  const job = section('reprice');
+  await button(job, 'Stop').waitFor();
+  await checkAppearance(page, 'job-running');
+  await button(job, 'Stop').click();
+  await checkAppearance(page, 'job-stop');
+  await confirm(page, 'Stop');
+  await expectText(job.locator('.runs'), 'stopped by');
+  await button(job, 'Stop').waitFor({ state: 'detached' });
 });
 
 test('on a phone, a long namespace leaves room for the name of a job', options, async () => {

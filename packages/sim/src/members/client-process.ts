@@ -142,7 +142,7 @@ export class ClientProcess {
     const { clock } = this.process;
     const timers = { after: this.process.after.bind(this.process), soon: this.process.soon.bind(this.process) };
     return {
-      clock: { nowMs: () => clock.now(), wallMs: () => wallBaseMs + clock.now() },
+      clock: { nowMs: () => clock.now(), wallMs: () => this.wallMs },
       timers: this.#world.delays.wrap('client', timers, (delayMs) => {
         this.#lateUntilMs = Math.max(this.#lateUntilMs, clock.now() + delayMs + 1);
       }),
@@ -187,6 +187,10 @@ export class ClientProcess {
 
   #fail(message: string): void {
     this.#world.fail(new Violation('no unexpected errors', `${this.name}: ${message}`));
+  }
+
+  get wallMs(): number {
+    return wallBaseMs + this.process.clock.now();
   }
 
   get isRestricted(): boolean {

@@ -23,6 +23,7 @@ import { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
 import { WaysOut } from './invariants/ways-out.ts';
 import { type Joiner, joinSettings } from './joiner.ts';
 import { surviveLastingFaults } from './lasting/phase.ts';
+import { runLateJob } from './late-job.ts';
 import { LockAdmin } from './lock-admin.ts';
 import { Microtasks } from './microtasks.ts';
 import type { MemberObserver } from './observer.ts';
@@ -398,6 +399,13 @@ export class MemberRun {
       client.process.spawn(async () => work(client).then(() => void waiting.delete(client)));
     const isDone = (): boolean => (this.#access?.tryFinish() ?? true) && waiting.size === 0;
     this.#runUntilSettled('liveness', () => [], isDone);
+  }
+
+  runLateJob(random: Random): void {
+    // Its client has no credentials.
+    if (this.#settings.clients.taskShare === 0 || (this.#access ?? this.#config) !== undefined) return;
+    const world = { scheduler: this.#scheduler, hosts: this.#hosts, observers: this.#observers };
+    runLateJob(random, { ...world, addClient: this.#addReliableClient, runUntil: this.runUntil });
   }
 
   surviveLastingFaults(random: Random): void {

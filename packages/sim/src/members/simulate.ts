@@ -21,6 +21,7 @@ export async function simulateMembers(
         run.runUntil(settings.faultPhaseMs);
         run.stopFaults();
         run.heal();
+        run.runLateJob(new Random(seed).fork('late job'));
         run.surviveLastingFaults(new Random(seed).fork('lasting'));
         run.loseAllPower();
         run.mutateState();

@@ -1,5 +1,5 @@
 import type { Client, Held } from '@conclave/client';
-import { controlCron } from '@conclave/client/internal';
+import { controlCron, stopJob } from '@conclave/client/internal';
 import { cron, once } from '@conclave/client/jobs';
 import type { Random } from '@conclave/member/in-memory';
 import { expectedError } from './calls.ts';
@@ -100,10 +100,11 @@ export class Tasks {
   }
 
   async #actOnCall(client: ClientProcess, sdk: Client, task: string): Promise<void> {
-    const action = this.#random.pick(['run', 'pause', 'resume', 'resume'] as const);
-    await controlCron(sdk, client.name, action, { timeoutMs: maxWaitMs }).catch(
-      (error: unknown) => void expectedError(client, error, task, ['NOT_FOUND']),
-    );
+    const action = this.#random.pick(['run', 'stop', 'pause', 'resume', 'resume'] as const);
+    const [{ name }, call] = [client, { timeoutMs: maxWaitMs }];
+    const acting =
+      action === 'stop' ? stopJob(sdk, { kind: 'cron', name }, call) : controlCron(sdk, name, action, call);
+    await acting.catch((error: unknown) => void expectedError(client, error, task, ['NOT_FOUND']));
   }
 
   #trustDone(client: ClientProcess, key: string, fence: number): void {

@@ -1,5 +1,5 @@
-import { controlCron, type Job } from '@conclave/client/internal';
-import { deleteCron } from '@conclave/client/jobs';
+import type { WriteOptions } from '@conclave/client';
+import { controlCron, type Job, stopAndDeleteCron, stopJob } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -9,22 +9,29 @@ import { type JobId, jobKey } from './job.ts';
 
 const actions = {
   run: { label: 'Run', effect: 'One instance runs the job as soon as no other run is in progress or due.' },
+  stop: { label: 'Stop', effect: 'The current run is aborted and recorded as failed. No instance starts it again.' },
   pause: { label: 'Pause', effect: 'The job does not fire until somebody resumes it. A run in progress continues.' },
   resume: { label: 'Resume', effect: 'The job continues with its next firing. Those that it has missed do not run.' },
   delete: {
     label: 'Delete',
-    effect: 'Its history goes too. An instance that still has the job registers it again, without a pause.',
+    effect: 'Its run stops, and its history goes too. An instance that still has the job registers it again, unpaused.',
   },
 } as const;
 
 type Action = keyof typeof actions;
 
-/** Offers what on call can do to a scheduled job. One with an invalid record has no `cron`, and can only be deleted. */
-export function JobActions({ cron, id }: { readonly id: JobId } & Pick<Job, 'cron'>): JSX.Element | null {
+const afterStop = {
+  cron: 'The schedule continues, unless you pause the job.',
+  once: 'Every call of once() fails until somebody deletes the key of the job.',
+} as const;
+
+/** Offers what on call can do to a job. `job` is `null` if its record is invalid, and it can then only be deleted. */
+export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job | null }): JSX.Element | null {
   const [chosen, choose] = useState<Action | null>(null);
-  if (!may.value.writeKey(jobKey(id))) return null;
-  const offered: Action[] = cron === null ? ['delete'] : ['run', cron.isPaused ? 'resume' : 'pause', 'delete'];
-  const client = clientIn(id.namespace);
+  const stop: Action[] = job?.running && may.value.revokeLock('lock', jobKey(id)) ? ['stop'] : [];
+  const controls: Action[] = job?.cron ? ['run', ...stop, job.cron.isPaused ? 'resume' : 'pause'] : [];
+  const offered: Action[] = id.kind === 'cron' ? [...controls, 'delete'] : stop;
+  if (!may.value.writeKey(jobKey(id)) || offered.length === 0) return null;
   return (
     <div class="job-actions">
       {offered.map((action) => (
@@ -37,15 +44,21 @@ export function JobActions({ cron, id }: { readonly id: JobId } & Pick<Job, 'cro
           target={jobKey(id)}
           title={`${actions[chosen].label} ${id.name}?`}
           action={actions[chosen].label}
-          danger={chosen === 'delete'}
-          change={(options) =>
-            chosen === 'delete' ? deleteCron(client, id.name, options) : controlCron(client, id.name, chosen, options)
-          }
+          danger={chosen === 'stop' || chosen === 'delete'}
+          change={(options) => apply(id, chosen, options)}
           onClose={() => choose(null)}
         >
           <p>{actions[chosen].effect}</p>
+          {chosen === 'stop' ? <p>{afterStop[id.kind]}</p> : null}
         </ChangeDialog>
       )}
     </div>
   );
+}
+
+async function apply(id: JobId, action: Action, options: WriteOptions): Promise<boolean> {
+  const client = clientIn(id.namespace);
+  if (action === 'stop') return stopJob(client, id, options);
+  if (action === 'delete') return stopAndDeleteCron(client, id.name, options);
+  return controlCron(client, id.name, action, options);
 }

@@ -40,7 +40,7 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
       {job === null ? <Empty title="Job not found" /> : null}
       {job || error !== null ? (
         <div class="body stack">
-          {id.kind === 'cron' ? <JobActions id={id} cron={job?.cron ?? null} /> : null}
+          <JobActions id={id} job={job ?? null} />
           {job && <Facts job={job} />}
           {job && <Runs runs={job.runs} />}
         </div>

@@ -86,6 +86,19 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'late-job-skips-forever',
+    what: 'a job that is behind records its skipped firings first, and by then it is behind again',
+    seenIn: 'Conclave 1.0.0-rc.4',
+    onlyWith: 'tasks',
+    edits: [
+      {
+        file: 'client/src/jobs/cron.ts',
+        find: 'const running = run && {',
+        replace: 'const running = missed !== null ? null : run && {',
+      },
+    ],
+  },
+  {
     name: 'time-limit-frees-without-abort',
     what: "maxHoldMs releases a job's lock without aborting its signal",
     seenIn: "ShedLock's lockAtMostFor, which does not stop the task",

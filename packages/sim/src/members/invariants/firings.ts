@@ -2,9 +2,6 @@ import { assertInvariant } from '../../violation.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand } from '../oracle.ts';
 
-/** The simulated jobs fire every second. */
-const intervalMs = 1_000;
-
 interface Run {
   readonly firing: string;
   readonly isManual?: boolean;
@@ -13,6 +10,8 @@ interface Run {
 }
 
 interface CronRecord {
+  /** The simulated jobs fire every second, or at a step of seconds. */
+  readonly schedule: string;
   readonly last: string;
   readonly running: Run | null;
   readonly isPaused: boolean;
@@ -32,15 +31,15 @@ export class Firings implements MemberObserver {
   readonly #resumedMs = new Map<string, number>();
 
   onApply({ changes }: AppliedCommand): void {
-    const added = changes.find(({ key, value }) => key.startsWith('jobs/runs/') && value !== null)?.value;
+    const added = changes.flatMap(({ key, value }) =>
+      key.startsWith('jobs/runs/') && value !== null ? [JSON.parse(value) as Run] : [],
+    );
     for (const { key, value } of changes) {
       if (value === null || !key.startsWith('jobs/cron/')) continue;
       const [before, after] = [this.#records.get(key), JSON.parse(value) as CronRecord];
       this.#records.set(key, after);
       if (before === undefined) continue;
-      const problem =
-        findProgressProblem(before, after, added ? (JSON.parse(added) as Run) : null) ??
-        this.#findStartProblem(key, before, after);
+      const problem = findProgressProblem(before, after, added) ?? this.#findStartProblem(key, before, after);
       assertInvariant(problem === null, this.name, () => `${key} ${problem}: ${JSON.stringify({ before, after })}`);
     }
   }
@@ -60,11 +59,15 @@ export class Firings implements MemberObserver {
   }
 }
 
-function findProgressProblem(before: CronRecord, after: CronRecord, added: Run | null): string | null {
+function findProgressProblem(before: CronRecord, after: CronRecord, added: readonly Run[]): string | null {
   if (before.running !== null && after.running !== null && before.running.firing !== after.running.firing)
     return 'has started a run during another';
-  if (added === null || added.isManual) return before.last === after.last ? null : 'has moved on without a record';
-  const nextMs = (Math.floor(Date.parse(before.last) / intervalMs) + 1) * intervalMs;
-  const isContiguous = Date.parse(added.firstFiring ?? added.firing) === nextMs && added.firing === after.last;
-  return isContiguous ? null : `has recorded ${JSON.stringify(added)} out of turn`;
+  const intervalMs = 1_000 * Number(/^\*\/(\d+)/.exec(before.schedule)?.[1] ?? 1);
+  let { last } = before;
+  for (const run of added.filter(({ isManual }) => !isManual)) {
+    const nextMs = (Math.floor(Date.parse(last) / intervalMs) + 1) * intervalMs;
+    if (Date.parse(run.firstFiring ?? run.firing) !== nextMs) return `has recorded ${JSON.stringify(run)} out of turn`;
+    last = run.firing;
+  }
+  return last === after.last ? null : 'has moved on without a record';
 }
