@@ -71,16 +71,16 @@ const exportTo = command({
 const migrate = command({
   summary: 'Convert the directories of a stopped cluster from the format of 1.0.0-rc.3.',
   details: [
-    'Name the directories of all members, or pass the same --from on every server. 1.0.0-rc.3 cannot open the result.',
+    'Name the directories of all members, or pass one --export on every server. 1.0.0-rc.3 cannot open the result.',
     'See docs/operations/upgrading.md#upgrade-from-rc3.',
   ],
   arguments: ['DIR…'],
-  flags: { from: text('FILE', 'the export of the member with the newest log'), ...sourceFlags, json },
+  flags: { export: text('FILE', 'the export of the member with the newest log'), ...sourceFlags, json },
   async run(flags, directories) {
     const migrateFrom = async (file?: string): Promise<MigratedData> => migrateData(directories, file);
-    const { contents, migrated, notes } = await (flags.from === undefined
+    const { contents, migrated, notes } = await (flags.export === undefined
       ? migrateFrom()
-      : withBackup(flags.from, flags, undefined, migrateFrom));
+      : withBackup(flags.export, flags, undefined, migrateFrom));
     for (const note of notes) printError(`conclave data: note: ${note}`);
     const line =
       contents === null

@@ -117,7 +117,7 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
 const otherKinds = new Set(
   [
     'N DURATION SIZE TEXT JSON VALUE [REVISION] CMD SHELL [COMMAND…] HASH TOKEN AGE_KEY on|off',
-    'KIND SPAN LEVEL FORMAT ALGORITHM FILE [FILE] DIR PATH DIR|URL FILE|URL',
+    'KIND SPAN LEVEL FORMAT ALGORITHM FILE [FILE] DIR DIR… PATH DIR|URL FILE|URL',
     'URL PORT HOST HOST… HOST:PORT [FOUNDER…] ADDRESS [ADDRESS] C,P ID=C,P',
   ].flatMap((line) => line.split(' ')),
 ).add('[-- COMMAND…]');

@@ -130,7 +130,7 @@ test('a damaged backup of rc.3 is refused, and migrates no directory', async () 
   writeFileSync(file, readFileSync(rc3.backup).subarray(0, -100));
   const before = hashFiles(data);
   await assert.rejects(migrateData([data], file), { code: 'bad-snapshot' });
-  const migrate = ['data', 'migrate', data, '--from', rc3.encryptedBackup];
+  const migrate = ['data', 'migrate', data, '--export', rc3.encryptedBackup];
   assert.match((await runConclave(migrate)).stderr, /is encrypted: pass its private key/);
   assert.match((await runConclave([...migrate, '--identity', rc3.identityFile])).stderr, /has newer log entries than/);
   assert.deepEqual(hashFiles(data), before);
@@ -175,7 +175,7 @@ describe('three members of rc.3', () => {
     await migrateData([directories[0]], file);
     await assert.rejects(migrateData([directories[1]], file), /has newer log entries than/);
     await exportData(directories[1], file);
-    for (const each of directories) await runJson(['data', 'migrate', each, '--from', file]);
+    for (const each of directories) await runJson(['data', 'migrate', each, '--export', file]);
     await assertCarriesOn(directories);
   });
 

@@ -55,7 +55,7 @@ export async function migrateData(directories: readonly string[], from?: string)
   if (from === undefined && absent.length > 0) {
     throw new OptionError(
       `the cluster also has member ${absent[0]}, and all members need the same state. Name all of their directories, ` +
-        'or export one with `conclave data export` and pass that file as --from on every server. Nothing was changed',
+        'or export one with `conclave data export` and pass that file as --export on every server. Nothing was changed',
     );
   }
   const digest = digestOf(source.storage);
@@ -106,7 +106,7 @@ async function convertDirectory({ directory }: StoppedMember): Promise<Migrated>
     if (isRc3(storage.state)) return migrate(storage);
     const { checkpointed } = storage.state;
     if (checkpointed?.position.index !== storage.log.tail) {
-      const advice = 'Save a backup of the running cluster, and pass it as --from';
+      const advice = 'Save a backup of the running cluster, and pass it as --export';
       throw new OptionError(`${directory} has run since its migration. ${advice}. Nothing was changed`);
     }
     const { clusterId } = storage.identity;
