@@ -23,7 +23,7 @@ import { CannotRunError } from './harness/machine.ts';
 const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
-       npm run bench -- fleet [--clients N] [--ttl-ms MS] [--directory DIR] [--json] [--save]
+       npm run bench -- fleet [--clients N] [--ttl-ms MS] [--rounds N] [--directory DIR] [--json] [--save]
        npm run bench -- fleet --limits [--clients N] [--minutes N] [--keys N] [--memory-mib N] [--directory DIR]
        npm run bench -- security [--only TEXT] [--rounds N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
@@ -88,7 +88,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
       return toOutcome(await measureLimits({ ...row, directory, progress, minutes, ttlMs }), formatLimits);
     }
     const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
-    return toOutcome(await measureFleet({ directory, progress, sizes, ttlMs }), formatFleet);
+    const rounds = parseOptionalInteger('rounds', values.rounds, 1, 100);
+    return toOutcome(await measureFleet({ directory, progress, rounds, sizes, ttlMs }), formatFleet);
   },
   security: async (values) => {
     const { directory, only } = values;

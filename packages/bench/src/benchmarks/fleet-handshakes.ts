@@ -1,15 +1,10 @@
 import type { OpenSocket, Socket, SocketEvents } from '@conclave/client/internal';
 
 const maxHandshakesPerUrl = 16;
-/** A client whose handshake has run for this long may be dialing a frozen member, so it gets another one. */
-const silentMs = 1_000;
 const refusalMs = 1_000;
 
-interface Handshake {
-  /** The SDK passes the same `trust` with all attempts of one client. */
-  readonly client: object;
-  start(): void;
-}
+/** Opens the socket. */
+type Handshake = () => void;
 
 interface Queue {
   readonly waiting: Set<Handshake>;
@@ -20,23 +15,19 @@ interface Queue {
  * Limits how many sockets to one URL are opening at a time.
  *
  * A TLS handshake takes milliseconds of CPU time. If thousands of clients in one process ran theirs at once, every one
- * of them would time out, and so would every retry. The newest goes first, because the SDK soon abandons an old one.
+ * of them would take as long as all together.
  */
 export function limitHandshakes(open: OpenSocket): OpenSocket {
   const queues = new Map<string, Queue>();
-  const busyUntilMs = new WeakMap<object, number>();
   const advance = ({ running, waiting }: Queue): void => {
-    while (running.size < maxHandshakesPerUrl && waiting.size > 0) {
-      const [candidates, nowMs] = [[...waiting], performance.now()];
-      // A client uses only one of its parallel attempts.
-      const next = candidates.findLast(({ client }) => (busyUntilMs.get(client) ?? 0) <= nowMs) ?? candidates.at(-1)!;
-      waiting.delete(next);
-      running.add(next);
-      busyUntilMs.set(next.client, nowMs + silentMs);
-      next.start();
+    for (const handshake of waiting) {
+      if (running.size >= maxHandshakesPerUrl) return;
+      waiting.delete(handshake);
+      running.add(handshake);
+      handshake();
     }
   };
-  return (url, events, trust = {}) => {
+  return (url, events, trust) => {
     const queue = queues.get(url) ?? { waiting: new Set(), running: new Set() };
     queues.set(url, queue);
     let socket: Socket | null = null;
@@ -52,15 +43,17 @@ export function limitHandshakes(open: OpenSocket): OpenSocket {
       },
       received: (frame) => events.received(frame),
       closed: (reason, isPermanent) => {
-        busyUntilMs.delete(trust);
         leave();
         events.closed(reason, isPermanent);
       },
     };
-    const handshake: Handshake = { client: trust, start: () => void (socket = open(url, observed, trust)) };
+    const handshake: Handshake = () => void (socket = open(url, observed, trust));
     queue.waiting.add(handshake);
     advance(queue);
     return {
+      get isProgressing() {
+        return socket?.isProgressing ?? true;
+      },
       send: (frame) => socket?.send(frame),
       close: () => {
         leave();

@@ -1,5 +1,6 @@
 // Measures a cluster as companies use it: thousands of clients that hold a lock, follow a document and do little else.
 
+import { spawn } from 'node:child_process';
 import { availableParallelism, constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
@@ -24,6 +25,7 @@ const steadyMs = 20_000;
 const catchUpTimeoutMs = 60_000;
 const catchUpPollMs = 100;
 const movesPollMs = 2_000;
+const competitors = 2;
 const mib = 2 ** 20;
 
 export interface FleetOptions {
@@ -31,6 +33,8 @@ export interface FleetOptions {
   readonly sizes: readonly number[];
   /** The TTL of the sessions, or `null` for the default. */
   readonly ttlMs: number | null;
+  /** Kills and freezes for each size, with two processes that compete for the CPU. `null` runs one of each, without. */
+  readonly rounds: number | null;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
@@ -99,7 +103,7 @@ function isHealthy({ deliveryMs, lostLocks }: Delivery): boolean {
 }
 
 async function measureSize(clients: number, options: FleetOptions): Promise<FleetResult> {
-  const { directory, progress, ttlMs } = options;
+  const { directory, progress, rounds, ttlMs } = options;
   using runDirectory = new RunDirectory(directory);
   await using cluster = await startProductionCluster(runDirectory.path, 'fleet', { tls: true });
   const { access, adminAccess } = await enforceAccess(cluster, fleetGrants);
@@ -107,8 +111,8 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   await admin.put(`config/${document}`, '0');
 
   progress(`connecting ${clients} clients`);
-  // Real clients would not take CPU time from the members while they reconnect.
-  const priority = constants.priority.PRIORITY_LOW;
+  // Real clients would not take CPU time from the members while they reconnect. But competitors would starve them.
+  const priority = rounds === null ? constants.priority.PRIORITY_LOW : constants.priority.PRIORITY_NORMAL;
   using fleet = await FleetClients.start({ access, count: clients, document, ttlMs, priority });
   await sleep(settleMs);
   const run = { cluster, admin, fleet, ttlMs: ttlMs ?? (await defaultTtlMs(admin)) };
@@ -123,7 +127,10 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   const delivery = await measureDelivery(run, clients);
 
   const disruptions: Disruption[] = [];
-  for (const [name, choose, signal] of isHealthy(delivery) ? scenarios : []) {
+  using _competitors = compete(rounds === null ? 0 : competitors);
+  const planned =
+    rounds === null ? [kill, restart, freeze] : Array.from({ length: rounds }, () => [kill, freeze]).flat();
+  for (const [name, choose, signal] of isHealthy(delivery) ? planned : []) {
     progress(name);
     const disruption = await disrupt(run, await choose(run), signal, steady);
     progress(`all were back after ${Math.round(disruption.maxMs)} ms, and ${disruption.lostLocks} locks were lost`);
@@ -152,12 +159,25 @@ async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<
   return { deliveryMs: median(timesMs), lostLocks };
 }
 
+/** Starts processes that each use as much of a core as they can get, until the benchmark ends or dies. */
+function compete(count: number): Disposable {
+  const script = `while (process.ppid === ${process.pid});`;
+  const children = Array.from({ length: count }, () =>
+    spawn(process.execPath, ['--eval', script], { stdio: 'ignore' }),
+  );
+  return {
+    [Symbol.dispose]: () => {
+      for (const child of children) child.kill('SIGKILL');
+    },
+  };
+}
+
+type Scenario = readonly [name: string, choose: (run: Run) => Promise<number>, signal: NodeJS.Signals];
+
+const kill: Scenario = ['leader killed', async ({ admin }) => leaderOf(admin), 'SIGKILL'];
+const restart: Scenario = ['fullest member restarted', fullestMember, 'SIGTERM'];
 /** A frozen member closes no connection, like one whose machine has lost power. */
-const scenarios: readonly (readonly [string, (run: Run) => Promise<number>, NodeJS.Signals])[] = [
-  ['leader killed', async ({ admin }) => leaderOf(admin), 'SIGKILL'],
-  ['fullest member restarted', fullestMember, 'SIGTERM'],
-  ['fullest member frozen', fullestMember, 'SIGSTOP'],
-];
+const freeze: Scenario = ['fullest member frozen', fullestMember, 'SIGSTOP'];
 
 async function fullestMember({ admin, cluster }: Run): Promise<number> {
   const counts = await Promise.all(cluster.ids.map(async (id) => countClients(admin, id)));
