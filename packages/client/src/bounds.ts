@@ -22,8 +22,6 @@ export const bounds = {
   reportedWatchRejections: 20,
   /** A connection that lasts this long resets the reconnect backoff. */
   stableConnectionMs: 1_000,
-  /** A client that leaves the same member again after less than this time tries all other addresses first. */
-  stuckConnectionMs: 60_000,
   /** How long a member may be silent while a request is pending. Shorter if a session has a short TTL. */
   responseSilenceMs: 2_000,
   /** How long a member may be silent while the client only waits for events. For a grant, a short TTL shortens it. */
@@ -33,16 +31,21 @@ export const bounds = {
   minSilenceMs: 250,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */
   timerToleranceMs: 2,
-  /** Concurrent connection attempts. As many patient ones can be open besides. */
-  maxConnectionAttempts: 4,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
-  /** Delay before a second, parallel attempt at an address that has worked before. */
+  /** Delay before a second, parallel attempt at a load balancer. */
   silentAttemptMs: 1_000,
-  /** Time limit for a socket to open, and for the welcome. Matches the member's time limit for the hello. */
-  maxWelcomeMs: 5_000,
-  /** One attempt at each address gets this long to open instead, because a lookup or a proxy can be that slow. */
-  patientAttemptMs: 60_000,
+  /** Time limit for a socket to open, unless it is making progress. A new one finds a healed network sooner. */
+  silentHandshakeMs: 5_000,
+  /** The limit if it is, because a lookup, a proxy or a busy member can be that slow. */
+  maxHandshakeMs: 60_000,
+  /** Time limit for the welcome, and for a pong on an idle connection. It is twice the member's limit for a hello. */
+  answerTimeoutMs: 10_000,
+  /** How long the first connection waits for the other endpoints to say which cluster they belong to. */
+  endpointCheckMs: 1_000,
+  /** The shortest wait for a new standby connection after a failure, and the interval of its checks. */
+  standbyRetryMs: 5_000,
+  standbyCheckMs: 60_000,
   /** The timeout of a move to another member for watches to catch up, and then for pending responses. */
   maxMoveStepMs: 250,
   movePollMs: 1,
@@ -67,8 +70,6 @@ export const bounds = {
   timeoutGraceMs: 900,
   /** How long every `close()` and disposal waits for the cluster. */
   closeTimeoutMs: 2_000,
-  /** An idle client in a large fleet waits before it reconnects, for up to this share of the time that it can spare. */
-  reconnectSpareShare: 0.25,
   /** Fixed part of a session's safety margin. Covers clock rounding and one event loop turn. */
   driftConstantMs: 20,
   /** How often the clocks are compared to detect that the machine was suspended. */

@@ -22,10 +22,10 @@ import {
 } from './exchange/exchange.ts';
 import type { Reply } from './exchange/request.ts';
 import { findNamespaceMistake, type Key } from './keys/key-space.ts';
-import { AnnouncedState } from './link/announced-state.ts';
 import { CredentialSource, type Credentials } from './link/credentials.ts';
-import { type ClientState, Link } from './link/link.ts';
+import { Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
+import type { ClientState } from './link/status.ts';
 import type { Cancel, Environment, Timers } from './platform/environment.ts';
 import type { SessionIdentity } from './session/identity.ts';
 import { Sessions } from './session/sessions.ts';
@@ -61,7 +61,6 @@ export class ClientCore {
   readonly environment: Environment;
   readonly events: Emitter<ClientEvents>;
   readonly link: Link;
-  readonly state: AnnouncedState = new AnnouncedState((state, error) => this.events.emit('state', state, error));
   readonly exchange: Exchange;
   readonly sessions: Sessions;
   readonly watches: Watches;
@@ -113,9 +112,8 @@ export class ClientCore {
         else if (!isRepeat && this.watches.count > 0) environment.warn?.(`watches are paused: ${error.message}`);
         if (!isRepeat) this.events.emit('unauthenticated', error);
       },
-      welcomeTimeoutMs: () => this.#capByTtl(bounds.eventSilenceMs),
-      maxDeferMs: () => (this.exchange.isIdle ? this.sessions.spareMs * bounds.reconnectSpareShare : 0),
-      claimSessions: () => this.sessions.claimAll(),
+      patienceMs: () => this.#capByTtl(bounds.responseSilenceMs),
+      liveSession: () => this.sessions.liveId,
       isOverdue: () => this.sessions.keepalives.isOverdue,
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
@@ -123,20 +121,21 @@ export class ClientCore {
         this.#wasRejected = false;
         this.#cancelOutageReport?.();
         if (state === 'reconnecting') this.#reportOutageAfter(bounds.outageReportMs, error);
-        this.state.linkChanged(state, error);
+        this.events.emit('state', state, error);
       },
       refused: () => this.#onRefused?.(),
       lacksQuorum: () => this.livenessProbe.lacksQuorum,
       rejected: (error) => {
         this.#firstConnection.resolve(error);
         // Waiting will not help, for example if the addresses now belong to another cluster.
-        if (this.link.state === 'reconnecting' && !this.#wasRejected) environment.report(error, 'reconnecting');
+        if (this.link.state !== 'connecting' && !this.#wasRejected) environment.report(error, 'reconnecting');
         this.#wasRejected = true;
       },
     });
     this.livenessProbe = new LivenessProbe(environment, this.link, {
       isWaiting: () => this.exchange.hasDelayedRequests(0) || this.sessions.needsProbe,
       isOnlyRenewing: () => this.exchange.isIdle && !this.sessions.needsProbe && !this.#awaitsEvents,
+      resumeMs: () => (this.sessions.isResuming ? this.#capByTtl(bounds.eventSilenceMs) : null),
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
       silenceMs: () => this.#silenceLimitMs(),
     });
@@ -145,7 +144,7 @@ export class ClientCore {
       this.livenessProbe.reschedule(),
     );
     this.watches = new Watches(environment, this.link, this.exchange);
-    for (const listener of [this.state, this.livenessProbe, this.sessions, this.exchange, this.watches])
+    for (const listener of [this.livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);
   }
 
@@ -200,7 +199,8 @@ export class ClientCore {
     this.#cancelOutageReport = this.environment.timers.after(delayMs, () => {
       this.#reportOutageAfter(2 * delayMs, cause);
       const error = this.link.lastError ?? cause;
-      if (error !== null) this.environment.report(error, 'reconnecting');
+      // The liveness probe reports a member without a quorum.
+      if (error !== null && !this.link.isAnswering) this.environment.report(error, 'reconnecting');
     });
   }
 
@@ -281,7 +281,7 @@ export class ClientCore {
 
   async #close(deadline: Deadline): Promise<void> {
     this.watches.close();
-    if (this.link.isReady || this.link.isDeferred) {
+    if (this.link.isAnswering) {
       // Sessions that do not close in time expire after their TTL.
       await waitFor(this.environment, this.sessions.close(), { label: 'close', deadline }).catch(() => {});
     }
@@ -304,7 +304,7 @@ export class ClientCore {
 
   /** The return of the quorum is such an event, because the application waits for the state `ready`. */
   get #awaitsEvents(): boolean {
-    return this.watches.count + this.statsSubscribers > 0 || this.state.value === 'reconnecting';
+    return this.watches.count + this.statsSubscribers > 0 || this.link.state === 'reconnecting';
   }
 
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
@@ -324,6 +324,7 @@ export class ClientCore {
 }
 
 function rejectedError(cause: ConclaveError, hasCredentials: boolean): ConclaveError {
+  if (cause.details['cause'] === 'mixed-endpoints') return cause;
   if (cause.code === 'UNAUTHENTICATED') {
     if (hasCredentials) return cause;
     const advice =

@@ -23,8 +23,7 @@ import {
   type PutOptions,
   put,
 } from './keys/write.ts';
-import type { ClientState } from './link/link.ts';
-import type { ClusterStatus } from './link/status.ts';
+import type { ClientState, ClusterStatus } from './link/status.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
 import {
   acquireLock,
@@ -109,7 +108,7 @@ export class ClientHandle implements Client {
   }
 
   get state(): ClientState {
-    return this.#core.state.value;
+    return this.#core.link.state;
   }
 
   on<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): Unsubscribe {

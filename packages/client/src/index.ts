@@ -28,8 +28,7 @@ export type { ReadOptions } from './keys/read.ts';
 export type { TxnCompare, TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
 export type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 export type { Credentials } from './link/credentials.ts';
-export type { ClientState } from './link/link.ts';
-export type { ClusterStatus } from './link/status.ts';
+export type { ClientState, ClusterStatus } from './link/status.ts';
 export type { Held, Lock, LockMode, SingleLock } from './lock/handle.ts';
 export type {
   HoldOptions,

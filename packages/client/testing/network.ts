@@ -16,6 +16,8 @@ export interface TestConnection {
   readonly url: string;
   readonly memberId: number;
   readonly isOpen: boolean;
+  /** Whether it has named a session, and carried nothing but pings since. */
+  readonly isStandby: boolean;
   /** Closes the connection and notifies both sides. */
   cut(): void;
   /** Drops all traffic in a direction without notifying either side. */
@@ -29,7 +31,7 @@ interface Filters {
   /** Returning an error sends it to the client and keeps the message from the member. */
   reject?: (message: ClientMessage) => ErrorBody | null;
   /** Rewrites messages to the client. */
-  replace?: (message: MemberMessage) => MemberMessage;
+  replace?: (message: MemberMessage, connection: TestConnection) => MemberMessage;
   /** Returns the milliseconds by which a message's frame is late. Later frames overtake it. */
   delay?: (message: MemberMessage) => number;
 }
@@ -66,7 +68,13 @@ export class TestNetwork {
   }
 
   get current(): TestConnection | undefined {
-    return this.connections.findLast(({ isOpen }) => isOpen);
+    // A connection counts as a standby until its first request has arrived.
+    return this.used.findLast(({ isOpen }) => isOpen) ?? this.connections.findLast(({ isOpen }) => isOpen);
+  }
+
+  /** The connections that the client has used, or opened without a session. */
+  get used(): TestConnection[] {
+    return this.connections.filter(({ isStandby }) => !isStandby);
   }
 
   readonly environment: Environment = {
@@ -113,7 +121,7 @@ export class TestNetwork {
   /** Silently partitions this client from all members. */
   cutOff(): void {
     for (const id of this.#cluster.ids) this.down.add(id);
-    this.current?.silence();
+    for (const connection of this.connections) connection.silence();
   }
 
   async kill(id: number): Promise<void> {
@@ -134,7 +142,8 @@ export class TestNetwork {
   #openLater(url: string, events: SocketEvents): Socket {
     let socket: Socket | null = null;
     const cancel = this.#cluster.world.timers.after(this.acceptMs, () => (socket = this.#open(url, events)));
-    return { send: (frame) => socket?.send(frame), close: () => (socket === null ? cancel() : socket.close()) };
+    const close = (): void => (socket === null ? cancel() : socket.close());
+    return { isProgressing: true, send: (frame) => socket?.send(frame), close };
   }
 
   #open(url: string, events: SocketEvents): Socket {
@@ -159,7 +168,9 @@ export class TestNetwork {
       if (!open || silenced.toClient) return;
       const { delay, replace, toClient: passes } = this.filters;
       const frame =
-        replace === undefined ? sent : encodeMemberFrame(decodeMemberFrame(sent).map((message) => replace(message)));
+        replace === undefined
+          ? sent
+          : encodeMemberFrame(decodeMemberFrame(sent).map((message) => replace(message, connection)));
       if (passes !== undefined && !decodeMemberFrame(frame).every((message) => passes(message, connection))) {
         return connection.cut();
       }
@@ -193,6 +204,9 @@ export class TestNetwork {
       memberId,
       get isOpen() {
         return open;
+      },
+      get isStandby() {
+        return accepted.client.isStandby;
       },
       cut: () => {
         if (!open) return;

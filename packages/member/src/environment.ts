@@ -59,6 +59,8 @@ export interface HostConnections {
   list(): readonly { readonly flow: Flow; close(): void }[];
   /** While capped, the host admits only a few more connections than it had when the cap began. */
   setCapped(isCapped: boolean): void;
+  /** Returns how many connections must close for the host to have room to spare. It is not positive if it has. */
+  excess?(): number;
 }
 
 export interface ProcessUsage {

@@ -59,7 +59,7 @@ export type * from './messages/proofs.ts';
 export type * from './messages/requests.ts';
 export { fromErrorBody, toErrorBody, unnumbered } from './messages/requests.ts';
 export type * from './messages/sessions.ts';
-export { keepaliveBatchMs } from './messages/sessions.ts';
+export { isNamingClaim, keepaliveBatchMs, namingClaim } from './messages/sessions.ts';
 export type * from './messages/watches.ts';
 export type * from './operations/addresses.ts';
 export type * from './operations/cluster.ts';

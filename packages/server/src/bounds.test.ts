@@ -72,8 +72,8 @@ for (const [relation, values] of Object.entries(relations))
     ),
   );
 
-test('the client waits for a welcome as long as the member waits for a hello', () => {
-  assert.equal(sdk.maxWelcomeMs, member.helloTimeoutMs);
+test('the client waits longer for a welcome than the member waits for a hello', () => {
+  assert.ok(sdk.answerTimeoutMs > member.helloTimeoutMs);
 });
 
 /** Returns the most that each consumer may take, in MiB. */

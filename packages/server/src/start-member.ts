@@ -206,6 +206,7 @@ async function run(
     memory,
     connections: {
       list: () => clients.connections.list(),
+      excess: () => clients.connections.excess(),
       setCapped: (isCapped) => clients.connections.setCapped(isCapped),
     },
     stopValidators: () => managedConfig.stopValidators(),

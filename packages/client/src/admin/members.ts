@@ -167,7 +167,7 @@ export async function transferLeadership(
 
 /** Returns the ID of the member that the client is connected to, or `null` while it is disconnected. */
 export function connectedMember(client: Client): number | null {
-  return getCore(client).link.member;
+  return getCore(client).link.welcome?.memberId ?? null;
 }
 
 /** One invalid URL would make the whole join token invalid. */

@@ -64,7 +64,7 @@ test('a new watch beyond the quota fails, but an established one resumes when th
   });
 
   await setQuota(admin, { principal: 'app', watches: 0 });
-  getCore(client).link.leave('test');
+  getCore(client).link.leave('test', 'member');
   await client.put('a', '1');
   await until(async () => (await usedByApp(admin, 'watches')) === 0);
   await until(() => network.errors.length > 0);

@@ -306,7 +306,7 @@ export class Exchange implements LinkListener {
     return this.#inFlight.toArray().every(({ spec }) => spec.resultType === controlResultTypes.keepalive);
   }
 
-  moveCanceled(): void {
+  stayed(): void {
     this.scheduleFlush();
   }
 
@@ -382,7 +382,6 @@ export class Exchange implements LinkListener {
 
   #enqueue(request: OutgoingRequest): void {
     request.spec.queue.add(request);
-    this.#link.hurry();
     this.#onRequest();
     this.flush();
   }
@@ -414,7 +413,7 @@ export class Exchange implements LinkListener {
 
   #traceAttempt(trace: RequestSpan, message: ClientMessage, id: number): void {
     trace.recordAttempt(message);
-    const traceparent = this.#link.isTracing ? trace.parent : null;
+    const traceparent = this.#welcome?.tracing === true ? trace.parent : null;
     if (traceparent !== null) this.#link.send({ type: 'traced', id, traceparent });
   }
 

@@ -9,7 +9,10 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import type { Environment, Socket, Timers } from '../platform/environment.ts';
+import { bounds } from '../bounds.ts';
+import { startTimeout } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
+import type { Cancel, Environment, Socket, Timers } from '../platform/environment.ts';
 
 /** Why a connection ended, or never opened. */
 export interface ConnectionEnd {
@@ -27,8 +30,12 @@ export interface ConnectionEnd {
 }
 
 /** Describes a connection that the client gives up on. */
-export function endByClient(reason: string, retryAfterMs = 0): ConnectionEnd {
-  return { kind: 'left', reason, error: null, retryAfterMs };
+export function endByClient(reason: string): ConnectionEnd {
+  return { kind: 'left', reason, error: null, retryAfterMs: 0 };
+}
+
+export function endError(url: string, { error, reason }: ConnectionEnd): ConclaveError {
+  return new ConclaveError(error?.code ?? 'UNAVAILABLE', `${url}: ${reason}`, { details: error?.details ?? {} });
 }
 
 /** Errors that a member would return for every hello from this client. */
@@ -39,22 +46,30 @@ function endByError(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
 }
 
 export interface ConnectionListener {
-  /** The connection is open. The hello follows unless the listener closes the connection. */
-  opened(): void;
-  /** Builds the hello just before it is sent, so that its session epochs are current. */
   hello(): Hello;
   /** Returns whether a session or hold has passed its deadline, but has not been ended yet. */
   isOverdue(): boolean;
   beforeFrame(): void;
-  welcomed(welcome: Welcome, helloSentMs: number): void;
+  /** The member has answered the hello, or `ping`. */
+  answered(welcome: Welcome, hasQuorum: boolean): void;
   message(message: MemberMessage): void;
   /** The last event of the connection. */
   ended(end: ConnectionEnd): void;
 }
 
+/** Request ID of `ping`. The exchange never uses it. */
+const pingId = 0xffff_fffe;
+
 /** One connection to one member, from its hello to its end. */
 export class Connection {
   readonly url: string;
+  /** The credentials in its hello. */
+  readonly token: string | null;
+  /** `null` during the handshake. Later changes to the members are applied to it. */
+  welcome: Welcome | null = null;
+  /** When the handshake or `ping` began that the member has yet to answer, or `null`. */
+  askedMs: number | null;
+  answeredMs = 0;
   readonly #environment: Environment;
   readonly #listener: ConnectionListener;
   readonly #writer: FrameWriter;
@@ -62,16 +77,18 @@ export class Connection {
   #state: 'opening' | 'greeting' | 'open' | 'ended' = 'opening';
   readonly #startedMs: number;
   #helloSentMs = 0;
+  #cancelTimeout: Cancel | null = null;
   /** Messages that wait for the end of this turn, or `null` if messages are handled as they arrive. */
   #postponed: MemberMessage[] | null = null;
   /** The shortest round trip so far. A busy member, a slow lookup or a blocked event loop only lengthen some. */
   roundTripMs = 0;
 
-  constructor(environment: Environment, url: string, listener: ConnectionListener) {
+  constructor(environment: Environment, url: string, token: string | null, listener: ConnectionListener) {
     this.url = url;
+    this.token = token;
     this.#environment = environment;
     this.#listener = listener;
-    this.#startedMs = environment.clock.nowMs();
+    this.askedMs = this.#startedMs = environment.clock.nowMs();
     this.#writer = new FrameWriter(environment.timers, (frame) => {
       if (this.#state !== 'ended') this.#socket.send(frame);
     });
@@ -83,6 +100,34 @@ export class Connection {
         this.end({ kind: isPermanent ? 'rejected' : 'broken', reason, error: null, retryAfterMs: 0 });
       },
     });
+    this.#expectAnswer(bounds.silentHandshakeMs);
+  }
+
+  /** Asks whether the member answers and has a quorum, unless that question is still open. */
+  ping(): void {
+    if (this.askedMs !== null) return;
+    this.askedMs = this.#environment.clock.nowMs();
+    this.send(encodeClientMessage({ type: 'ping', id: pingId }));
+    this.flush();
+    this.#expectAnswer(bounds.answerTimeoutMs);
+  }
+
+  /** A handshake that makes progress gets more time, because it may be waiting in a busy member's queue. */
+  #expectAnswer(delayMs: number): void {
+    this.#cancelTimeout?.();
+    this.#cancelTimeout = startTimeout(this.#environment, delayMs, (firedMs) => {
+      const silentMs = firedMs - (this.askedMs ?? 0);
+      const isWaiting = this.#state === 'opening' && this.#socket.isProgressing === true;
+      if (isWaiting && silentMs < bounds.maxHandshakeMs) this.#expectAnswer(delayMs);
+      else this.end(endByClient(`no response within ${Math.round(silentMs)} ms`));
+    });
+  }
+
+  #answered(hasQuorum: boolean): void {
+    this.#cancelTimeout?.();
+    this.askedMs = null;
+    this.answeredMs = this.#environment.clock.nowMs();
+    this.#listener.answered(this.welcome as Welcome, hasQuorum);
   }
 
   send(message: Uint8Array): void {
@@ -95,25 +140,24 @@ export class Connection {
   }
 
   /** Flushes pending messages and closes the socket without notifying the listener. */
-  close(): void {
+  close(shouldFlush = true): void {
     if (this.#state === 'ended') return;
-    this.#writer.flush();
+    if (shouldFlush) this.#writer.flush();
     this.#state = 'ended';
+    this.#cancelTimeout?.();
     this.#socket.close();
   }
 
   end(end: ConnectionEnd): void {
     if (this.#state === 'ended') return;
-    this.#state = 'ended';
-    this.#socket.close();
+    this.close(false);
     this.#listener.ended(end);
   }
 
   #opened(): void {
     if (this.#state !== 'opening') return;
     this.#state = 'greeting';
-    this.#listener.opened();
-    if (this.#state !== 'greeting') return;
+    this.#expectAnswer(bounds.answerTimeoutMs);
     this.#helloSentMs = this.#environment.clock.nowMs();
     this.#writer.add(encodeClientMessage(this.#listener.hello()));
     this.#writer.flush();
@@ -145,7 +189,7 @@ export class Connection {
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.end(endByError(error, 0));
+      this.end(endByError(error, error.code === 'UNAVAILABLE' ? bounds.backoffCapMs : 0));
     }
   }
 
@@ -156,7 +200,12 @@ export class Connection {
       return this.end(endByError(fromErrorBody(message.error), message.retryAfterMs ?? 0));
     }
     if (message.type !== 'welcome') {
-      if (this.#state !== 'open') throw new ProtocolError('PROTOCOL', `${message.type} before the welcome`);
+      if (this.welcome === null) throw new ProtocolError('PROTOCOL', `${message.type} before the welcome`);
+      if (message.type === 'pong' && message.id === pingId) return this.#answered(message.hasQuorum);
+      if (message.type === 'membersChanged') {
+        const foundedAtMs = this.welcome.foundedAtMs ?? message.foundedAtMs;
+        this.welcome = { ...this.welcome, members: message.members, foundedAtMs };
+      }
       return this.#listener.message(message);
     }
     if (this.#state !== 'greeting') throw new ProtocolError('PROTOCOL', 'received a second welcome');
@@ -164,7 +213,8 @@ export class Connection {
     const helloSentMs = this.#helloSentMs;
     this.roundTripMs = Math.min(helloSentMs - this.#startedMs, this.#environment.clock.nowMs() - helloSentMs);
     this.#writer.maxFrameBytes = message.maxFrameBytes;
-    this.#listener.welcomed(message, helloSentMs);
+    this.welcome = message;
+    this.#answered(message.leaderId !== null);
   }
 }
 
@@ -177,7 +227,6 @@ class FrameWriter {
   readonly #timers: Timers;
   #messages: Uint8Array[] = [];
   #bytes = frameHeaderBytes;
-  #scheduled = false;
   maxFrameBytes: number = wireLimits.maxClientFrameBytes;
 
   constructor(timers: Timers, send: (frame: Uint8Array) => void) {
@@ -190,12 +239,7 @@ class FrameWriter {
     if (full || this.#bytes + message.length > this.maxFrameBytes) this.flush();
     this.#messages.push(message);
     this.#bytes += message.length;
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#timers.soon(() => {
-      this.#scheduled = false;
-      this.flush();
-    });
+    if (this.#messages.length === 1) this.#timers.soon(() => this.flush());
   }
 
   flush(): void {

@@ -81,7 +81,7 @@ test('renewal keeps the connection and its locks, even if the function fails or 
   const { client, network } = await harness.client({ credentials });
   const lock = await client.lock('a');
   await until(() => calls === 7);
-  assert.deepEqual([network.connections.length, lock.signal.aborted, network.errors.length], [1, false, 2]);
+  assert.deepEqual([network.used.length, lock.signal.aborted, network.errors.length], [1, false, 2]);
 });
 
 test('failover does not call the function, and a revoked token is replaced without a failed call', async (context) => {

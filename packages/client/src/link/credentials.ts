@@ -36,6 +36,8 @@ export class CredentialSource {
   readonly #closed = new AbortController();
   #cancelTimer: Cancel | null = null;
   #isReplacing = false;
+  /** The token that the current connection has. */
+  #presented: string | null = null;
   /** Calls of the function since the last welcome, and when the latest one ended. */
   #replacements = 0;
   #replacedMs = 0;
@@ -67,6 +69,13 @@ export class CredentialSource {
     // A member behind a TLS proxy may advertise a loopback address, where another process listens on this machine.
     const isDowngrade = !/^wss:/i.test(url) && configured.every((endpoint) => /^wss:/i.test(endpoint));
     return isConfidential(url) && !isDowngrade;
+  }
+
+  /** Whether to dial an address while the connection to `currentUrl` works. That is stricter than `maySendTo`. */
+  isTrusted(url: string, currentUrl: string, configured: readonly string[]): boolean {
+    if (url.startsWith('wss:')) return true;
+    // Behind a tunnel, any local process could be listening on a member's loopback address.
+    return currentUrl.startsWith('ws:') && (configured.includes(url) || this.token === null);
   }
 
   checkEndpoints(urls: readonly string[]): void {
@@ -102,7 +111,9 @@ export class CredentialSource {
     });
   }
 
-  connected({ access }: Welcome): void {
+  /** An idle connection can have an older token than the latest one. */
+  connected({ access }: Welcome, presented: string | null): void {
+    this.#presented = presented;
     this.#cancelTimer?.();
     this.#isReplacing = false;
     this.#replacements = 0;
@@ -124,8 +135,8 @@ export class CredentialSource {
       try {
         const token = await this.#fetch();
         // A token that the member refuses must not replace one that still works.
-        if (token !== this.token) ({ expiresAtMs } = await this.#authenticate(token));
-        this.token = token;
+        if (token !== this.#presented) ({ expiresAtMs } = await this.#authenticate(token));
+        this.token = this.#presented = token;
       } catch (error) {
         this.#report(error);
       }

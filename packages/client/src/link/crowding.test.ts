@@ -26,7 +26,7 @@ test('a crowded leader keeps a client that moved there because it is busy', asyn
   const { client, network } = await join(follower);
   for (let i = 0; i < 100; i++, await harness.sleep(i % 20 === 0 ? 1_000 : 200)) await client.get('k');
   assert.deepEqual(
-    network.connections.map(({ memberId }) => memberId),
+    network.used.map(({ memberId }) => memberId),
     [follower, leader],
   );
 });
@@ -43,7 +43,7 @@ test('a crowded member sends no clients to a member that lags', async (context) 
   await harness.sleep(15_000);
   lock.assertHeld();
   assert.deepEqual(
-    network.connections.map(({ memberId }) => memberId),
+    network.used.map(({ memberId }) => memberId),
     [follower, leader],
   );
 });
@@ -55,7 +55,7 @@ test('a crowded member sends no clients to a member that is stopping', async (co
   harness.cluster.member(other)?.announceStop();
   await fill(follower, 1_001);
   await harness.sleep(6_000);
-  assert.equal(network.connections[1]?.memberId, leader);
+  assert.equal(network.used[1]?.memberId, leader);
 });
 
 test('a client keeps its lock if the disk of its new member has only just stalled', async (context) => {
@@ -67,7 +67,7 @@ test('a client keeps its lock if the disk of its new member has only just stalle
   harness.cluster.stallDisk(other);
   await fill(follower, 1_001);
   await harness.sleep(10_000);
-  assert.equal(network.connections[1]?.memberId, other);
+  assert.equal(network.used[1]?.memberId, other);
   lock.assertHeld();
 });
 

@@ -37,7 +37,6 @@ class Scenario {
   readonly rejections: ConclaveError[] = [];
   readonly link: Link;
   nowMs = 0;
-  maxConcurrent = 0;
   readonly #behaviors: Readonly<Record<string, Behavior>>;
   readonly #advertised: readonly string[];
   #due: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -68,9 +67,8 @@ class Scenario {
       author: null,
       credentials: new CredentialSource(realEnvironment, undefined, () => assert.fail('nothing to renew')),
       unauthenticated: () => {},
-      welcomeTimeoutMs: () => 5_000,
-      maxDeferMs: () => 0,
-      claimSessions: () => [],
+      patienceMs: () => 2_000,
+      liveSession: () => null,
       isOverdue: () => false,
       beforeFrame: () => {},
       stateChanged: () => {},
@@ -128,10 +126,6 @@ class Scenario {
   #open(url: string, events: SocketEvents): ReturnType<Environment['openSocket']> {
     const dialed: Dialed = { url, atMs: this.nowMs, events, hasSent: false, isClosed: false };
     this.dialed.push(dialed);
-    this.maxConcurrent = Math.max(
-      this.maxConcurrent,
-      this.dialed.filter(({ hasSent, isClosed }) => !hasSent && !isClosed).length,
-    );
     const behavior = this.#behaviors[url] ?? 'silent';
     const emit = (run: () => void, delayMs: number): void => {
       this.#after(delayMs, () => {
@@ -147,6 +141,7 @@ class Scenario {
     if (behavior === 'never welcomes' || behavior === 'says goodbye') emit(() => events.opened(), 1);
     if (typeof behavior === 'number') emit(() => events.opened(), behavior);
     return {
+      isProgressing: behavior !== 'silent',
       send: () => {
         dialed.hasSent = true;
         const reply = typeof behavior === 'number' ? this.#welcome : behavior === 'says goodbye' ? goodbye : null;
@@ -272,40 +267,44 @@ test('the clients of a dead member spread over all other members', () => {
   assert.equal(Math.min(...found.values()) > 75, true, JSON.stringify([...found]));
 });
 
-test('silent members cost a quarter of a second each, and few attempts run at a time', () => {
+test('silent members cost a quarter of a second each', () => {
   const silent = Array.from({ length: 8 }, (_, i) => `ws://dead${i}`);
   for (const seed of seeds) {
     const scenario = new Scenario({ 'ws://alive': 5 }, { configured: [...silent, 'ws://alive'], seed });
     const tookMs = scenario.connected();
     assert.equal(tookMs <= 8 * 250 + 2_000, true, `${tookMs} ms, seed ${seed}`);
-    assert.equal(scenario.maxConcurrent <= 8, true, `${scenario.maxConcurrent} attempts at a time`);
   }
 });
 
-test('a lookup that takes 20 seconds only delays the connection', () => {
+test('a client makes one handshake with each member, however long the queues are, and keeps one connection', () => {
   for (const count of [1, 3, 7]) {
     const urls = Array.from({ length: count }, (_, i) => `ws://slow${i}`);
-    const scenario = new Scenario(Object.fromEntries(urls.map((url) => [url, 20_000])), { configured: urls });
-    assert.equal(scenario.connected() < 21_000, true, `${count} addresses`);
-    assert.equal(scenario.dialed.filter(({ isClosed }) => !isClosed).length, 1);
+    const behaviors: Record<string, Behavior> = Object.fromEntries(urls.map((url) => [url, 5]));
+    const scenario = new Scenario(behaviors, { configured: urls, advertised: urls });
+    scenario.connected();
+    for (const url of urls) behaviors[url] = 40_000;
+    scenario.cut();
+    assert.equal(scenario.connected() < 41_000, true, `${count} addresses`);
+    scenario.advance(20_000);
+    const attempts = scenario.dialed.slice(1);
+    assert.deepEqual(attempts.map(({ url }) => url).toSorted(), urls);
+    assert.ok(
+      attempts.every(({ hasSent }) => hasSent),
+      'no handshake was abandoned',
+    );
+    assert.equal(attempts.filter(({ isClosed }) => !isClosed).length, 1);
   }
 });
 
-test('only one of several reachable members gets a hello, and the other sockets are closed', () => {
-  const scenario = new Scenario({ 'ws://m1': 600, 'ws://m2': 350, 'ws://m3': 101 }, { configured: members });
-  scenario.connected();
-  scenario.advance(10_000);
-  assert.deepEqual(
-    [
-      scenario.dialed.filter(({ hasSent }) => hasSent).length,
-      scenario.dialed.filter(({ isClosed }) => !isClosed).length,
-    ],
-    [1, 1],
-  );
-  assert.equal(scenario.dialed.length > 1, true, 'only one was tried');
+test('a handshake that gets no answer at all is replaced, so that a healed network is found', () => {
+  const behaviors: Record<string, Behavior> = {};
+  const scenario = new Scenario(behaviors, { configured: ['ws://m1'] });
+  scenario.advance(100_000);
+  behaviors['ws://m1'] = 5;
+  assert.equal(scenario.connected() <= 7_100, true);
 });
 
-test('a silent address that has worked before gets a second, parallel attempt', () => {
+test('a silent load balancer gets a second, parallel attempt', () => {
   const behaviors: Record<string, Behavior> = { 'ws://balancer': 5 };
   const scenario = new Scenario(behaviors, { configured: ['ws://balancer'] });
   scenario.connected();
@@ -317,24 +316,16 @@ test('a silent address that has worked before gets a second, parallel attempt', 
   assert.equal(tookMs < 2_000, true, `${tookMs} ms`);
 });
 
-test('a tunnel that opens while the client awaits another welcome gets no hello, and is tried again', () => {
-  const behaviors = { 'ws://tunnel': 400, 'ws://m1': 'never welcomes' } as const;
-  const scenario = new Scenario(behaviors, { configured: ['ws://tunnel'], advertised: ['ws://m1'] });
-  scenario.connected();
-  scenario.cut();
-  scenario.advance(500);
-  assert.deepEqual([scenario.dialed[1]?.hasSent, scenario.dialed[1]?.isClosed], [false, true]);
-  scenario.connected();
-  assert.equal(scenario.current?.url, 'ws://tunnel');
-});
-
-test('a nearby member that turns the client away interrupts only one attempt at a distant member', () => {
-  const behaviors = { 'ws://far': 400, 'ws://near': 'says goodbye' } as const;
-  for (const seed of seeds) {
-    const scenario = new Scenario(behaviors, { configured: Object.keys(behaviors), seed });
-    scenario.connected();
-    const attempts = scenario.dialed.filter(({ url }) => url === 'ws://far').length;
-    assert.ok(attempts <= 2, `seed ${seed}: ${attempts} attempts`);
+test('a nearby member that never welcomes the client, or turns it away, does not interrupt a distant one', () => {
+  for (const near of ['never welcomes', 'says goodbye'] as const) {
+    for (const seed of seeds) {
+      const scenario = new Scenario(
+        { 'ws://far': 400, 'ws://near': near },
+        { configured: ['ws://far', 'ws://near'], seed },
+      );
+      scenario.connected();
+      assert.equal(scenario.dialed.filter(({ url }) => url === 'ws://far').length, 1, `seed ${seed}`);
+    }
   }
 });
 
@@ -395,15 +386,6 @@ test('connection attempts back off with jitter while the cluster is down', () =>
   const counts = scenarios.map(({ dialed }) => dialed.length);
   assert.equal(Math.max(...counts) < 110, true, `${Math.max(...counts)} attempts in a minute`);
   assert.equal(new Set(scenarios.map(({ dialed }) => dialed.at(-1)?.atMs)).size, seeds.length);
-});
-
-test('the client moves on from a member that sends no welcome', () => {
-  const scenario = new Scenario(
-    { 'ws://m1': 'never welcomes', 'ws://m2': 5 },
-    { configured: ['ws://m1', 'ws://m2'], seed: 4 },
-  );
-  scenario.connected();
-  assert.equal(scenario.current?.url, 'ws://m2');
 });
 
 test('a rejection is reported only if every address rejects the client permanently', () => {

@@ -19,24 +19,14 @@ test('a client never learns a plain text address from TLS, or any address from a
   }
 });
 
-test('a client that keeps leaving one member tries every other, even those that failed earlier', () => {
-  for (const haveWorked of [true, false]) {
-    const urls = ['ws://isolated:1', 'ws://dead:1', 'ws://healthy:1'];
-    // This order puts the only usable address last.
-    const endpoints = new Endpoints(urls, { ...realEnvironment.random, fraction: () => 0.99 });
-    for (const url of haveWorked ? urls : urls.slice(0, 1)) endpoints.worked(url);
-    for (const url of urls.slice(1)) endpoints.failed(url, 0, endByClient('no response'));
-    const attempts: string[] = [];
-    endpoints.lost('ws://isolated:1', 0, endByClient('the member has no quorum'), 5_000);
-    while (attempts.at(-1) !== 'ws://healthy:1') {
-      assert.ok(attempts.length < 6, attempts.join());
-      const url = endpoints.next(0, () => false)?.url ?? '';
-      attempts.push(url);
-      endpoints.tried(url);
-      if (url === 'ws://dead:1') endpoints.failed(url, 0, endByClient('no response'));
-      if (url !== 'ws://isolated:1') continue;
-      endpoints.worked(url);
-      endpoints.lost(url, 0, endByClient('the member has no quorum'), 5_000);
-    }
-  }
+test('a member that the client has left is tried after all others, even those that failed earlier', () => {
+  const urls = ['ws://silent:1', 'ws://dead:1', 'ws://healthy:1'];
+  const endpoints = new Endpoints(urls, { ...realEnvironment.random, fraction: () => 0.99 });
+  for (const url of urls) endpoints.worked(url);
+  for (const url of urls.slice(1)) endpoints.failed(url, 0, endByClient('no response'));
+  endpoints.lost('ws://silent:1', 0, endByClient('the member was silent'), 5_000);
+  assert.deepEqual(
+    urls.map(() => endpoints.takeNext(0, false, () => false)),
+    ['ws://dead:1', 'ws://healthy:1', 'ws://silent:1'],
+  );
 });

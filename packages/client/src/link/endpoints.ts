@@ -29,14 +29,6 @@ interface Address {
   lostMs: number;
 }
 
-export interface NextAddress {
-  readonly url: string;
-  /** The remainder of the retry delay that the member requested. */
-  readonly waitMs: number;
-  /** Whether the address is probably unreachable: it has never led to a member, although others have worked. */
-  readonly isDoubtful: boolean;
-}
-
 /**
  * Decides which address to try next.
  *
@@ -49,12 +41,8 @@ export class Endpoints {
   #addresses: readonly Address[];
   /** Address of the last connection, if it is worth another try before all others. */
   #preferred: string | null = null;
-  /** Address of the last connection, if the client left it. */
-  #lastLeft: string | null = null;
   /** Consecutive connections that broke soon after the welcome. */
   #shortConnections = 0;
-  /** Whether the last attempt was at a doubtful address. */
-  #wasDoubtful = false;
 
   constructor(configured: readonly string[], random: Random) {
     this.#configured = [...new Set(configured)];
@@ -77,31 +65,17 @@ export class Endpoints {
   }
 
   /**
-   * Returns the best address that is not busy, or `null` if all are busy. Each address is tried once per round.
-   * Doubtful addresses alternate with the rest, so that they cannot crowd out an address that has worked.
+   * Takes the best address that is not busy, or returns `null`. Each is taken once per round. The doubtful ones, which
+   * have never led to a member although others have, get rounds of their own, so that they crowd out no other.
    */
-  next(nowMs: number, isBusy: (url: string) => boolean): NextAddress | null {
-    const free = this.#addresses.filter(({ url }) => !isBusy(url));
-    const [soonest] = free.toSorted((a, b) => a.notBeforeMs - b.notBeforeMs);
-    if (soonest === undefined) return null;
-    const ready = free.filter(({ notBeforeMs }) => notBeforeMs <= nowMs);
-    if (ready.length === 0) return this.#candidate(soonest, soonest.notBeforeMs - nowMs);
-    const promising = this.#wasDoubtful ? ready.filter((address) => !this.#isDoubtful(address)) : [];
-    const eligible = promising.length > 0 ? promising : ready;
+  takeNext(nowMs: number, isDoubtful: boolean, isBusy: (url: string) => boolean): string | null {
+    const eligible = this.#addresses.filter(
+      (address) => this.#isDoubtful(address) === isDoubtful && address.notBeforeMs <= nowMs && !isBusy(address.url),
+    );
     if (eligible.every(({ isTried }) => isTried)) for (const address of eligible) address.isTried = false;
     const [best] = eligible.filter(({ isTried }) => !isTried).toSorted((a, b) => this.#rank(a) - this.#rank(b));
-    return this.#candidate(best ?? soonest, 0);
-  }
-
-  #candidate(address: Address, waitMs: number): NextAddress {
-    return { url: address.url, waitMs, isDoubtful: this.#isDoubtful(address) };
-  }
-
-  tried(url: string): void {
-    const address = this.#find(url);
-    if (address === undefined) return;
-    address.isTried = true;
-    this.#wasDoubtful = this.#isDoubtful(address);
+    if (best !== undefined) best.isTried = true;
+    return best?.url ?? null;
   }
 
   /** Whether the client may use this URL and has not lost a connection to it lately. */
@@ -109,13 +83,10 @@ export class Endpoints {
     return nowMs - (this.#find(url)?.lostMs ?? nowMs) >= bounds.moveBackAfterMs;
   }
 
-  hasWorked(url: string): boolean {
-    return this.#find(url)?.hasWorked === true;
-  }
-
-  /** Whether the member at this URL answered the last attempt with an error. */
-  hasSentError(url: string): boolean {
-    return Boolean(this.#find(url)?.failure?.error);
+  /** Whether the URL can lead to several members: it is the only one that was configured, and no member's own. */
+  mayBeBalancer(url: string): boolean {
+    const { hasWorked = false, isAdvertised = false } = this.#find(url) ?? {};
+    return hasWorked && !isAdvertised && this.#configured.length === 1 && url === this.#configured[0];
   }
 
   /** Records that a member has welcomed this client. */
@@ -135,21 +106,11 @@ export class Endpoints {
     address.notBeforeMs = nowMs + Math.min(failure.retryAfterMs, bounds.backoffCapMs);
   }
 
-  /**
-   * Records the loss of an established connection, which usually starts a new round.
-   *
-   * If the client keeps leaving one member, the round continues until every other address has been tried. A member
-   * without a quorum still accepts connections, so the client would otherwise return to it forever.
-   */
+  /** Records the loss of an established connection, and starts a new round. A member that was left comes last in it. */
   lost(url: string, nowMs: number, end: ConnectionEnd, lastedMs: number): void {
-    const isStuck = end.kind === 'left' && url === this.#lastLeft && lastedMs < bounds.stuckConnectionMs;
-    this.#lastLeft = end.kind === 'left' ? url : null;
-    const isRoundOver = !isStuck || this.#addresses.every((address) => address.isTried || address.url === url);
     for (const address of this.#addresses) {
-      if (address.url === url) {
-        address.lostMs = nowMs;
-        address.isTried = isStuck;
-      } else if (isRoundOver) address.isTried = false;
+      address.isTried = address.url === url && end.kind === 'left';
+      if (address.url === url) address.lostMs = nowMs;
     }
     this.#shortConnections = lastedMs < bounds.stableConnectionMs ? this.#shortConnections + 1 : 0;
     // Stop preferring a member that keeps accepting connections and then dropping them.

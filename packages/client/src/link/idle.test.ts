@@ -50,7 +50,7 @@ test('a client stays with a member that has regained its quorum', async (context
   network.filters.reject = ({ type }) => (type === 'keepalive' && pongs === 0 ? error : null);
   await harness.sleep(15_000);
   assert.ok(pongs > 0, 'the client probed');
-  assert.equal(network.connections.length, 1);
+  assert.equal(network.used.length, 1);
 });
 
 test('a client leaves a follower whose disk has stalled, and keeps its lock', async (context) => {
@@ -101,7 +101,7 @@ test('a client stays with a slow leader, because every other member would be slo
     reads.push(client.get('k'));
     await harness.sleep(200);
   }
-  assert.equal(network.connections.length, 1);
+  assert.equal(network.used.length, 1);
   lock.assertHeld();
   await Promise.all(reads);
 });

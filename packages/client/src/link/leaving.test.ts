@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import type { TestNetwork } from '../../testing/network.ts';
-import type { ClientState } from './link.ts';
-
-function countHellos({ framesSent }: TestNetwork): number {
-  return framesSent.flat().filter(({ type }) => type === 'hello').length;
-}
+import type { ClientState } from './status.ts';
 
 test('a client keeps its lock on a slow member while new connections take 7 seconds', async (context) => {
   const harness = await Harness.start(context);
@@ -16,7 +11,7 @@ test('a client keeps its lock on a slow member while new connections take 7 seco
   network.filters.delay = () => 3_000;
   await harness.sleep(60_000);
   lock.assertHeld();
-  assert.equal(countHellos(network), 1);
+  assert.equal(client.state, 'ready');
 });
 
 test('a client renews through a member that lags until another connection has opened', async (context) => {
@@ -26,9 +21,9 @@ test('a client renews through a member that lags until another connection has op
   await client.mirror('k');
   const lagging = network.current;
   network.acceptMs = 30_000;
-  network.filters.replace = (message) =>
-    'hasQuorum' in message && lagging?.isOpen === true ? { ...message, hasQuorum: false } : message;
-  await until(() => countHellos(network) === 2 && client.state === 'ready');
+  network.filters.replace = (message, connection) =>
+    'hasQuorum' in message && connection === lagging ? { ...message, hasQuorum: false } : message;
+  await until(() => network.used.length === 2 && client.state === 'ready');
   lock.assertHeld();
   assert.equal(lagging?.isOpen, false);
 });
@@ -49,7 +44,7 @@ test('calls and watches that begin during the search go on when the slow member 
   await mirror.waitFor(revision);
   await harness.sleep(10_000);
   assert.deepEqual(states, ['reconnecting', 'ready']);
-  assert.equal(countHellos(network), 1);
+  assert.equal(network.used.length, 1);
   assert.equal(network.connections.filter(({ isOpen }) => isOpen).length, 1);
 });
 
@@ -82,5 +77,5 @@ test('the search goes on if the slow connection breaks', async (context) => {
   slow?.cut();
   await client.put('k', 'v');
   lock.assertHeld();
-  assert.equal(countHellos(network), 2);
+  assert.equal(network.used.length, 2);
 });

@@ -21,8 +21,8 @@ const linkDefaults = {
   author: null,
   credentials: new CredentialSource(realEnvironment, undefined, () => assert.fail('nothing to renew')),
   unauthenticated: () => {},
-  maxDeferMs: () => 0,
-  claimSessions: () => [],
+  patienceMs: () => 2_000,
+  liveSession: () => null,
   isOverdue: () => false,
   beforeFrame: () => {},
   stateChanged: () => {},
@@ -49,7 +49,7 @@ const welcome: Welcome = {
   incarnation: 1,
   memberId: 1,
   leaderId: 1,
-  members: [],
+  members: ['ws://a', 'ws://b'].map((clientUrl, i) => ({ id: i + 1, name: '', clientUrl })),
   revision: 0,
   windowRequests: 1,
   foundedAtMs: null,
@@ -66,8 +66,8 @@ test('after a process pause, pending socket events are handled before an attempt
     const environment: Environment = {
       ...frozen,
       timers: {
-        after: (_, run) => {
-          due.push(run);
+        after: (delayMs, run) => {
+          if (delayMs <= bounds.attemptDelayMs) due.push(run);
           return () => void due.splice(0, due.length, ...due.filter((other) => other !== run));
         },
         soon: (run) => soon.push(run),
@@ -79,7 +79,6 @@ test('after a process pause, pending socket events are handled before an attempt
     };
     const link = new Link(environment, {
       endpoints: ['ws://a', 'ws://b'],
-      welcomeTimeoutMs: () => 5_000,
       ...linkDefaults,
     });
     link.start();
@@ -111,7 +110,7 @@ test('a connection attempt that is already due does not start after close', () =
     },
     openSocket: () => assert.fail('opened a socket after close'),
   };
-  const link = new Link(environment, { endpoints: ['ws://a'], welcomeTimeoutMs: () => 5_000, ...linkDefaults });
+  const link = new Link(environment, { endpoints: ['ws://a'], ...linkDefaults });
   link.start();
   link.close();
   due.shift()?.();

@@ -4,9 +4,9 @@ import {
   type MemberAddress,
   type MemberMessage,
   minProtocolVersion,
+  namingClaim,
   ProtocolError,
   protocolVersion,
-  type SessionClaim,
   type Welcome,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
@@ -14,29 +14,27 @@ import { startTimeout } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { Acceptance } from './acceptance.ts';
-import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
+import { type ClusterIdentity, checkCluster, mixedError } from './cluster-check.ts';
+import { Connection, type ConnectionEnd, endByClient, endError } from './connection.ts';
 import type { CredentialSource } from './credentials.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
 import { Move, type MoveListener } from './move.ts';
+import { Standby } from './standby.ts';
+import type { ClientState } from './status.ts';
 
-/**
- * The state of a client's connection. `connecting` occurs only before the first connection, and `closed` is final.
- * `reconnecting` lasts until the client has found a member with a quorum.
- */
-export type ClientState = 'connecting' | 'ready' | 'reconnecting' | 'closed';
+/** What the client looks for: any member that answers, or only one with a quorum, because its own still answers. */
+export type Need = 'member' | 'quorum';
 
 /** A component that uses the link. Listeners are called in the order they were added. */
 export interface LinkListener extends MoveListener {
-  /** A new connection is ready. The member has no state from the previous one. */
-  connected?(welcome: Welcome, helloSentMs: number): void;
+  /** The link has switched to a new connection. The member has no state from the previous one. */
+  connected?(welcome: Welcome, hasQuorum: boolean): void;
   disconnected?(): void;
-  /** The link has a new `state`. That happens without `disconnected` while the client looks for a better member. */
-  stateChanged?(): void;
-  /** A member has refused the hello, because it has no quorum. */
-  refusedWithoutQuorum?(): void;
-  /** Follows `disconnected` and `connected` if the client has replaced a working connection. */
-  moved?(): void;
+  /** The connection stays, and requests that were held back may be sent on it. */
+  stayed?(): void;
+  /** Another member has a quorum. The link switches to it at the next call of `leave`. */
+  foundQuorum?(): void;
   /** Returns true if the message was consumed, which hides it from later listeners. */
   handleMessage?(message: MemberMessage): boolean;
 }
@@ -48,43 +46,50 @@ export interface LinkOptions {
   readonly credentials: CredentialSource;
   /** Called for each refusal of the latest credentials, once every address has been tried. The link keeps trying. */
   readonly unauthenticated: (error: ConclaveError, isRepeat: boolean) => void;
-  readonly welcomeTimeoutMs: () => number;
-  /** Returns how long the client can wait before it reconnects, so that more urgent clients go first. */
-  readonly maxDeferMs: () => number;
-  readonly claimSessions: () => readonly SessionClaim[];
+  /** Returns how long an open connection may take to answer, and an election to end, before the link dials again. */
+  readonly patienceMs: () => number;
+  /** Returns one of the client's sessions, or `null`. */
+  readonly liveSession: () => number | null;
   readonly isOverdue: () => boolean;
   readonly beforeFrame: () => void;
   readonly stateChanged: (state: ClientState, error: ConclaveError | null) => void;
-  /** Called when every address has rejected this client permanently. The link keeps trying. */
+  /** Called when waiting will not help: every address rejects this client, or they belong to two clusters. */
   readonly rejected: (error: ConclaveError) => void;
   /** Called after each failed attempt while every address refuses connections. The link keeps trying. */
   readonly refused: () => void;
   readonly lacksQuorum: () => boolean;
 }
 
+export const noQuorum = 'the member has no quorum';
 const noLeader = 'there is no leader: a majority of the voters must be up and reach each other';
 
-/** The client's connection to the cluster. Replaces it whenever it is lost, until the client is closed. */
+/**
+ * The client's connection to the cluster. It changes members in one way, whatever the reason: the dialer asks another
+ * member, and once that has answered, the link switches to its connection (docs/decisions/changing-members.md).
+ */
 export class Link {
   readonly #environment: Environment;
   readonly #options: LinkOptions;
   readonly #endpoints: Endpoints;
   readonly #dialer: Dialer;
+  readonly #standby: Standby;
+  readonly #acceptance: Acceptance;
   #listeners: readonly LinkListener[] = [];
+  #state: ClientState = 'connecting';
   #connection: Connection | null = null;
-  #members: readonly MemberAddress[] = [];
+  /** `null` while the current connection is good. */
+  #need: Need | null = 'member';
+  /** A connection that has answered, and waits for the link to switch to it. */
+  #candidate: Connection | null = null;
   #move: Move | null = null;
+  /** Ends the wait for the other endpoints before the first switch. */
+  #cancelCheck: Cancel | null = null;
   /** Closes the connection that the last move replaced. */
   #closePrevious: Cancel | null = null;
-  #state: ClientState = 'connecting';
-  #welcomedMs = 0;
-  /** The welcome of the latest connection, even if that connection has ended. */
-  #welcome: Welcome | null = null;
-  /** Tells apart clusters with the same ID and incarnation. `null` until a member has reported it. */
-  #foundedAtMs: number | null = null;
+  #cluster: ClusterIdentity | null = null;
+  #members: readonly MemberAddress[] = [];
   #lastReceivedMs = 0;
   #principal: string | null = null;
-  readonly #acceptance: Acceptance;
   #isUnauthenticated = false;
 
   constructor(environment: Environment, options: LinkOptions) {
@@ -93,8 +98,8 @@ export class Link {
     options.credentials.checkEndpoints(options.endpoints);
     this.#endpoints = new Endpoints(options.endpoints, environment.random);
     this.#acceptance = new Acceptance(environment);
-    const { welcomeTimeoutMs } = options;
-    this.#dialer = new Dialer(environment, this.#endpoints, { connect: (url) => this.#connect(url), welcomeTimeoutMs });
+    this.#dialer = new Dialer(environment, this.#endpoints, (url) => this.#connect(url));
+    this.#standby = new Standby(environment, this.#endpoints, this.#dialer);
   }
 
   get state(): ClientState {
@@ -110,18 +115,14 @@ export class Link {
     return this.#connection !== null;
   }
 
+  /** Whether the client has a member that answers, even if that has no quorum. */
+  get isAnswering(): boolean {
+    return this.isConnected && this.#need !== 'member';
+  }
+
   /** Whether new requests must wait, because the client is about to replace its connection. */
   get isDraining(): boolean {
-    return this.#isLeaving || this.#move?.isDraining === true;
-  }
-
-  get #isLeaving(): boolean {
-    return this.isConnected && !this.isReady;
-  }
-
-  /** Whether the client could reconnect, but lets others go first. */
-  get isDeferred(): boolean {
-    return this.#dialer.isDeferred;
+    return !this.isAnswering || this.#move?.isDraining === true;
   }
 
   get lastReceivedMs(): number {
@@ -133,18 +134,18 @@ export class Link {
     return this.#endpoints.count > 1;
   }
 
-  /** ID of the connected member, or `null` while disconnected. */
-  get member(): number | null {
-    return this.isReady ? (this.#welcome?.memberId ?? null) : null;
+  /** The welcome of the current connection, or `null` unless its member answers. */
+  get welcome(): Welcome | null {
+    return this.isAnswering ? (this.#connection?.welcome ?? null) : null;
   }
 
   get incarnation(): number {
-    return this.#welcome?.incarnation ?? 0;
+    return this.#cluster?.incarnation ?? 0;
   }
 
   /** True if a reachable member has reported that it has no quorum, even if the client has since disconnected. */
   get lacksQuorum(): boolean {
-    return this.#options.lacksQuorum() && (this.isReady || !this.#endpoints.areAllRefusing);
+    return this.#options.lacksQuorum() && (this.isAnswering || !this.#endpoints.areAllRefusing);
   }
 
   /** Why no member can serve the client, or `null` if no reason is known. */
@@ -162,14 +163,9 @@ export class Link {
     this.#listeners = this.#listeners.filter((other) => other !== listener);
   }
 
-  /** Whether the member records traces. */
-  get isTracing(): boolean {
-    return this.isReady && this.#welcome?.tracing === true;
-  }
-
   start(): void {
     this.#options.credentials.start(
-      () => this.#dialer.start(),
+      () => this.#dialer.search(0),
       (error) => this.#reportUnauthenticated(error),
     );
   }
@@ -200,105 +196,223 @@ export class Link {
     return Math.max(limitMs, 2 * (this.#connection?.roundTripMs ?? 0));
   }
 
-  /** Stops deferring a reconnect, because the application is waiting. */
-  hurry(): void {
-    this.#dialer.hurry();
+  /** Looks for a better member. The connection stays in use meanwhile, because the search can outlast a TTL. */
+  leave(reason: string, need: Need): void {
+    if (this.#connection === null) return;
+    if (this.#candidate !== null) return this.#switchTo(this.#candidate, true);
+    this.#search(this.#connection, endByClient(reason), need);
   }
 
-  /**
-   * Reconnects, preferring another member. The connection still carries renewals until another one has opened, because
-   * that can take longer than a TTL if the members are overloaded.
-   */
-  leave(reason: string): void {
-    if (this.#connection === null || this.#isLeaving) return;
-    const { url } = this.#connection;
-    const end = endByClient(reason);
-    this.#reconnect(url, end);
-    this.#announce(endError(url, end));
-  }
-
-  /** Takes back `leave`, unless another connection has already opened. */
+  /** Takes back `leave`. */
   stay(): void {
-    if (this.#connection === null || !this.#isLeaving) return;
-    this.#dialer.stop();
-    this.#acceptance.reset();
-    this.#isUnauthenticated = false;
-    this.#endpoints.worked(this.#connection.url);
-    this.#state = 'ready';
-    for (const listener of this.#listeners) listener.moveCanceled?.();
-    this.#announce(null);
+    if (this.#connection === null || this.#need === null) return;
+    this.#settle(this.#connection);
+    for (const listener of this.#listeners) listener.stayed?.();
+    this.#setState('ready', null);
+  }
+
+  /** Keeps a connection to a second member. Call it every few seconds while the client has a lock. */
+  keepStandby(): void {
+    const current = this.#connection;
+    if (current === null || this.#need !== null || this.#move !== null || this.#members.length < 2) return;
+    this.#trim();
+    const { credentials, endpoints } = this.#options;
+    const isSame = (url: string): boolean => url === current.url && !this.#endpoints.mayBeBalancer(url);
+    this.#standby.renew((url) => isSame(url) || !credentials.isTrusted(url, current.url, endpoints));
   }
 
   close(): void {
     if (this.#state === 'closed') return;
     this.#dialer.stop();
+    this.#dialer.close();
     this.#acceptance.reset();
-    this.#cancelMove();
+    this.#move?.close();
+    this.#cancelCheck?.();
     this.#closePrevious?.();
     this.#options.credentials.close();
     this.#connection?.close();
     this.#connection = null;
-    this.#state = 'closed';
-    this.#announce(null);
+    this.#setState('closed', null);
   }
 
-  #connect(url: string, isMove = false): Connection {
+  #connect(url: string): Connection {
     const { isLatest, token } = this.#options.credentials;
-    if (isLatest && !isMove) this.#acceptance.tried(url);
-    let wasWelcomed = false;
-    const connection: Connection = new Connection(this.#environment, url, {
-      opened: () => {
-        if (isMove) return;
-        // The hello claims the sessions, which fences the connection that the client is leaving.
-        this.#disconnect();
-        this.#dialer.opened(connection);
+    if (isLatest && this.#need === 'member') this.#acceptance.tried(url);
+    const connection: Connection = new Connection(this.#environment, url, token, {
+      hello: () => {
+        const session = this.#options.liveSession();
+        return {
+          type: 'hello',
+          minVersion: minProtocolVersion,
+          maxVersion: protocolVersion,
+          author: this.#options.author,
+          clusterId: this.#cluster?.clusterId ?? null,
+          credentials: token,
+          // A real claim would fence the connection that is in use.
+          sessions: session === null ? [] : [namingClaim(session)],
+        };
       },
-      hello: () => ({
-        type: 'hello',
-        minVersion: minProtocolVersion,
-        maxVersion: protocolVersion,
-        author: this.#options.author,
-        clusterId: this.#welcome?.clusterId ?? null,
-        credentials: token,
-        sessions: isMove ? [] : this.#options.claimSessions(),
-      }),
       isOverdue: this.#options.isOverdue,
       beforeFrame: () => {
         if (connection === this.#connection) this.#lastReceivedMs = this.#environment.clock.nowMs();
         this.#options.beforeFrame();
       },
-      welcomed: (welcome, helloSentMs) => {
-        if (isMove) this.#moveWelcomed(welcome, helloSentMs, token);
-        else this.#welcomed(connection, welcome, helloSentMs);
-        wasWelcomed = true;
-      },
+      answered: (welcome, hasQuorum) => this.#answered(connection, welcome, hasQuorum),
       message: (message) => {
         // The previous member reports the sessions as fenced. Only `contended` cannot be recovered from the new one.
         if (connection === this.#connection || message.type === 'contended') this.#handleMessage(message);
       },
-      ended: (end) => {
-        if (connection === this.#move?.connection) return this.#cancelMove();
-        if (wasWelcomed && connection !== this.#connection) return;
-        if (end.kind !== 'left' || end.error?.code === 'UNAUTHENTICATED') this.#acceptance.settled(url);
-        this.#ended(connection, end);
-        if (end.error?.code !== 'UNAUTHENTICATED') return;
-        this.#options.credentials.replace();
-        if (isLatest && !this.#acceptance.isPossible(this.#endpoints.count))
-          this.#reportUnauthenticated(endError(url, end));
-      },
+      ended: (end) => this.#ended(connection, end, isLatest),
     });
     return connection;
   }
 
-  #announce(error: ConclaveError | null): void {
-    for (const listener of this.#listeners) listener.stateChanged?.();
-    this.#options.stateChanged(this.#state, error);
+  /** Decides what becomes of a connection that is not in use. Throws `ProtocolError` to end it. */
+  #answered(connection: Connection, welcome: Welcome, hasQuorum: boolean): void {
+    if (!this.#dialer.connections.includes(connection)) return;
+    if (this.#cluster !== null) checkCluster(this.#cluster, welcome);
+    const { principal } = welcome.access;
+    if (this.#options.credentials.isRenewable && principal !== (this.#principal ??= principal)) {
+      // The cluster recognizes retries per principal, so a resent write could be applied twice (P4).
+      throw new ProtocolError('UNAUTHENTICATED', `the credentials must be for ${this.#principal}, got ${principal}`);
+    }
+    this.#endpoints.worked(connection.url);
+    if (this.#state === 'connecting') return this.#checkEndpoints(connection, welcome);
+    if (this.#need === 'member') return this.#switchTo(connection, hasQuorum);
+    if (this.#need === null) return this.#offerToMove(connection, welcome, hasQuorum);
+    if (!hasQuorum) return this.#dialer.failed(connection.url, endByClient(noQuorum));
+    // After an election, every member has a quorum. So the current one gets a last chance.
+    this.#candidate = connection;
+    for (const listener of this.#listeners) listener.foundQuorum?.();
   }
 
-  #reportUnauthenticated(error: ConclaveError): void {
-    const isRepeat = this.#isUnauthenticated;
-    this.#isUnauthenticated = true;
-    this.#options.unauthenticated(error, isRepeat);
+  /**
+   * Clients that pick their cluster by chance would hold the same lock. So before its first switch, the client asks the
+   * endpoints that the cluster does not name as its own.
+   */
+  #checkEndpoints(connection: Connection, welcome: Welcome): void {
+    const isFirst = this.#candidate === null;
+    // Only a restored cluster gets here with another ID.
+    if (isFirst || welcome.clusterId !== this.#cluster?.clusterId)
+      [this.#candidate, this.#cluster] = [connection, welcome];
+    if (isFirst) {
+      this.#dialer.stop();
+      for (const url of this.#options.endpoints)
+        if (url !== connection.url && this.#isUnlisted(url)) this.#dialer.ask(url);
+      this.#cancelCheck = startTimeout(this.#environment, bounds.endpointCheckMs, () => this.#finishCheck(true));
+    }
+    this.#finishCheck(false);
+  }
+
+  #isUnlisted(url: string): boolean {
+    return this.#candidate?.welcome?.members.every(({ clientUrl }) => clientUrl !== url) === true;
+  }
+
+  #finishCheck(isLate: boolean): void {
+    const isWaiting = this.#dialer.connections.some(({ url, welcome }) => welcome === null && this.#isUnlisted(url));
+    const first = this.#candidate;
+    if (first !== null && (isLate || !isWaiting)) this.#switchTo(first, first.welcome?.leaderId !== null);
+  }
+
+  #switchTo(connection: Connection, hasQuorum: boolean): void {
+    const welcome = connection.welcome as Welcome;
+    const isFirst = this.#state === 'connecting';
+    this.#dialer.take(connection);
+    this.#disconnect();
+    this.#connection = connection;
+    this.#cluster = welcome;
+    this.#lastReceivedMs = this.#environment.clock.nowMs();
+    this.#learn(welcome.members);
+    if (hasQuorum || isFirst) this.#settle(connection);
+    else {
+      [this.#need, this.#candidate] = ['quorum', null];
+      // The usual cause is an election, which no handshake would shorten.
+      this.#dialer.pause(this.#options.patienceMs());
+    }
+    this.#acceptance.reset();
+    this.#isUnauthenticated = false;
+    this.#options.credentials.connected(welcome, connection.token);
+    for (const listener of this.#listeners) listener.connected?.(welcome, hasQuorum);
+    // Notify the application last, because its listener may send a request immediately.
+    if (this.#need === null) this.#setState('ready', null);
+  }
+
+  /** Ends the search. */
+  #settle({ url }: Connection): void {
+    [this.#need, this.#candidate] = [null, null];
+    this.#cancelCheck?.();
+    this.#dialer.stop();
+    this.#acceptance.reset();
+    this.#endpoints.worked(url);
+    this.#trim();
+  }
+
+  #trim(): void {
+    const [member, { token }] = [this.#connection?.welcome?.memberId, this.#options.credentials];
+    this.#standby.trim((other) => other.welcome?.memberId !== member && other.token === token);
+  }
+
+  /** Takes the connection that the client has lost, or wants to replace. */
+  #search({ answeredMs, url }: Connection, end: ConnectionEnd, need: Need): void {
+    const previous = this.#need;
+    if (need === previous) return;
+    this.#need = need;
+    this.#endMove();
+    if (previous === null) {
+      const nowMs = this.#environment.clock.nowMs();
+      this.#endpoints.lost(url, nowMs, end, nowMs - answeredMs);
+      this.#standby.memberLost();
+    }
+    if (previous === 'member') for (const listener of this.#listeners) listener.stayed?.();
+    else this.#dialer.search(this.#options.patienceMs());
+    this.#setState('reconnecting', endError(url, end));
+  }
+
+  #startMove(member: number): void {
+    const url = this.#urlOf(member);
+    if (this.#need !== null || this.#move !== null || url === undefined || !this.#mayMoveTo(url)) return;
+    this.#move = new Move(this.#environment, member, url);
+    this.#dialer.ask(url);
+  }
+
+  #urlOf(member: number | undefined): string | undefined {
+    return this.#members.find(({ id }) => id === member)?.clientUrl;
+  }
+
+  #mayMoveTo(url: string): boolean {
+    const { credentials, endpoints, preferLeader } = this.#options;
+    const current = this.#connection?.url ?? url;
+    if (preferLeader === false || url === current || !credentials.isTrusted(url, current, endpoints)) return false;
+    if (!this.#endpoints.isStable(url, this.#environment.clock.nowMs())) return false;
+    return endpoints.includes(url) || (preferLeader ?? current === this.#urlOf(this.welcome?.memberId));
+  }
+
+  #offerToMove(connection: Connection, { incarnation, memberId }: Welcome, hasQuorum: boolean): void {
+    const move = this.#move;
+    if (move === null) return this.#trim();
+    if (connection.url !== move.url) return;
+    if (memberId !== move.member || !hasQuorum || incarnation !== this.incarnation) return this.#endMove();
+    move.drain(this.#listeners, (isDrained) => {
+      if (!isDrained) return this.#endMove();
+      move.close();
+      this.#move = null;
+      const previous = this.#connection;
+      this.#closePrevious?.();
+      // It stays open for notifications that are still on their way.
+      const cancelTimer = startTimeout(this.#environment, bounds.moveLingerMs, () => previous?.close());
+      this.#closePrevious = () => [cancelTimer(), previous?.close()];
+      this.#disconnect(false);
+      this.#switchTo(connection, true);
+    });
+  }
+
+  #endMove(): void {
+    if (this.#move === null) return;
+    this.#move.close();
+    this.#move = null;
+    if (this.#need !== null) return;
+    this.#trim();
+    for (const listener of this.#listeners) listener.stayed?.();
   }
 
   #learn(members: readonly MemberAddress[]): void {
@@ -307,159 +421,77 @@ export class Link {
     this.#endpoints.learn(members.filter(({ clientUrl }) => credentials.maySendTo(clientUrl, endpoints)));
   }
 
-  #welcomed(connection: Connection, welcome: Welcome, helloSentMs: number): void {
-    const expected = this.incarnation + (welcome.clusterId === this.#welcome?.clusterId ? 0 : 1);
-    if (welcome.incarnation < expected) {
-      // The member predates a restore, or a second restore has reused an incarnation. Either way, its revisions and
-      // fences belong to a different history.
-      const reason = `the member has incarnation ${welcome.incarnation}, expected at least ${expected}`;
-      return connection.end(endByClient(reason, bounds.backoffCapMs));
-    }
-    this.#checkFounding(welcome);
-    const { principal } = welcome.access;
-    if (this.#options.credentials.isRenewable && principal !== (this.#principal ??= principal)) {
-      // The cluster recognizes retries per principal, so a resent write could be applied twice (P4).
-      throw new ProtocolError('UNAUTHENTICATED', `the credentials must be for ${this.#principal}, got ${principal}`);
-    }
-    this.#acceptance.reset();
-    this.#isUnauthenticated = false;
-    this.#options.credentials.connected(welcome);
-    this.#dialer.welcomed(connection);
-    this.#adopt(connection, welcome, helloSentMs);
-    // Notify the application last, because its listener may send a request immediately.
-    this.#announce(null);
-  }
-
-  /** Throws unless the member has this client's history. Founders that reuse a secret derive the same cluster ID. */
-  #checkFounding({ foundedAtMs, incarnation }: Welcome): void {
-    const expected = this.#foundedAtMs;
-    if (expected === null || foundedAtMs === expected || incarnation !== this.incarnation) return;
-    // The member may be a founder of the right cluster that has yet to catch up.
-    if (foundedAtMs === null) throw new ProtocolError('UNAVAILABLE', 'the member has no data yet');
-    const times = `founded at ${new Date(foundedAtMs).toJSON()}, not ${new Date(expected).toJSON()}`;
-    const message = `this is another cluster with the same ID, ${times}: check the endpoints, or restart the client`;
-    throw new ProtocolError('INVALID_ARGUMENT', message);
-  }
-
-  #adopt(connection: Connection, welcome: Welcome, helloSentMs: number): void {
-    this.#connection = connection;
-    this.#welcome = welcome;
-    this.#foundedAtMs = welcome.foundedAtMs;
-    this.#welcomedMs = this.#environment.clock.nowMs();
-    this.#lastReceivedMs = this.#welcomedMs;
-    this.#learn(welcome.members);
-    this.#state = 'ready';
-    for (const listener of this.#listeners) listener.connected?.(welcome, helloSentMs);
-  }
-
-  #startMove(member: number): void {
-    const url = this.#urlOf(member);
-    if (!this.isReady || this.#move !== null || url === undefined || !this.#mayMoveTo(url)) return;
-    this.#move = new Move(this.#environment, member, this.#connect(url, true), () => this.#cancelMove());
-  }
-
-  #urlOf(member: number | undefined): string | undefined {
-    return this.#members.find(({ id }) => id === member)?.clientUrl;
-  }
-
-  /** Stricter than failover, because the client has a working connection. */
-  #mayMoveTo(url: string): boolean {
-    const { credentials, endpoints, preferLeader } = this.#options;
-    const current = this.#connection?.url ?? url;
-    if (preferLeader === false || url === current) return false;
-    if (!this.#endpoints.isStable(url, this.#environment.clock.nowMs())) return false;
-    const isPlain = !url.startsWith('wss:');
-    if (isPlain && !current.startsWith('ws:')) return false;
-    if (endpoints.includes(url)) return true;
-    // Behind a tunnel, any local process could be listening on a member's loopback address.
-    if (isPlain && credentials.token !== null) return false;
-    return preferLeader ?? current === this.#urlOf(this.#welcome?.memberId);
-  }
-
-  #moveWelcomed(welcome: Welcome, helloSentMs: number, token: string | null): void {
-    const move = this.#move;
-    const { access, clusterId, leaderId, memberId } = welcome;
-    const isSameCluster =
-      clusterId === this.#welcome?.clusterId &&
-      welcome.incarnation === this.incarnation &&
-      welcome.foundedAtMs === this.#foundedAtMs;
-    const isSamePrincipal = this.#principal === null || access.principal === this.#principal;
-    if (memberId !== move?.member || leaderId === null || !isSameCluster || !isSamePrincipal) return this.#cancelMove();
-    move.welcomed(this.#listeners, () => {
-      // The move may have been canceled in this turn. A token that was renewed meanwhile is not on the new connection.
-      if (move !== this.#move || token !== this.#options.credentials.token) return this.#cancelMove();
-      this.#move = null;
-      this.#retire(this.#connection);
-      this.#endpoints.worked(move.connection.url);
-      for (const listener of this.#listeners) listener.disconnected?.();
-      this.#adopt(move.connection, welcome, helloSentMs);
-      for (const listener of this.#listeners) listener.moved?.();
-    });
-  }
-
-  #retire(connection: Connection | null): void {
-    this.#closePrevious?.();
-    this.#closePrevious = () => {
-      cancelTimer();
-      connection?.close();
-    };
-    const cancelTimer = startTimeout(this.#environment, bounds.moveLingerMs, this.#closePrevious);
-  }
-
-  #cancelMove(): void {
-    if (this.#move === null) return;
-    this.#move.close();
-    this.#move = null;
-    for (const listener of this.#listeners) listener.moveCanceled?.();
-  }
-
   #handleMessage(message: MemberMessage): void {
     if (message.type === 'membersChanged') {
-      this.#foundedAtMs ??= message.foundedAtMs;
+      this.#cluster = this.#connection?.welcome ?? this.#cluster;
       return this.#learn(message.members);
     }
     if (message.type === 'moveSuggested') return this.#startMove(message.memberId);
     for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
   }
 
-  #ended(connection: Connection, end: ConnectionEnd): void {
-    if (this.#state === 'closed') return;
-    if (connection !== this.#connection) {
-      this.#dialer.failed(connection, end);
-      if (end.error?.details['cause'] === 'no-quorum')
-        for (const listener of this.#listeners) listener.refusedWithoutQuorum?.();
-      if (this.#endpoints.areAllRejecting)
-        this.#options.rejected(this.#endpoints.lastError ?? endError(connection.url, end));
-      else if (this.#endpoints.areAllRefusing) this.#options.refused();
-      return;
+  #ended(connection: Connection, end: ConnectionEnd, hadLatestToken: boolean): void {
+    const { url } = connection;
+    const isUnauthenticated = end.error?.code === 'UNAUTHENTICATED';
+    if (connection === this.#connection) {
+      if (this.#need !== null) this.#endpoints.failed(url, this.#environment.clock.nowMs(), end);
+      this.#disconnect();
+      if (this.#candidate !== null) return this.#switchTo(this.#candidate, true);
+      this.#search(connection, end, 'member');
+    } else if (this.#dialer.connections.includes(connection)) {
+      this.#dialer.take(connection);
+      if (end.kind !== 'left' || isUnauthenticated) this.#acceptance.settled(url);
+      this.#failed(connection, end);
     }
-    if (this.#isLeaving) {
-      this.#endpoints.failed(connection.url, this.#environment.clock.nowMs(), end);
-      return this.#disconnect();
-    }
-    this.#reconnect(connection.url, end);
-    this.#disconnect();
-    this.#announce(endError(connection.url, end));
+    if (!isUnauthenticated || this.#need !== 'member' || this.#state === 'closed') return;
+    this.#options.credentials.replace();
+    if (hadLatestToken && !this.#acceptance.isPossible(this.#endpoints.count))
+      this.#reportUnauthenticated(endError(url, end));
   }
 
-  #reconnect(url: string, end: ConnectionEnd): void {
-    this.#cancelMove();
-    const nowMs = this.#environment.clock.nowMs();
-    this.#endpoints.lost(url, nowMs, end, nowMs - this.#welcomedMs);
-    this.#state = 'reconnecting';
-    // A member that sends a goodbye paces its clients itself.
-    const maxDeferMs = end.error === null ? this.#options.maxDeferMs() : 0;
-    this.#dialer.start(maxDeferMs > 0 ? maxDeferMs * this.#environment.random.fraction() : 0);
+  /** Handles the end of a connection that was not in use. */
+  #failed(connection: Connection, end: ConnectionEnd): void {
+    const { url } = connection;
+    this.#dialer.failed(url, end);
+    if (url === this.#move?.url) this.#endMove();
+    const known = (this.#connection ?? this.#candidate)?.url;
+    const isMixed =
+      end.error?.code === 'INVALID_ARGUMENT' && known !== undefined && this.#options.endpoints.includes(url);
+    if (isMixed) this.#options.rejected(mixedError(known, url, end.error));
+    const isChecking = this.#state === 'connecting' && this.#candidate !== null;
+    if (isChecking && (isMixed || connection === this.#candidate)) return this.#startOver(isMixed);
+    if (connection === this.#candidate) this.#candidate = null;
+    if (isChecking) this.#finishCheck(false);
+    else if (this.#need !== 'member') return;
+    else if (this.#endpoints.areAllRejecting) this.#options.rejected(this.#endpoints.lastError ?? endError(url, end));
+    else if (this.#endpoints.areAllRefusing) this.#options.refused();
   }
 
-  #disconnect(): void {
+  /** Forgets the member that answered first. */
+  #startOver(shouldWait: boolean): void {
+    [this.#candidate, this.#cluster] = [null, null];
+    this.#cancelCheck?.();
+    this.#dialer.close();
+    this.#dialer.search(0);
+    if (shouldWait) this.#dialer.pause(bounds.backoffCapMs);
+  }
+
+  #disconnect(shouldClose = true): void {
     if (this.#connection === null) return;
-    this.#connection.close();
+    if (shouldClose) this.#connection.close();
     this.#connection = null;
     for (const listener of this.#listeners) listener.disconnected?.();
   }
-}
 
-function endError(url: string, { error, reason }: ConnectionEnd): ConclaveError {
-  return new ConclaveError(error?.code ?? 'UNAVAILABLE', `${url}: ${reason}`, { details: error?.details ?? {} });
+  #setState(state: ClientState, error: ConclaveError | null): void {
+    if (state === this.#state || this.#state === 'closed') return;
+    this.#state = state;
+    this.#options.stateChanged(state, error);
+  }
+
+  #reportUnauthenticated(error: ConclaveError): void {
+    const isRepeat = this.#isUnauthenticated;
+    this.#isUnauthenticated = true;
+    this.#options.unauthenticated(error, isRepeat);
+  }
 }

@@ -37,6 +37,7 @@ function startProbe(
   };
   const link = {
     hasAlternatives: true,
+    isAnswering: true,
     isReady: true,
     lastReceivedMs: 0,
     leave: () => void disconnects.push(Math.round(nowMs)),
@@ -46,9 +47,9 @@ function startProbe(
     patienceMs: (limitMs: number) => limitMs,
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
-  const timing = { checkEveryMs: () => 250, isOnlyRenewing, isWaiting, silenceMs };
+  const timing = { checkEveryMs: () => 250, isOnlyRenewing, isWaiting, resumeMs: () => null, silenceMs };
   const probe = new LivenessProbe({ clock, report: () => {}, timers }, link, timing);
-  probe.connected({ leaderId: 1 });
+  probe.connected(null, true);
   const check = (): number => {
     fire();
     return Math.round(nowMs);

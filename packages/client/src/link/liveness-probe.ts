@@ -3,17 +3,17 @@ import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-import type { Link, LinkListener } from './link.ts';
+import { type Link, type LinkListener, type Need, noQuorum } from './link.ts';
 
 /** Request ID of all probes. The exchange never uses it. */
 const probeId = 0xffff_ffff;
 /** Bounds the backoff for slow transfers: a probe gets at most 32 times its usual time. */
 const maxDoublings = 5;
-const noQuorum = 'the member has no quorum';
+const slowResume = 'the member did not resume a session';
 
 type ProbedLink = Pick<
   Link,
-  'flush' | 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'patienceMs' | 'send' | 'stay'
+  'flush' | 'hasAlternatives' | 'isAnswering' | 'isReady' | 'lastReceivedMs' | 'leave' | 'patienceMs' | 'send' | 'stay'
 >;
 
 export interface ProbeTiming {
@@ -21,6 +21,8 @@ export interface ProbeTiming {
   readonly isWaiting: () => boolean;
   /** Returns whether it needs nothing but renewals, and gets them. A member that lags can still pass those on. */
   readonly isOnlyRenewing: () => boolean;
+  /** Returns how long the member may take to resume the client's sessions, or `null` if it has resumed them all. */
+  readonly resumeMs: () => number | null;
   /** Returns the time between checks while it does. */
   readonly checkEveryMs: () => number;
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
@@ -28,8 +30,8 @@ export interface ProbeTiming {
 }
 
 /**
- * Leaves a member that has stopped responding, or that has no quorum while another member might. The client stays if
- * the member passes a probe before another connection has opened.
+ * Leaves a member that has stopped responding, or that has no quorum or resumes no session while another member might.
+ * The client stays if the member passes a probe before another one has answered.
  *
  * The probe is a `ping` message. It is sent only while the application waits for a response or for events, so idle
  * clients cause no traffic. For a client that only waits for events, a watch's progress is as good as a `pong`.
@@ -51,8 +53,10 @@ export class LivenessProbe implements LinkListener {
   /** When to report the loss of the quorum, or `null` if there is none. It outlasts connections. */
   #reportAtMs: number | null = null;
   #hasQuorum = false;
-  /** Whether the link is leaving its member because of a probe. A pong does not disprove any other reason. */
-  #isLeaving = false;
+  /** When the current member was last seen without a quorum, or else when the client switched to it. */
+  #excusedMs = 0;
+  /** Members in a row that were slow to resume the sessions. If all of them are, leaving only adds to their work. */
+  #slowResumes = 0;
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
   /** When a member last reported no quorum. A welcome does not count, because nothing may correct it later. */
@@ -74,10 +78,11 @@ export class LivenessProbe implements LinkListener {
     return this.#environment.clock.nowMs() - this.#noQuorumMs < 2 * bounds.eventSilenceMs;
   }
 
-  connected({ leaderId }: Pick<Welcome, 'leaderId'>): void {
-    this.#setQuorum(leaderId !== null);
+  connected(_welcome: Welcome | null, hasQuorum: boolean): void {
+    this.#slowResumes = this.#isSlowToResume(this.#environment.clock.nowMs()) ? this.#slowResumes + 1 : 0;
+    this.#setQuorum(hasQuorum);
     this.#probedMs = null;
-    this.#respondedMs = this.#connectedMs = this.#environment.clock.nowMs();
+    this.#respondedMs = this.#connectedMs = this.#excusedMs = this.#environment.clock.nowMs();
     this.#withoutQuorumSinceMs = null;
     this.#schedule();
   }
@@ -86,8 +91,8 @@ export class LivenessProbe implements LinkListener {
     this.close();
   }
 
-  refusedWithoutQuorum(): void {
-    this.#noQuorumMs = this.#environment.clock.nowMs();
+  foundQuorum(): void {
+    this.#probe();
   }
 
   close(): void {
@@ -105,16 +110,14 @@ export class LivenessProbe implements LinkListener {
     if (this.#isResting) this.reschedule();
   }
 
-  stateChanged(): void {
-    this.#isLeaving = false;
-  }
-
   handleMessage(message: MemberMessage): boolean {
     if (message.type === 'watchProgress') {
       this.#progressMs = this.#environment.clock.nowMs();
       this.#noteQuorum(message.hasQuorum, this.#progressMs);
       return false;
     }
+    // Only a local read has a staleness. The pong will make the client ready.
+    if (message.type === 'result' && message.stalenessMs === null && !this.#hasQuorum) this.#probe();
     const isPong = message.type === 'pong' && message.id === probeId;
     // A renewal with a quorum counts as a pong. One without is ignored, because a lagging member still renews locks.
     if (!isPong && (message.type !== 'keepaliveResponse' || !message.hasQuorum)) return false;
@@ -122,8 +125,21 @@ export class LivenessProbe implements LinkListener {
     this.#respondedMs = this.#environment.clock.nowMs();
     this.#noteQuorum(message.hasQuorum, this.#respondedMs);
     // A renewal can be handled before the deadlines are checked, so it must not run the application's listeners (P3).
-    if (isPong && message.hasQuorum && this.#isLeaving) this.#link.stay();
+    if (isPong && !this.#link.isReady) this.#reconsider(this.#respondedMs);
     return isPong;
+  }
+
+  #reconsider(nowMs: number): void {
+    if (!this.#hasQuorum) this.#link.leave(noQuorum, 'quorum');
+    else if (this.#isSlowToResume(nowMs)) this.#link.leave(slowResume, 'quorum');
+    else this.#link.stay();
+  }
+
+  /** A member that has just begun to lag answers probes, but completes no claim until it has caught up. */
+  #isSlowToResume(nowMs: number): boolean {
+    const limitMs = this.#timing.resumeMs();
+    if (limitMs === null || !this.#hasQuorum) return false;
+    return nowMs - this.#excusedMs >= this.#link.patienceMs(limitMs) * 2 ** Math.min(this.#slowResumes, maxDoublings);
   }
 
   /** When the member last showed that it can give the client what it waits for. */
@@ -147,7 +163,7 @@ export class LivenessProbe implements LinkListener {
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
   #noteNoQuorum(nowMs: number): void {
     this.wake();
-    this.#noQuorumMs = nowMs;
+    this.#noQuorumMs = this.#excusedMs = nowMs;
     this.#withoutQuorumSinceMs ??= nowMs;
     this.#reportAtMs ??= nowMs + bounds.outageReportMs;
     if (nowMs < this.#reportAtMs) return;
@@ -184,14 +200,15 @@ export class LivenessProbe implements LinkListener {
       return;
     }
     const halfLimitMs = limitMs / 2 - bounds.timerToleranceMs;
-    const problem = this.#link.isReady ? this.#findProblem(halfLimitMs, readMs) : null;
-    if (problem === null) return this.#probeIfDue(halfLimitMs, readMs);
-    this.#link.leave(problem);
-    this.#isLeaving = true;
+    const [reason, need] = (this.#link.isAnswering ? this.#findProblem(halfLimitMs, readMs) : null) ?? [];
+    // While the client looks for a quorum, only a fresh pong makes it leave.
+    if (reason !== undefined && need !== undefined && (this.#link.isReady || need === 'member'))
+      this.#link.leave(reason, need);
+    else this.#probeIfDue(halfLimitMs, readMs);
   }
 
   /** Returns a reason to leave the member, or `null`. */
-  #findProblem(halfLimitMs: number, nowMs: number): string | null {
+  #findProblem(halfLimitMs: number, nowMs: number): readonly [reason: string, need: Need] | null {
     const probedMs = this.#probedMs;
     const silentMs = nowMs - this.#link.lastReceivedMs;
     // Two members can fail in quick succession, so the first silence does not count.
@@ -200,22 +217,27 @@ export class LivenessProbe implements LinkListener {
     const probeLimitMs = patienceMs * 2 ** doublings;
     if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= probeLimitMs) {
       this.#silences++;
-      return `the member was silent for ${Math.round(silentMs)} ms`;
+      return [`the member was silent for ${Math.round(silentMs)} ms`, 'member'];
     }
     // A member that sends events but never responds is unusable too.
-    if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs) return 'the member does not respond to requests';
+    if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs)
+      return ['the member does not respond to requests', 'member'];
+    if (this.#isSlowToResume(nowMs)) return [slowResume, 'quorum'];
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
     const isUseless = noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs;
-    return isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing() ? noQuorum : null;
+    return isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing() ? [noQuorum, 'quorum'] : null;
   }
 
   #probeIfDue(halfLimitMs: number, nowMs: number): void {
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
-    if (this.#probedMs === null && (isElecting || nowMs - this.#heardMs >= halfLimitMs)) {
-      this.#probedMs = this.#environment.clock.nowMs();
-      this.#link.send({ type: 'ping', id: probeId });
-      this.#link.flush();
-    }
+    if (isElecting || nowMs - this.#heardMs >= halfLimitMs) this.#probe();
+  }
+
+  #probe(): void {
+    if (this.#probedMs !== null) return;
+    this.#probedMs = this.#environment.clock.nowMs();
+    this.#link.send({ type: 'ping', id: probeId });
+    this.#link.flush();
   }
 }

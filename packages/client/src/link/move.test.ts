@@ -65,7 +65,7 @@ test('a busy client moves to the leader, and its calls, watches and locks do not
   assert.equal(countSent(network, 'mutate'), written.length + 1, 'nothing was sent twice');
   assert.deepEqual([...states, ...network.errors], []);
   assert.deepEqual(
-    network.connections.map(({ isOpen }) => isOpen),
+    network.used.map(({ isOpen }) => isOpen),
     [false, true],
   );
   await watch[Symbol.asyncDispose]();
@@ -106,8 +106,10 @@ test('a client keeps its lock if its new member answers probes but does not resu
   const lock = await client.lock('held', { ttlMs: 5_000 });
   // A member that lags, for example behind a slow link to the leader, still reports a quorum.
   network.filters = {
-    replace: (message) =>
-      message.type === 'sessionsResumed' ? { type: 'pong', id: 0xffff_ffff, hasQuorum: true } : message,
+    replace: (message, { memberId }) =>
+      message.type === 'sessionsResumed' && memberId === harness.cluster.leader
+        ? { type: 'pong', id: 0xffff_ffff, hasQuorum: true }
+        : message,
   };
   await keepBusy(harness, client);
   assert.equal(countSent(network, 'sessionResume'), 1);
@@ -212,10 +214,13 @@ for (const [obstacle, filters] of Object.entries(obstacles)) {
     network.filters = filters;
     await repeat(harness, 1_500, async () => client.put('k', 'v', { timeoutMs: 200 }));
     lock.assertHeld();
-    assert.equal(network.connections.length, 2);
+    assert.ok(countSent(network, 'hello') > 1, 'the client has tried');
     assert.equal(connectedMember(client), network.connections[0]?.memberId);
     await client.close();
-    assert.equal(network.current, undefined);
+    assert.ok(
+      network.connections.every(({ isOpen }) => !isOpen),
+      'all are closed',
+    );
   });
 }
 

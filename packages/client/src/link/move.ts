@@ -1,7 +1,6 @@
 import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call/call.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-import type { Connection } from './connection.ts';
 
 /** The hooks through which a component takes part in a move. */
 export interface MoveListener {
@@ -11,58 +10,47 @@ export interface MoveListener {
   canMove?(): boolean;
   /** Returns false while the component expects a response on the old connection. */
   isDrained?(): boolean;
-  /** The old connection stays, and requests may be sent on it again. */
-  moveCanceled?(): void;
 }
 
 /**
- * One attempt to replace a working connection (docs/decisions/leader-preference.md).
- *
- *     connect ──► prepare ──► drain ──► switch
- *
- * Nothing changes in the cluster before the switch, so any earlier step can fail or time out without harm.
+ * Waits for a moment at which a working connection can be replaced unnoticed (docs/decisions/changing-members.md).
+ * Nothing changes in the cluster before that, so a move can time out without harm.
  */
 export class Move {
-  /** ID of the member that must be at the other end. */
+  /** The member that must be at the other end, and its address. */
   readonly member: number;
-  readonly connection: Connection;
+  readonly url: string;
   /** Whether new requests must wait for the new connection. */
   isDraining = false;
   readonly #environment: Environment;
-  readonly #cancel: () => void;
-  #cancelTimeout: Cancel;
+  #cancelTimeout: Cancel | null = null;
   #isClosed = false;
 
-  /** `cancel` is called if the move takes too long. */
-  constructor(environment: Environment, member: number, connection: Connection, cancel: () => void) {
+  constructor(environment: Environment, member: number, url: string) {
     this.member = member;
-    this.connection = connection;
+    this.url = url;
     this.#environment = environment;
-    this.#cancel = cancel;
-    this.#cancelTimeout = startTimeout(environment, bounds.maxWelcomeMs, cancel);
   }
 
-  /** Calls `switchOver` once no listener needs the old connection. */
-  welcomed(listeners: readonly MoveListener[], switchOver: () => void): void {
+  /** Calls `done` with `true` once no listener needs the old connection, or with `false` if that takes too long. */
+  drain(listeners: readonly MoveListener[], done: (isDrained: boolean) => void): void {
+    if (this.#cancelTimeout !== null) return;
     const { timers } = this.#environment;
     let isLate = false;
     const startStep = (): void => {
       isLate = false;
-      this.#cancelTimeout();
+      this.#cancelTimeout?.();
       this.#cancelTimeout = startTimeout(this.#environment, bounds.maxMoveStepMs, () => (isLate = true));
     };
     // A timer runs after the callers of the last responses have resumed, and costs other requests nothing.
     const poll = (): void => {
       if (this.#isClosed) return;
       if (listeners.every((listener) => listener.canMove?.() !== false)) {
-        if (listeners.every((listener) => listener.isDrained?.() !== false)) {
-          this.#cancelTimeout();
-          return switchOver();
-        }
+        if (listeners.every((listener) => listener.isDrained?.() !== false)) return done(true);
         if (!this.isDraining) startStep();
         this.isDraining = true;
       }
-      if (isLate) return this.#cancel();
+      if (isLate) return done(false);
       timers.after(bounds.movePollMs, poll);
     };
     startStep();
@@ -72,7 +60,6 @@ export class Move {
 
   close(): void {
     this.#isClosed = true;
-    this.#cancelTimeout();
-    this.connection.close();
+    this.#cancelTimeout?.();
   }
 }

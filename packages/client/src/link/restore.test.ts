@@ -83,13 +83,11 @@ test('the client refuses a second restore that reuses an incarnation, whose fenc
 test('a client whose addresses lead to another cluster tells onError, once and without delay', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
-  network.filters.replace = (sent) => (sent.type === 'welcome' ? { ...sent, clusterId: 'old', incarnation: 2 } : sent);
-  await cut(client, network);
-  await client.get('k');
+  network.filters.replace = (sent) => (sent.type === 'welcome' ? { ...sent, clusterId: 'old' } : sent);
   await cut(client, network);
   await assert.rejects(client.get('k', { timeoutMs: 10_000 }), { code: 'DEADLINE_EXCEEDED' });
   assert.equal(network.errors.length, 1);
-  assert.match(String(network.errors[0]), /not old: check the endpoints, or restart the client/);
+  assert.match(String(network.errors[0]), /this is cluster old, not test: check the endpoints, or restart the client/);
 });
 
 /** Cuts the connection and waits for the state event. Polling could miss a fast reconnect. */

@@ -16,7 +16,7 @@ test('a round trip of 3 seconds is only slow', async (context) => {
   await mirror.waitFor((await client.put('k', 'v')).revision);
   await harness.sleep(30_000);
   lock.assertHeld();
-  assert.equal(network.connections.length, 1);
+  assert.equal(network.used.length, 1);
 });
 
 test('a client keeps its lock if the link becomes slow', async (context) => {
@@ -27,7 +27,6 @@ test('a client keeps its lock if the link becomes slow', async (context) => {
   await client.put('k', 'v');
   await harness.sleep(20_000);
   lock.assertHeld();
-  assert.equal(network.framesSent.flat().filter(({ type }) => type === 'hello').length, 1);
 });
 
 test('a value arrives although its transfer takes 6 seconds', async (context) => {

@@ -1,5 +1,11 @@
 import type { Revision } from '@conclave/protocol';
 
+/**
+ * The state of a client's connection. `connecting` occurs only before the first connection, and `closed` is final.
+ * `reconnecting` lasts until the client has found a member with a quorum.
+ */
+export type ClientState = 'connecting' | 'ready' | 'reconnecting' | 'closed';
+
 /** The cluster as one member sees it. */
 export interface ClusterStatus {
   readonly clusterId: string;

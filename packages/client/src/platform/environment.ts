@@ -45,6 +45,8 @@ export interface SocketEvents {
 }
 
 export interface Socket {
+  /** Whether an opening socket is past the point where a new one could be faster, because its peer has answered. */
+  readonly isProgressing?: boolean;
   send(frame: Uint8Array): void;
   /** Closes the socket. No events follow. */
   close(): void;

@@ -39,6 +39,8 @@ export function openStandardSocket(Implementation: typeof WebSocket, url: string
     end(reason === '' ? `closed with code ${code}${hint}` : reason, code === policyViolation);
   });
   return {
+    // The runtime does not say, and has its own time limit.
+    isProgressing: true,
     send: (frame) => {
       if (!closed && socket.readyState === Implementation.OPEN) socket.send(new Uint8Array(frame));
     },

@@ -24,8 +24,14 @@ const isOldBun = /^1\.[0-4]\./.test(process.versions['bun'] ?? '');
 function open(url: string, events: SocketEvents, trust: Trust, metadata: SessionMetadata): Socket {
   if (isOldBun && url.startsWith(unixScheme)) throw new Error('a unix: endpoint needs Bun 1.5 or later');
   const { WebSocket } = loadWs();
+  let isProgressing = true;
   const socket = new WebSocket(url.startsWith(unixScheme) ? 'ws://localhost' : url, subprotocol, {
-    createConnection: () => openTransport(url, trust),
+    createConnection: () => {
+      const transport = openTransport(url, trust);
+      // A slow lookup counts as progress. A TCP handshake without an answer does not.
+      isProgressing = !/^wss?:\/\/(?:[\d.]+|\[.*\])(?:[:/]|$)/i.test(url);
+      return transport.on('lookup', () => (isProgressing = false)).on('connect', () => (isProgressing = true));
+    },
     ...(isOldBun && url.startsWith('wss:') && { tls: { ca: trustedCa(trust) } }),
     // A client that only reads has no session to carry its labels.
     headers: { 'conclave-labels': new URLSearchParams(labelSession?.(metadata)).toString() },
@@ -67,6 +73,9 @@ function open(url: string, events: SocketEvents, trust: Trust, metadata: Session
   });
   socket.on('close', (code) => end(`closed with code ${code}`));
   return {
+    get isProgressing() {
+      return isProgressing;
+    },
     send: (frame) => {
       if (!closed) socket.send(frame);
     },

@@ -94,38 +94,3 @@ test('a watcher in a large fleet probes less, and still keeps its lock if its me
   await harness.sleep(60_000);
   lock.assertHeld();
 });
-
-/** Cuts the connection of a lock holder in a large fleet. */
-async function startCut(context: TestContext, options: { readonly ttlMs?: number } = {}) {
-  const world = await start(context);
-  await world.grow();
-  const lock = await world.client.lock('held', options);
-  Object.assign(world.network.environment.random, { fraction: () => 0.99 });
-  world.network.current?.cut();
-  await world.harness.sleep(1_000);
-  return { ...world, lock };
-}
-
-test('an idle client with the long default lets others reconnect first', async (context) => {
-  const { client, harness, lock } = await startCut(context);
-  assert.equal(client.state, 'reconnecting');
-  await harness.sleep(11_000);
-  assert.equal(client.state, 'ready');
-  lock.assertHeld();
-});
-
-test('a client with an explicit TTL reconnects at once', async (context) => {
-  const { client } = await startCut(context, { ttlMs: 60_000 });
-  assert.equal(client.state, 'ready');
-});
-
-test('a call ends the wait for a reconnect', async (context) => {
-  const { client } = await startCut(context);
-  assert.equal(await client.get('k', { timeoutMs: 1_000 }), null);
-});
-
-test('a client that is closed while it waits to reconnect still releases its locks', async (context) => {
-  const { client, harness } = await startCut(context);
-  await client.close();
-  assert.notEqual(await (await harness.client()).client.tryLock('held'), null);
-});

@@ -45,6 +45,7 @@ export interface GrantListener {
 interface SessionOwner {
   leaseStarted(lease: LocalLease): void;
   explainExpiry(lease: LocalLease): Loss;
+  resumed(): void;
   closed(): void;
 }
 
@@ -117,6 +118,10 @@ export class SessionIdentity implements MutationSession {
     return this.#isAttached;
   }
 
+  get isResuming(): boolean {
+    return this.#isResuming;
+  }
+
   get isIdle(): boolean {
     return this.#pendingMutations === 0 && this.grantWaiters.size === 0 && this.liveness.holds.size === 0;
   }
@@ -165,7 +170,7 @@ export class SessionIdentity implements MutationSession {
     this.#phase = 'open';
     this.ttl.opened(ttlMs);
     this.liveness.start(id, confirmedMs);
-    // If the client reconnected in the meantime, its hello did not claim this session.
+    // If the client reconnected in the meantime, nothing has claimed this session yet.
     this.#isAttached = disconnects === this.#disconnects;
     if (!this.#isAttached) void this.resume();
     else if (this.liveness.lease.isOverdue(clock.nowMs())) void this.#renewNow();
@@ -271,18 +276,14 @@ export class SessionIdentity implements MutationSession {
     slot.sequence = null;
   }
 
-  /** Starts a new epoch and returns the claim that attaches the session to a connection. `null` if it is not open. */
-  claim(): SessionClaim | null {
-    return this.#mayExistInCluster ? { session: this.#id, secret: this.#secret, epoch: ++this.#epoch } : null;
-  }
-
   /** Handles the response to a claim. `ttlMs` is `null` if the session no longer exists. */
-  resumed(ttlMs: number | null, sentMs: number): void {
+  #resumed(ttlMs: number | null, sentMs: number): void {
     if (ttlMs === null) return this.ended('expired');
     this.#isAttached = true;
     this.liveness.confirm(sentMs);
     this.#closeIfDrained();
     this.#exchange.flush();
+    this.#owner.resumed();
     for (const waiter of this.grantWaiters.values()) waiter.reattached();
   }
 
@@ -312,25 +313,27 @@ export class SessionIdentity implements MutationSession {
     this.#isAttached = false;
   }
 
-  /** Claims the session on the current connection. Needed if the hello omitted it or the member reports FENCED. */
+  /** Claims the session on the current connection, after a change of members or if the member reports FENCED. */
   async resume(): Promise<void> {
     if (this.#isResuming || !this.#mayExistInCluster) return;
     this.#isResuming = true;
     this.#isAttached = false;
+    let disconnects = 0;
+    // Each attempt starts a new epoch.
     const fields = (): { sessions: SessionClaim[] } => {
-      // On a retry, a new hello may have claimed the session. A second claim would fence the requests sent since.
-      const claim = this.#isAttached ? null : this.claim();
-      return { sessions: claim === null ? [] : [claim] };
+      disconnects = this.#disconnects;
+      return {
+        sessions: this.#mayExistInCluster ? [{ session: this.#id, secret: this.#secret, epoch: ++this.#epoch }] : [],
+      };
     };
+    const options = this.#controlOptions(noDeadline);
     try {
-      const { result, sentMs } = await this.#exchange.control(
-        'sessionResume',
-        fields,
-        this.#controlOptions(noDeadline),
-      );
-      this.queue.lastError = null;
-      const [session] = result.sessions;
-      if (session !== undefined) this.resumed(session.ttlMs, sentMs);
+      while (!this.#isAttached && this.#mayExistInCluster) {
+        const { result, sentMs } = await this.#exchange.control('sessionResume', fields, options);
+        this.queue.lastError = null;
+        // The frame with the response may also have ended the connection.
+        if (disconnects === this.#disconnects) this.#resumed(result.sessions[0]?.ttlMs ?? null, sentMs);
+      }
     } catch (error) {
       // The session expires at its deadline unless a later connection claims it.
       if (!(error instanceof ConclaveError)) this.#environment.report(error, `resuming session ${this.#id}`);

@@ -75,9 +75,9 @@ export class KeepaliveLoop {
       this.#renewWithin(renewAtMs - this.#environment.clock.nowMs());
   }
 
-  connected(): void {
+  resumed(): void {
     this.#isFailing = false;
-    // The welcome confirmed the sessions, but not their holds.
+    // The claim has confirmed the session, but not its holds.
     this.#renewWithin(0);
   }
 

@@ -1,6 +1,5 @@
-import { limits, type MemberMessage, type SessionClaim, type Welcome, wireLimits } from '@conclave/protocol';
+import { limits, type MemberMessage, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { startTimeout } from '../call/call.ts';
 import { ConclaveError, clientClosedError } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Link, LinkListener } from '../link/link.ts';
@@ -11,7 +10,7 @@ import type { LocalLease } from './local-lease.ts';
 import { explainExpiry, type Loss } from './loss.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
-type SessionLink = Pick<Link, 'isReady' | 'lacksQuorum' | 'lastReceivedMs' | 'leave' | 'patienceMs'>;
+type SessionLink = Pick<Link, 'isAnswering' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs'>;
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
@@ -25,8 +24,6 @@ export class Sessions implements LinkListener {
   readonly #sessions = new Set<SessionIdentity>();
   /** The sessions that the client opened on its own, by the TTL that they asked for, and when each was last needed. */
   readonly #implicit = new Map<number | null, { readonly session: SessionIdentity; neededMs: number }>();
-  /** The sessions in the last hello. The welcome reports on them in the same order. */
-  #claimed: SessionIdentity[] = [];
   #isClosed = false;
 
   constructor(
@@ -43,15 +40,20 @@ export class Sessions implements LinkListener {
     this.#sleepDetector = sleepDetector;
     this.#metadata = metadata;
     this.#onCreated = onCreated;
-    this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () =>
-      this.#closeUnused(),
-    );
+    this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () => {
+      this.#closeUnused();
+      if (this.#hasLocks) link.keepStandby();
+    });
   }
 
   /** Whether to probe the member, because the last keepalive failed or a lock request is waiting for a push. */
   get needsProbe(): boolean {
     for (const { grantWaiters } of this.#sessions) if (this.keepalives.isFailing || grantWaiters.size > 0) return true;
     return false;
+  }
+
+  get #hasLocks(): boolean {
+    return [...this.#sessions].some(({ grantWaiters, liveness }) => liveness.holds.size + grantWaiters.size > 0);
   }
 
   /** Whether the cluster has given a session the long default TTL. */
@@ -61,18 +63,15 @@ export class Sessions implements LinkListener {
     return false;
   }
 
-  /**
-   * How much longer than usual the sessions and holds can do without a connection. It is 0 outside a large fleet, and
-   * while a keepalive is failing or a lock request waits for its grant.
-   */
-  get spareMs(): number {
-    if (!this.isInLargeFleet || this.needsProbe) return 0;
-    const sessions = [...this.#sessions];
-    const nowMs = this.#environment.clock.nowMs();
-    let leftMs = Math.min(...sessions.map(({ liveness, ttlMs }) => Math.min(ttlMs, liveness.remainingMs())));
-    for (const { liveness } of sessions)
-      for (const hold of liveness.holds) leftMs = Math.min(leftMs, hold.remainingMs(nowMs));
-    return Math.max(0, leftMs - limits.defaultTtlMs);
+  /** The ID of a session that has not ended, or `null`. */
+  get liveId(): number | null {
+    for (const { id, liveness } of this.#sessions) if (id !== 0 && !liveness.hasEnded) return id;
+    return null;
+  }
+
+  get isResuming(): boolean {
+    for (const { isResuming } of this.#sessions) if (isResuming) return true;
+    return false;
   }
 
   /** Creates a session. The caller must open it. */
@@ -87,6 +86,7 @@ export class Sessions implements LinkListener {
     const session: SessionIdentity = new SessionIdentity(this.#environment, this.#exchange, options, {
       leaseStarted: (lease) => this.keepalives.leaseStarted(lease),
       explainExpiry: (lease) => this.#explainExpiry(lease),
+      resumed: () => this.keepalives.resumed(),
       closed: () => {
         this.#sessions.delete(session);
         if (this.#sessions.size === 0) this.keepalives.stop();
@@ -99,13 +99,13 @@ export class Sessions implements LinkListener {
   }
 
   #explainExpiry({ deadlineMs, ttlMs }: LocalLease): Loss {
-    const { isReady, lacksQuorum, lastReceivedMs } = this.#link;
+    const { isAnswering, lacksQuorum, lastReceivedMs } = this.#link;
     const blockedMs = this.#sleepDetector.blockedSince(deadlineMs - ttlMs);
     return explainExpiry({
       ttlMs,
       blockedMs,
       lacksQuorum,
-      isConnected: isReady,
+      isConnected: isAnswering,
       silentMs: deadlineMs - lastReceivedMs,
     });
   }
@@ -138,47 +138,13 @@ export class Sessions implements LinkListener {
     }
   }
 
-  /** Returns the claims for a hello. */
-  claimAll(): readonly SessionClaim[] {
-    this.#claimed = [];
-    const claims: SessionClaim[] = [];
-    for (const session of this.#sessions) {
-      // A claim renews the session, so one that has ended locally is resumed only after the welcome. Otherwise a client
-      // that can send but not receive would keep its lost locks alive with every hello.
-      const claim = session.liveness.hasEnded ? null : session.claim();
-      if (claim === null) continue;
-      this.#claimed.push(session);
-      claims.push(claim);
-    }
-    return claims;
-  }
-
-  connected(welcome: Welcome, helloSentMs: number): void {
-    for (const [index, session] of this.#claimed.splice(0).entries()) {
-      session.resumed(welcome.sessions[index]?.ttlMs ?? null, helloSentMs);
-    }
-    for (const session of this.#sessions) if (session.liveness.hasEnded && !session.isAttached) void session.resume();
-    this.keepalives.connected();
+  connected(): void {
+    for (const session of this.#sessions) void session.resume();
   }
 
   /** A move leaves the holds unconfirmed for about five turns of the event loop, so those must be short. */
   canMove(): boolean {
     return this.#sleepDetector.lagMs < this.keepalives.shortestTtlMs / 10;
-  }
-
-  /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */
-  moved(): void {
-    // A member that lags answers probes, but completes no claim until it has caught up.
-    const limitMs = this.#link.patienceMs(Math.min(bounds.responseSilenceMs, this.keepalives.shortestTtlMs / 4));
-    for (const session of this.#sessions) {
-      const cancel = startTimeout(this.#environment, limitMs, () =>
-        this.#link.leave('the member did not resume a session'),
-      );
-      void session.resume().then(() => {
-        cancel();
-        this.keepalives.connected();
-      });
-    }
   }
 
   disconnected(): void {

@@ -118,7 +118,7 @@ for (const phases of phaseOrders) {
       }
       const held = [...signals].filter(([, { aborted }]) => !aborted).map(([name]) => name);
       assert.deepEqual(held.toSorted(), ['busy', 'first', 'free', 'leader', 'session']);
-      assert.equal(network.connections.length, 1);
+      assert.equal(network.used.length, 1);
     } finally {
       loop.isSlow = false;
       readSockets();
@@ -253,7 +253,7 @@ for (const phases of phaseOrders) {
       };
       await run(stepMs, repeat(30, ['step', ...phases]));
       lock.assertHeld();
-      assert.deepEqual([connectedMember(client), network.connections.length], [moves ? suggestion.memberId : from, 2]);
+      assert.deepEqual([connectedMember(client), network.used.length], moves ? [suggestion.memberId, 2] : [from, 1]);
     });
   }
 }

@@ -49,7 +49,6 @@ export class Watches implements LinkListener, StreamWire {
     const stream = new WatchStream(this, options);
     this.#streams.add(stream);
     if (this.#link.isConnected) stream.connected({ incarnation: this.#link.incarnation, revision: 0 });
-    this.#link.hurry();
     this.create(stream);
     return stream;
   }

@@ -43,12 +43,21 @@ export function clientIn(namespace: string): Client {
   return namespace === '' ? client : client.namespace(namespace);
 }
 
-// Unlike `client.state`, the link is ready without a quorum, when the pages still have much to show.
 const { link } = getCore(client);
-const readConnection = (): Connection => ({ state: link.state, member: link.member, sinceMs: Date.now() });
 const current = signal(readConnection());
-const update = (): void => void (current.value = readConnection());
-link.addListener({ stateChanged: update });
+link.addListener({ connected: update });
+client.on('state', update);
+
+/** Unlike `client.state`, this is `ready` without a quorum, when the pages still have much to show. */
+function readConnection(): Connection {
+  const member = link.welcome?.memberId ?? null;
+  return { state: member === null ? link.state : 'ready', member, sinceMs: Date.now() };
+}
+
+function update(): void {
+  const [next, { member, state }] = [readConnection(), current.peek()];
+  if (next.member !== member || next.state !== state) current.value = next;
+}
 
 export const connection: ReadonlySignal<Connection> = current;
 
@@ -60,7 +69,9 @@ setInterval(() => void checkQuorum(), quorumCheckMs);
 /** The client checks for a quorum only while it waits, and a page with only local reads never does. */
 async function checkQuorum(): Promise<void> {
   const core = getCore(client);
-  const pong = link.isReady
+  // A client that is already looking for a quorum has no event for the loss of its member.
+  update();
+  const pong = link.isAnswering
     ? await core.control('ping', 'ping', {}, { timeoutMs: pingTimeoutMs }, { retry: false }).catch(() => null)
     : null;
   isWithoutQuorum.value = link.lacksQuorum || pong?.hasQuorum === false;

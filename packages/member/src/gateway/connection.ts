@@ -1,6 +1,7 @@
 import {
   type ClientMessage,
   type Hello,
+  isNamingClaim,
   negotiateVersion,
   ProtocolError,
   type SessionTtl,
@@ -80,6 +81,11 @@ export class ClientConnection {
     return this.#state === 'open';
   }
 
+  /** Whether the client uses this connection. */
+  get isActive(): boolean {
+    return this.isOpen && !this.client.isStandby;
+  }
+
   /** Call this with each frame from the socket. */
   receive(frame: Uint8Array): void {
     this.#inbox.receive(frame);
@@ -103,6 +109,7 @@ export class ClientConnection {
   #handle(message: ClientMessage, bytes: number, arrivedMs: number | null): void {
     if (message.type === 'hello') return this.#hello(message, bytes);
     if (this.#state !== 'open') throw new ProtocolError('PROTOCOL', `${message.type}: received before the welcome`);
+    if (message.type !== 'ping') this.client.isStandby = false;
     if (message.type === 'traced') return void (this.#traced = message);
     if (message.type === 'mutate' || (message.type === 'query' && message.consistency !== 'local'))
       this.traffic.count();
@@ -121,11 +128,13 @@ export class ClientConnection {
     if (isDraining() && this.#socket.isHostAdmin !== true)
       return this.client.end(new ProtocolError('UNAVAILABLE', memberIsStopping), null);
     this.#state = 'handshake';
+    this.client.isStandby = hello.sessions.length === 1 && hello.sessions.every(isNamingClaim);
+    const named = this.client.isStandby ? hello.sessions.map(({ session }) => ({ session, ttlMs: null })) : [];
     const respond = (reply: Reply): void => {
-      if (reply.type === 'sessionsResumed') this.#welcome(version, reply.sessions);
+      if (reply.type === 'sessionsResumed') this.#welcome(version, [...named, ...reply.sessions]);
       else this.client.end(this.#unavailable('no leader confirmed the sessions'), leaderlessRetryMs);
     };
-    this.#claims = hello.sessions;
+    this.#claims = hello.sessions.slice(named.length);
     service.authenticate(this.client, hello, () => {
       const sessions = this.#claims;
       this.#claims = [];

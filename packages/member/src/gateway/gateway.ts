@@ -1,8 +1,10 @@
+import { ProtocolError } from '@conclave/protocol';
 import type { Admission } from '../admission/admission.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { ClientSocket } from '../environment.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import type { RequestService } from '../service/request-service.ts';
+import { memberIsStopping } from '../service/service-clients.ts';
 import { ClientConnection, type ConnectionServices } from './connection.ts';
 import { Drain } from './drain.ts';
 import { OutboxFlusher } from './outbox.ts';
@@ -43,6 +45,14 @@ export class Gateway implements Component {
   sweep(nowMs: number): void {
     for (const connection of this.#connections) connection.sweep(nowMs);
     this.#placement.sweep(nowMs);
+    const excess = this.#services.context.connections?.excess?.() ?? 0;
+    if (excess > 0) this.#endStandbys(excess, 'this member needs the room for other clients');
+  }
+
+  /** Ends the oldest ones. A new one may be about to replace a connection that has failed. */
+  #endStandbys(count: number, reason: string): void {
+    const standbys = [...this.#connections].filter(({ isActive, isOpen }) => isOpen && !isActive);
+    for (const { client } of standbys.slice(0, count)) client.end(new ProtocolError('UNAVAILABLE', reason), 0);
   }
 
   leadershipChanged({ leaderId }: Leadership): void {
@@ -59,6 +69,7 @@ export class Gateway implements Component {
   }
 
   async drain(maxMs: number): Promise<void> {
+    this.#endStandbys(Number.POSITIVE_INFINITY, memberIsStopping);
     const open = [...this.#connections].filter(({ isOpen }) => isOpen);
     this.#drain ??= new Drain(this.#services.context, this.#reports, open, maxMs);
     await this.#drain.finished;

@@ -18,7 +18,7 @@ interface Suggestion {
 }
 
 /**
- * Suggests to clients that they move (docs/decisions/leader-preference.md): busy ones to the leader, and the quiet ones
+ * Suggests to clients that they move (docs/decisions/changing-members.md): busy ones to the leader, and the quiet ones
  * of a crowded member to the emptiest.
  */
 export class Placement {
@@ -55,9 +55,9 @@ export class Placement {
   /** Ends a period of measurement. */
   sweep(nowMs: number): void {
     this.#reports.connections = 0;
-    for (const { traffic, isOpen } of this.#connections) {
+    for (const { isActive, traffic } of this.#connections) {
       traffic.endPeriod();
-      if (isOpen) this.#reports.connections++;
+      if (isActive) this.#reports.connections++;
     }
     const leaderId = this.#leaderId;
     if (leaderId === null) return;
@@ -90,7 +90,7 @@ export class Placement {
    * member can have three quarters of all clients. If it failed, they could not all reconnect within their TTL.
    */
   #findRelief(): MemberId | null {
-    const { size } = this.#connections;
+    const size = this.#reports.connections;
     if (size <= bounds.crowdedConnections) return null;
     const loads = this.#directory.members
       .flatMap(({ id }) => {
@@ -105,8 +105,8 @@ export class Placement {
   }
 
   /** Returns whether to suggest a move now, to a member that may collect the watches of `members` members. */
-  #isMovable({ traffic, isOpen, client }: ClientConnection, members: number, nowMs: number): boolean {
-    if (!isOpen || !traffic.isDue(nowMs) || client.sessions.count > bounds.maxMovedSessions) return false;
+  #isMovable({ client, isActive, traffic }: ClientConnection, members: number, nowMs: number): boolean {
+    if (!isActive || !traffic.isDue(nowMs) || client.sessions.count > bounds.maxMovedSessions) return false;
     return this.#quotas.fitsOnOneMember(client.caller.principal, members);
   }
 

@@ -272,8 +272,11 @@ export class RequestService implements Component {
 
   get counts(): Record<'connections' | 'sessions' | 'watches' | 'pending', number> {
     let pending = this.writes.pendingCount;
-    for (const client of this.#clients.all) pending += client.waitingWrites;
-    const connections = this.#clients.all.size;
+    let connections = 0;
+    for (const { isStandby, waitingWrites } of this.#clients.all) {
+      pending += waitingWrites;
+      if (!isStandby) connections++;
+    }
     return { connections, sessions: this.#sessions.attachments.count, watches: this.#watches.count, pending };
   }
 
@@ -287,7 +290,8 @@ export class RequestService implements Component {
   }
 
   get clients(): ClientDetails[] {
-    return [...this.#clients.all].map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
+    const active = [...this.#clients.all].filter(({ isStandby }) => !isStandby);
+    return active.map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
       author,
       address: transport.address ?? null,
       labels: transport.labels ?? '',

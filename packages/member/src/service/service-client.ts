@@ -62,6 +62,8 @@ export class ServiceClient {
   author: string | null = null;
   state: 'new' | 'authenticated' | 'closed' = 'new';
   pendingRequests = 0;
+  /** Whether this is the idle second connection of a client, which statistics leave out. */
+  isStandby = false;
   readonly #services: ClientServices;
   /** Separate, so that small reads overtake large ones and neither waits for writes. */
   readonly #queues: Readonly<Record<'writes' | 'small' | 'large', JobQueue>>;

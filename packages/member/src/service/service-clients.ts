@@ -1,6 +1,14 @@
-import { type Authenticate, limits, originalClusterId, ProtocolError, truncateUtf8 } from '@conclave/protocol';
+import {
+  type Authenticate,
+  type Hello,
+  limits,
+  originalClusterId,
+  ProtocolError,
+  truncateUtf8,
+} from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
+import { ConnectionQuota } from '../access/connection-quota.ts';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import { bounds } from '../settings.ts';
 import type { Job } from './job.ts';
@@ -16,6 +24,8 @@ export interface Credentials {
   readonly author: string | null;
   /** The cluster that the client expects, or `null` to accept any. */
   readonly clusterId: string | null;
+  /** The sessions to which the client returns. */
+  readonly sessions?: Hello['sessions'];
 }
 
 /** Retry delay suggested to a client that was refused for lack of a leader. */
@@ -33,6 +43,7 @@ export class ServiceClients {
   readonly all: Set<ServiceClient> = new Set();
   readonly #access: AccessControl;
   readonly #writes: Pick<WritePipeline, 'proposeNote'>;
+  readonly #quota: ConnectionQuota<ServiceClient>;
   readonly #unready: () => string | null;
   readonly #onPresence: (hasClients: boolean) => void;
   readonly #renewing = new WeakSet<ServiceClient>();
@@ -57,6 +68,10 @@ export class ServiceClients {
       return this.#expired.size > 0;
     });
     this.#access = access;
+    this.#quota = new ConnectionQuota(access.context, (client, refusal) => {
+      access.context.meters.countRejection(refusal.code);
+      client.abort(refusal, overQuotaRetryMs);
+    });
     this.#writes = writes;
     this.#unready = unready;
     this.#onPresence = onPresence;
@@ -75,12 +90,19 @@ export class ServiceClients {
 
   clientClosed(client: ServiceClient): void {
     this.#expired.delete(client);
+    this.#quota.forget(client);
     if (client.pendingRequests === 0) client.requests.close();
     else this.#draining.set(client, this.#access.context.clock.nowMs() + bounds.defaultDeadlineMs);
     if (this.all.delete(client) && this.all.size === 0) this.#onPresence(false);
   }
 
-  authenticate(client: ServiceClient, { author, clusterId, credentials }: Credentials, done: () => void): void {
+  authenticate(
+    client: ServiceClient,
+    { author, clusterId, credentials, sessions }: Credentials,
+    done: () => void,
+  ): void {
+    // The verification can outlast the connection, so it must not keep the whole hello.
+    const named = sessions?.[0]?.session;
     const { log, meters, settings } = this.#access.context;
     const { address, isHostAdmin } = client.transport;
     const counted = (error: ProtocolError): ProtocolError => {
@@ -100,9 +122,7 @@ export class ServiceClients {
         const message = `this is cluster ${settings.clusterId}, not ${clusterId}: check the endpoints, or restart the client`;
         return client.abort(counted(new ProtocolError('INVALID_ARGUMENT', message)));
       }
-      const refusal = client.quota.refusal();
-      if (refusal !== null) return client.abort(counted(refusal), overQuotaRetryMs);
-      client.quota.use(1);
+      if (!this.#quota.admit(client, named)) return;
       client.transport.flow.client = client.caller.shareName;
       client.author = client.caller.principal ?? author;
       client.state = 'authenticated';
@@ -151,6 +171,7 @@ export class ServiceClients {
       if (client.caller.hasExpired(wallMs)) this.#expired.add(client);
     }
     if (this.#expired.size > 0) this.#endExpired.run(0);
+    this.#quota.sweep();
     for (const [client, untilMs] of this.#draining) {
       // The time limit keeps a request that a bug has dropped from taking room forever.
       if (client.pendingRequests > 0 && nowMs < untilMs) continue;

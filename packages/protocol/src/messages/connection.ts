@@ -21,7 +21,7 @@ export const Hello = variant('hello', 1, {
   author: nullable(string(limits.maxAuthorBytes)),
   /** The cluster that the client last connected to, or `null` to accept any. */
   clusterId: nullable(shortString),
-  /** Sessions to resume, as in `sessionResume`. */
+  /** Sessions to resume, as in `sessionResume`. A single claim whose secret is all zeros only names the session. */
   sessions: list(SessionClaim, wireLimits.maxSessionsPerConnection),
   credentials: nullable(Credentials),
 });

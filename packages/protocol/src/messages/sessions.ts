@@ -34,6 +34,15 @@ export const SessionClaim = struct({
   epoch: integer(1),
 });
 
+/** Returns a claim that only says whose connection this is. Its secret is all zeros, so it moves no session. */
+export function namingClaim(session: LeaseId): SessionClaim {
+  return { session, secret: new Uint8Array(wireLimits.sessionSecretBytes), epoch: 1 };
+}
+
+export function isNamingClaim({ secret: given }: SessionClaim): boolean {
+  return given.every((byte) => byte === 0);
+}
+
 /** Moves sessions to this connection and renews them. */
 export interface SessionResume extends Infer<typeof SessionResume> {}
 export const SessionResume = variant('sessionResume', 5, {

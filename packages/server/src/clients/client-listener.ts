@@ -97,7 +97,7 @@ export class ClientListener {
     return this.#port.listen(endpoint);
   }
 
-  get connections(): HostConnections {
+  get connections(): Required<HostConnections> {
     return this.#port.connections;
   }
 

@@ -48,7 +48,7 @@ export class ClientPorts {
   }
 
   /** Leaves out the admin socket, which a shortage of memory never closes. */
-  get connections(): HostConnections {
+  get connections(): Required<HostConnections> {
     return this.#network.connections;
   }
 

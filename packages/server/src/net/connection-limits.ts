@@ -57,7 +57,7 @@ interface ClientConnections {
 
 /** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
 const pendingShare = 1 / 16;
-/** A cap leaves this share of the limit for further connections, so that operators can connect. */
+/** A cap leaves this share of the limit for further connections, and so do standby connections. */
 const spareShare = 1 / 8;
 
 /**
@@ -89,6 +89,10 @@ export class ConnectionTable implements HostConnections {
   /** Number of connections that can be established. */
   get establishedLimit(): number {
     return this.limit - Math.ceil(this.limit * pendingShare);
+  }
+
+  excess(): number {
+    return this.#established - Math.floor(this.establishedLimit * (1 - spareShare));
   }
 
   get sockets(): Socket[] {

@@ -31,22 +31,15 @@ const planted: readonly Bug[] = [
     seenIn: 'Conclave, where a reviewer found it',
     edits: [
       {
-        file: 'client/src/session/sessions.ts',
-        find: "this.#link.leave('the member did not resume a session')",
-        replace: 'void this.#link',
+        file: 'client/src/link/liveness-probe.ts',
+        find: '  #isSlowToResume(nowMs: number): boolean {\n',
+        replace: '  #isSlowToResume(nowMs: number): boolean {\n    if (nowMs >= 0) return false;\n',
       },
-      // Probes learned to reveal a stalled disk only later. Undo that for moves alone, or staying would fail first.
+      // Probes also reveal a stalled disk. Undo that for a resuming client alone, or staying would fail first.
       {
         file: 'client/src/link/liveness-probe.ts',
-        find: '    this.#noteQuorum(message.hasQuorum, this.#respondedMs',
-        replace:
-          '    this.#isResuming &&= isPong;\n    this.#noteQuorum(message.hasQuorum || this.#isResuming, this.#respondedMs',
-      },
-      {
-        file: 'client/src/link/liveness-probe.ts',
-        find: '  disconnected(): void {\n',
-        replace:
-          '  #isResuming = false;\n  moved(): void {\n    this.#isResuming = true;\n  }\n  disconnected(): void {\n    this.#isResuming = false;\n',
+        find: 'this.#noteQuorum(message.hasQuorum, this.#respondedMs',
+        replace: 'this.#noteQuorum(message.hasQuorum || this.#timing.resumeMs() !== null, this.#respondedMs',
       },
     ],
   },
