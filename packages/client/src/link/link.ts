@@ -212,13 +212,13 @@ export class Link {
   }
 
   /** Keeps a connection to a second member. Call it every few seconds while the client has a lock. */
-  keepStandby(): void {
+  keepStandby(ttlMs: number): void {
     const current = this.#connection;
     if (current === null || this.#need !== null || this.#move !== null || this.#members.length < 2) return;
     this.#trim();
     const { credentials, endpoints } = this.#options;
     const isSame = (url: string): boolean => url === current.url && !this.#endpoints.mayBeBalancer(url);
-    this.#standby.renew((url) => isSame(url) || !credentials.isTrusted(url, current.url, endpoints));
+    this.#standby.renew(ttlMs, (url) => isSame(url) || !credentials.isTrusted(url, current.url, endpoints));
   }
 
   close(): void {

@@ -100,3 +100,15 @@ test('a member that is short of connections ends the standby ones, and no other'
   assert.equal(network.current, active);
   lock.assertHeld();
 });
+
+test('after a failover, a holder leaves a third of its TTL to the handshakes of other clients', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client({ preferLeader: false });
+  await client.lock('held', { ttlMs: 90_000 });
+  await harness.sleep(35_000);
+  network.current?.cut();
+  await harness.sleep(29_000);
+  assert.deepEqual([client.state, network.connections.length], ['ready', 2]);
+  await harness.sleep(61_000);
+  assert.equal(listStandbys(network).length, 1);
+});

@@ -12,8 +12,8 @@ export class Standby {
   readonly #environment: Environment;
   readonly #dialer: Dialer;
   readonly #endpoints: Endpoints;
-  /** Stays set, or a client that takes one lock after another would make handshake after handshake. */
-  #isWanted = false;
+  /** The TTL of the latest lock. It stays set, or a client that takes many locks would make many handshakes. */
+  #ttlMs = 0;
   #notBeforeMs = 0;
   /** Attempts since there last was a standby connection. */
   #attempts = 0;
@@ -27,21 +27,22 @@ export class Standby {
   /** Closes the idle connections, except one for which `isSuitable` holds. */
   trim(isSuitable: (connection: Connection) => boolean): void {
     const open = this.#dialer.connections.filter(({ welcome }) => welcome !== null);
-    const kept = this.#isWanted ? open.find(isSuitable) : undefined;
+    const kept = this.#ttlMs > 0 ? open.find(isSuitable) : undefined;
     this.#dialer.close((connection) => connection !== kept && open.includes(connection));
   }
 
-  /** Lets the clients that still need a member go first. */
+  /** Lets the clients that still need a member go first. They have two thirds of their TTL. */
   memberLost(): void {
     const { clock, random } = this.#environment;
-    this.#notBeforeMs = clock.nowMs() + (1 + random.fraction()) * bounds.standbyRetryMs;
+    const delayMs = Math.min(Math.max(bounds.standbyRetryMs, this.#ttlMs / 3), bounds.standbyCheckMs);
+    this.#notBeforeMs = clock.nowMs() + (1 + random.fraction()) * delayMs;
     this.#attempts = 0;
   }
 
   /** Checks the standby connection, or tries to open one. */
-  renew(isExcluded: (url: string) => boolean): void {
+  renew(ttlMs: number, isExcluded: (url: string) => boolean): void {
     const nowMs = this.#environment.clock.nowMs();
-    this.#isWanted = true;
+    this.#ttlMs = ttlMs;
     const open = this.#dialer.connections.find(({ welcome }) => welcome !== null);
     if (open !== undefined) {
       this.#attempts = 0;

@@ -42,7 +42,7 @@ export class Sessions implements LinkListener {
     this.#onCreated = onCreated;
     this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () => {
       this.#closeUnused();
-      if (this.#hasLocks) link.keepStandby();
+      if (this.#hasLocks) link.keepStandby(this.keepalives.shortestTtlMs);
     });
   }
 

@@ -105,7 +105,7 @@ export class SessionRequests {
     const { hash, tuning } = this.#context;
     if (!this.#hasLeader) throw unconfirmedError('sessions');
     // A hello fails fast, so that the client can try another member before its sessions expire. Other claims get the
-    // default deadline. The SDK retries those without limit, and frequent retries would keep a slow log congested.
+    // default deadline, because the SDK looks for another member while it waits for them.
     if (request.envelope.isHello === true) request.deadlineMs = request.startedMs + tuning.renewalTimeoutMs;
     const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: hash(secret), epoch }));
     const operation = encodeOperation({ type: 'sessionAttach', sessions });
