@@ -33,7 +33,7 @@ export const bounds = {
   timerToleranceMs: 2,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
-  /** Delay before a second, parallel attempt at a load balancer. */
+  /** Delay before a second, parallel attempt at a load balancer. It doubles for each further one. */
   silentAttemptMs: 1_000,
   /** Time limit for a socket to open, unless it is making progress. A new one finds a healed network sooner. */
   silentHandshakeMs: 5_000,

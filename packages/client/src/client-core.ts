@@ -82,6 +82,7 @@ export class ClientCore {
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;
   #wasRejected = false;
+  #wasUnauthenticated = false;
   #closed: Promise<void> | null = null;
 
   constructor(base: Environment, options: CoreOptions) {
@@ -104,7 +105,9 @@ export class ClientCore {
       author,
       preferLeader,
       credentials: source,
-      unauthenticated: (error, isRepeat) => {
+      unauthenticated: (error) => {
+        const isRepeat = this.#wasUnauthenticated;
+        this.#wasUnauthenticated = true;
         this.#firstConnection.resolve(error);
         this.exchange.failPending(error);
         // With a credentials function, watches resume as soon as it returns a valid token.
@@ -118,7 +121,7 @@ export class ClientCore {
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
         if (state === 'ready') this.#firstConnection.resolve(null);
-        this.#wasRejected = false;
+        this.#wasRejected = this.#wasUnauthenticated = false;
         this.#cancelOutageReport?.();
         if (state === 'reconnecting') this.#reportOutageAfter(bounds.outageReportMs, error);
         this.events.emit('state', state, error);
@@ -165,7 +168,7 @@ export class ClientCore {
    * chose a timeout, refuses the connection.
    */
   async connect(options: CallOptions): Promise<void> {
-    if (options.signal?.aborted !== true) this.link.start();
+    if (options.signal?.aborted !== true) this.link.start(options.timeoutMs);
     const { promise } = this.#firstConnection;
     const outcome = options.timeoutMs === undefined ? Promise.race([promise, this.#failWhenRefused()]) : promise;
     const cause = await waitFor(this.environment, outcome, {

@@ -33,7 +33,8 @@ import { metadataRule } from './session/session.ts';
 export interface ConnectOptions extends CallOptions {
   /**
    * Member URLs, `ws://host:port` or `wss://host:port`. One reachable member is enough to discover the others.
-   * If they belong to two clusters, `connect` fails, or `onError` is called if one answers only later.
+   * If they belong to two clusters, `connect` fails. If one is down, a client with a lock keeps checking it, and
+   * reports that error to `onError`.
    * Default: the comma-separated URLs in `$CONCLAVE_ENDPOINTS`, or else the local cluster of `conclave dev`.
    */
   readonly endpoints?: readonly string[];

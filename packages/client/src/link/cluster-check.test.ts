@@ -58,3 +58,27 @@ test('other names of one cluster are accepted, and its own addresses are not che
     [true, false],
   );
 });
+
+test('a holder reports an endpoint of another cluster that was down at first', async (context) => {
+  const harness = await Harness.start(context);
+  await harness.sleep(1_000);
+  const network = new TestNetwork(harness.cluster);
+  splitCluster(network, (member) => ({ foundedAtMs: member }));
+  network.down.add(2);
+  await using client = await createClient(network.environment, { endpoints, preferLeader: false });
+  await client.lock('held');
+  await harness.sleep(20_000);
+  network.down.clear();
+  await harness.sleep(20_000);
+  assert.equal(network.errors.length, 1);
+  assert.match(String(network.errors[0]), mixed);
+});
+
+test('a silent endpoint does not make a short connect fail', async (context) => {
+  const network = new TestNetwork((await Harness.start(context)).cluster);
+  splitCluster(network, () => ({}));
+  let welcomes = 0;
+  network.filters.delay = ({ type }) => (type === 'welcome' && welcomes++ > 0 ? 3_000 : 0);
+  await using client = await createClient(network.environment, { endpoints, timeoutMs: 800 });
+  assert.equal(client.state, 'ready');
+});

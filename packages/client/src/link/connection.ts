@@ -38,11 +38,9 @@ export function endError(url: string, { error, reason }: ConnectionEnd): Conclav
   return new ConclaveError(error?.code ?? 'UNAVAILABLE', `${url}: ${reason}`, { details: error?.details ?? {} });
 }
 
-/** Errors that a member would return for every hello from this client. */
-const permanentErrors: ReadonlySet<string> = new Set(['INVALID_ARGUMENT', 'UNSUPPORTED_VERSION']);
-
 function endByError(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
-  return { kind: permanentErrors.has(error.code) ? 'rejected' : 'left', reason: error.message, error, retryAfterMs };
+  const isForEveryHello = error.code === 'INVALID_ARGUMENT' || error.code === 'UNSUPPORTED_VERSION';
+  return { kind: isForEveryHello ? 'rejected' : 'left', reason: error.message, error, retryAfterMs };
 }
 
 export interface ConnectionListener {

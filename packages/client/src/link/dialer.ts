@@ -118,11 +118,11 @@ export class Dialer {
     this.#schedule(Math.max(bounds.attemptDelayMs, this.#backoffMs));
   }
 
-  /** A silent load balancer gets a second attempt, because it may pick another member. */
+  /** A silent load balancer gets further attempts, at doubling intervals, because it may pick another member. */
   #isBusy(url: string, nowMs: number): boolean {
     const asked = this.#connections.flatMap((other) => (other.url === url ? (other.askedMs ?? []) : []));
-    if (asked.length !== 1) return asked.length > 1;
-    return !this.#endpoints.mayBeBalancer(url) || nowMs - asked[0]! < bounds.silentAttemptMs;
+    const delayMs = this.#endpoints.balancerDelayMs(url) ?? Number.POSITIVE_INFINITY;
+    return asked.some((askedMs) => nowMs - askedMs < delayMs * 2 ** (asked.length - 1));
   }
 
   #cancelTimer(): void {

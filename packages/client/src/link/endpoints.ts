@@ -83,10 +83,19 @@ export class Endpoints {
     return nowMs - (this.#find(url)?.lostMs ?? nowMs) >= bounds.moveBackAfterMs;
   }
 
-  /** Whether the URL can lead to several members: it is the only one that was configured, and no member's own. */
-  mayBeBalancer(url: string): boolean {
+  /**
+   * Returns how long to wait before a parallel attempt, or `null` unless the URL can lead to several members: it is the
+   * only one that was configured, and no member's own. Before the first welcome, that is a guess.
+   */
+  balancerDelayMs(url: string): number | null {
     const { hasWorked = false, isAdvertised = false } = this.#find(url) ?? {};
-    return hasWorked && !isAdvertised && this.#configured.length === 1 && url === this.#configured[0];
+    if (isAdvertised || this.#configured.length > 1 || url !== this.#configured[0]) return null;
+    return hasWorked ? bounds.silentAttemptMs : bounds.silentHandshakeMs;
+  }
+
+  /** The configured URLs that are not known to belong to the client's cluster. */
+  get unchecked(): readonly string[] {
+    return this.#addresses.filter(({ hasWorked, isAdvertised }) => !hasWorked && !isAdvertised).map(({ url }) => url);
   }
 
   /** Records that a member has welcomed this client. */

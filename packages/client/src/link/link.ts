@@ -14,7 +14,7 @@ import { startTimeout } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { Acceptance } from './acceptance.ts';
-import { type ClusterIdentity, checkCluster, mixedError } from './cluster-check.ts';
+import { checkCluster, mixedError } from './cluster-check.ts';
 import { Connection, type ConnectionEnd, endByClient, endError } from './connection.ts';
 import type { CredentialSource } from './credentials.ts';
 import { Dialer } from './dialer.ts';
@@ -45,7 +45,7 @@ export interface LinkOptions {
   readonly preferLeader?: boolean | undefined;
   readonly credentials: CredentialSource;
   /** Called for each refusal of the latest credentials, once every address has been tried. The link keeps trying. */
-  readonly unauthenticated: (error: ConclaveError, isRepeat: boolean) => void;
+  readonly unauthenticated: (error: ConclaveError) => void;
   /** Returns how long an open connection may take to answer, and an election to end, before the link dials again. */
   readonly patienceMs: () => number;
   /** Returns one of the client's sessions, or `null`. */
@@ -86,11 +86,10 @@ export class Link {
   #cancelCheck: Cancel | null = null;
   /** Closes the connection that the last move replaced. */
   #closePrevious: Cancel | null = null;
-  #cluster: ClusterIdentity | null = null;
-  #members: readonly MemberAddress[] = [];
+  #cluster: Welcome | null = null;
   #lastReceivedMs = 0;
   #principal: string | null = null;
-  #isUnauthenticated = false;
+  #checkMs = 0;
 
   constructor(environment: Environment, options: LinkOptions) {
     this.#environment = environment;
@@ -163,11 +162,10 @@ export class Link {
     this.#listeners = this.#listeners.filter((other) => other !== listener);
   }
 
-  start(): void {
-    this.#options.credentials.start(
-      () => this.#dialer.search(0),
-      (error) => this.#reportUnauthenticated(error),
-    );
+  /** Takes the time that the caller will wait for the first connection. */
+  start(timeoutMs: number = bounds.connectTimeoutMs): void {
+    this.#checkMs = Math.min(bounds.endpointCheckMs, timeoutMs / 2);
+    this.#options.credentials.start(() => this.#dialer.search(0), this.#options.unauthenticated);
   }
 
   /** Adds the message to the next frame. Drops it while disconnected, so senders must resend in `connected`. */
@@ -214,10 +212,13 @@ export class Link {
   /** Keeps a connection to a second member. Call it every few seconds while the client has a lock. */
   keepStandby(ttlMs: number): void {
     const current = this.#connection;
-    if (current === null || this.#need !== null || this.#move !== null || this.#members.length < 2) return;
+    if (current === null || this.#need !== null || this.#move !== null) return;
     this.#trim();
+    // One that was down at first may belong to another cluster.
+    for (const url of this.#endpoints.unchecked) this.#dialer.ask(url);
+    if (current.welcome?.members.length === 1) return;
     const { credentials, endpoints } = this.#options;
-    const isSame = (url: string): boolean => url === current.url && !this.#endpoints.mayBeBalancer(url);
+    const isSame = (url: string): boolean => url === current.url && this.#endpoints.balancerDelayMs(url) === null;
     this.#standby.renew(ttlMs, (url) => isSame(url) || !credentials.isTrusted(url, current.url, endpoints));
   }
 
@@ -299,7 +300,7 @@ export class Link {
       this.#dialer.stop();
       for (const url of this.#options.endpoints)
         if (url !== connection.url && this.#isUnlisted(url)) this.#dialer.ask(url);
-      this.#cancelCheck = startTimeout(this.#environment, bounds.endpointCheckMs, () => this.#finishCheck(true));
+      this.#cancelCheck = startTimeout(this.#environment, this.#checkMs, () => this.#finishCheck(true));
     }
     this.#finishCheck(false);
   }
@@ -330,7 +331,6 @@ export class Link {
       this.#dialer.pause(this.#options.patienceMs());
     }
     this.#acceptance.reset();
-    this.#isUnauthenticated = false;
     this.#options.credentials.connected(welcome, connection.token);
     for (const listener of this.#listeners) listener.connected?.(welcome, hasQuorum);
     // Notify the application last, because its listener may send a request immediately.
@@ -376,7 +376,7 @@ export class Link {
   }
 
   #urlOf(member: number | undefined): string | undefined {
-    return this.#members.find(({ id }) => id === member)?.clientUrl;
+    return this.#cluster?.members.find(({ id }) => id === member)?.clientUrl;
   }
 
   #mayMoveTo(url: string): boolean {
@@ -417,7 +417,6 @@ export class Link {
 
   #learn(members: readonly MemberAddress[]): void {
     const { credentials, endpoints } = this.#options;
-    this.#members = members;
     this.#endpoints.learn(members.filter(({ clientUrl }) => credentials.maySendTo(clientUrl, endpoints)));
   }
 
@@ -446,7 +445,7 @@ export class Link {
     if (!isUnauthenticated || this.#need !== 'member' || this.#state === 'closed') return;
     this.#options.credentials.replace();
     if (hadLatestToken && !this.#acceptance.isPossible(this.#endpoints.count))
-      this.#reportUnauthenticated(endError(url, end));
+      this.#options.unauthenticated(endError(url, end));
   }
 
   /** Handles the end of a connection that was not in use. */
@@ -487,11 +486,5 @@ export class Link {
     if (state === this.#state || this.#state === 'closed') return;
     this.#state = state;
     this.#options.stateChanged(state, error);
-  }
-
-  #reportUnauthenticated(error: ConclaveError): void {
-    const isRepeat = this.#isUnauthenticated;
-    this.#isUnauthenticated = true;
-    this.#options.unauthenticated(error, isRepeat);
   }
 }

@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import type { TestConnection, TestNetwork } from '../../testing/network.ts';
+import { type TestConnection, TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { setQuota } from '../admin.ts';
+import { createClient } from '../connect.ts';
 import { connectedMember } from '../internal.ts';
+import type { Environment } from '../platform/environment.ts';
 
 function listStandbys({ connections }: TestNetwork): TestConnection[] {
   return connections.filter(({ isOpen, isStandby }) => isOpen && isStandby);
@@ -111,4 +113,20 @@ test('after a failover, a holder leaves a third of its TTL to the handshakes of 
   assert.deepEqual([client.state, network.connections.length], ['ready', 2]);
   await harness.sleep(61_000);
   assert.equal(listStandbys(network).length, 1);
+});
+
+test('a holder without a standby connection keeps its lock if its load balancer picks a frozen member', async (context) => {
+  const harness = await Harness.start(context);
+  const network = new TestNetwork(harness.cluster);
+  let frozenPicks = 1;
+  const openSocket: Environment['openSocket'] = (url, events) =>
+    url !== 'ws://balancer' || frozenPicks-- > 0
+      ? { isProgressing: true, send: () => {}, close: () => {} }
+      : network.environment.openSocket('ws://m1:1', events);
+  await using client = await createClient({ ...network.environment, openSocket }, { endpoints: ['ws://balancer'] });
+  const lock = await client.lock('held');
+  frozenPicks = 2;
+  network.current?.cut();
+  await harness.sleep(30_000);
+  lock.assertHeld();
 });
