@@ -68,11 +68,11 @@ export class Connection {
   /** When the handshake or `ping` began that the member has yet to answer, or `null`. */
   askedMs: number | null;
   answeredMs = 0;
+  state: 'opening' | 'greeting' | 'open' | 'ended' = 'opening';
   readonly #environment: Environment;
   readonly #listener: ConnectionListener;
   readonly #writer: FrameWriter;
   readonly #socket: Socket;
-  #state: 'opening' | 'greeting' | 'open' | 'ended' = 'opening';
   readonly #startedMs: number;
   #helloSentMs = 0;
   #cancelTimeout: Cancel | null = null;
@@ -88,7 +88,7 @@ export class Connection {
     this.#listener = listener;
     this.askedMs = this.#startedMs = environment.clock.nowMs();
     this.#writer = new FrameWriter(environment.timers, (frame) => {
-      if (this.#state !== 'ended') this.#socket.send(frame);
+      if (this.state !== 'ended') this.#socket.send(frame);
     });
     this.#socket = environment.openSocket(url, {
       opened: () => this.#opened(),
@@ -115,7 +115,7 @@ export class Connection {
     this.#cancelTimeout?.();
     this.#cancelTimeout = startTimeout(this.#environment, delayMs, (firedMs) => {
       const silentMs = firedMs - (this.askedMs ?? 0);
-      const isWaiting = this.#state === 'opening' && this.#socket.isProgressing === true;
+      const isWaiting = this.state === 'opening' && this.#socket.isProgressing === true;
       if (isWaiting && silentMs < bounds.maxHandshakeMs) this.#expectAnswer(delayMs);
       else this.end(endByClient(`no response within ${Math.round(silentMs)} ms`));
     });
@@ -129,7 +129,7 @@ export class Connection {
   }
 
   send(message: Uint8Array): void {
-    if (this.#state === 'open') this.#writer.add(message);
+    if (this.state === 'open') this.#writer.add(message);
   }
 
   /** Sends at once what would wait for the end of this turn, which the application can delay for seconds. */
@@ -139,22 +139,22 @@ export class Connection {
 
   /** Flushes pending messages and closes the socket without notifying the listener. */
   close(shouldFlush = true): void {
-    if (this.#state === 'ended') return;
+    if (this.state === 'ended') return;
     if (shouldFlush) this.#writer.flush();
-    this.#state = 'ended';
+    this.state = 'ended';
     this.#cancelTimeout?.();
     this.#socket.close();
   }
 
   end(end: ConnectionEnd): void {
-    if (this.#state === 'ended') return;
+    if (this.state === 'ended') return;
     this.close(false);
     this.#listener.ended(end);
   }
 
   #opened(): void {
-    if (this.#state !== 'opening') return;
-    this.#state = 'greeting';
+    if (this.state !== 'opening') return;
+    this.state = 'greeting';
     this.#expectAnswer(bounds.answerTimeoutMs);
     this.#helloSentMs = this.#environment.clock.nowMs();
     this.#writer.add(encodeClientMessage(this.#listener.hello()));
@@ -162,10 +162,10 @@ export class Connection {
   }
 
   #received(frame: Uint8Array): void {
-    if (this.#state === 'ended') return;
+    if (this.state === 'ended') return;
     // The renewal may be among the frames that piled up while the event loop was blocked. Other messages can run the
     // application's code, so they wait until the deadlines have been checked (P3).
-    if (this.#postponed === null && this.#state === 'open' && this.#listener.isOverdue()) {
+    if (this.#postponed === null && this.state === 'open' && this.#listener.isOverdue()) {
       this.#postponed = [];
       this.#environment.timers.soon(() => this.#handlePostponed());
     }
@@ -175,7 +175,7 @@ export class Connection {
   #handlePostponed(): void {
     const messages = this.#postponed;
     this.#postponed = null;
-    if (messages !== null && this.#state !== 'ended') this.#handleAll(() => messages);
+    if (messages !== null && this.state !== 'ended') this.#handleAll(() => messages);
   }
 
   #handleAll(read: () => readonly MemberMessage[]): void {
@@ -193,7 +193,7 @@ export class Connection {
 
   #handle(message: MemberMessage): void {
     // A listener may have closed the client while it handled an earlier message of this frame.
-    if (this.#state === 'ended') return;
+    if (this.state === 'ended') return;
     if (message.type === 'goodbye') {
       return this.end(endByError(fromErrorBody(message.error), message.retryAfterMs ?? 0));
     }
@@ -206,8 +206,8 @@ export class Connection {
       }
       return this.#listener.message(message);
     }
-    if (this.#state !== 'greeting') throw new ProtocolError('PROTOCOL', 'received a second welcome');
-    this.#state = 'open';
+    if (this.state !== 'greeting') throw new ProtocolError('PROTOCOL', 'received a second welcome');
+    this.state = 'open';
     const helloSentMs = this.#helloSentMs;
     this.roundTripMs = Math.min(helloSentMs - this.#startedMs, this.#environment.clock.nowMs() - helloSentMs);
     this.#writer.maxFrameBytes = message.maxFrameBytes;

@@ -120,6 +120,7 @@ export class Dialer {
 
   /** A silent load balancer gets further attempts, at doubling intervals, because it may pick another member. */
   #isBusy(url: string, nowMs: number): boolean {
+    if (this.#connections.some((other) => other.url === url && other.state === 'greeting')) return true;
     const asked = this.#connections.flatMap((other) => (other.url === url ? (other.askedMs ?? []) : []));
     const delayMs = this.#endpoints.balancerDelayMs(url) ?? Number.POSITIVE_INFINITY;
     return asked.some((askedMs) => nowMs - askedMs < delayMs * 2 ** (asked.length - 1));
