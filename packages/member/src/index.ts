@@ -14,7 +14,7 @@ export { seesUsage } from './access/visibility.ts';
 export { type Admission, createAdmission } from './admission/admission.ts';
 export { FairQueue } from './admission/fair-queue.ts';
 export { admissionLimits, baselineBytes, connectionsWithin, memoryBudgets } from './admission/limits.ts';
-export { measureSpareMemory } from './admission/memory-controller.ts';
+export { type ControlledMemory, MemoryController, measureSpareMemory } from './admission/memory-controller.ts';
 export type { Account, Pool } from './admission/pool.ts';
 export type { Task, TaskKind } from './admission/scheduler.ts';
 export { asError } from './component.ts';
@@ -29,7 +29,6 @@ export {
   type FenceClaims,
   type Host,
   type HostConnections,
-  type HostMemory,
   type LeaderDuty,
   type Logger,
   type PeerConnection,
@@ -43,7 +42,7 @@ export {
   type VerifiedJwt,
 } from './environment.ts';
 export type { ClientConnection } from './gateway/connection.ts';
-export { Member } from './member.ts';
+export { type HostEnvironment, Member } from './member.ts';
 export type { Histogram, OpenRelease } from './meters.ts';
 export { endorsementMessage } from './peers/endorsements.ts';
 export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';

@@ -23,7 +23,7 @@ import { assertLevelSupported, FailedCommandError, UnsupportedLevelError } from 
 import type { Applicant } from './access/access-control.ts';
 import { type Admission, createAdmission } from './admission/admission.ts';
 import { memoryBudgets } from './admission/limits.ts';
-import { MemoryController } from './admission/memory-controller.ts';
+import type { ControlledMemory } from './admission/memory-controller.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
 import type { Cancel, Channel, ClientSocket, Clock, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
@@ -46,6 +46,10 @@ import { bounds, type MemberAddress, type MemberSettings } from './settings.ts';
 import { Stats } from './stats/stats.ts';
 import { defaultTuning } from './tuning.ts';
 import { WatchHub } from './watch/watch-hub.ts';
+
+export interface HostEnvironment extends Environment {
+  readonly memory?: ControlledMemory;
+}
 
 /**
  * One member of a cluster. It does no I/O itself: clock, timers, disk and network come from its `Environment`.
@@ -88,13 +92,13 @@ export class Member {
   #isStopped = false;
 
   /** Loads the member from disk. Rejects if the log and the state are inconsistent, or with `StateTooLargeError`. */
-  static async open(settings: MemberSettings, environment: Environment, storeUuid: string): Promise<Member> {
+  static async open(settings: MemberSettings, environment: HostEnvironment, storeUuid: string): Promise<Member> {
     assertLevelSupported(environment.store.level, (settings.levels ?? supportedLevels).maxLevel);
     const recovered = await recover(environment.store, loadOptions(settings, environment));
     return new Member(settings, environment, storeUuid, recovered);
   }
 
-  private constructor(settings: MemberSettings, environment: Environment, storeUuid: string, recovered: Recovered) {
+  private constructor(settings: MemberSettings, environment: HostEnvironment, storeUuid: string, recovered: Recovered) {
     const { boot, machine } = recovered;
     const { electionMs, heartbeatMs, id } = settings;
     const tuning = { ...defaultTuning, ...settings.tuning };
@@ -125,13 +129,15 @@ export class Member {
     });
     const leaderRole = new LeaderRole(context, replication, service.writes, peers);
     const repairs = new Repairs(context, peers, replication, service.writes);
-    const memory = new MemoryController(context, {
-      admission,
-      capacity: replication.capacity,
-      isReplacingState: () => replication.isWaitingForState,
-      quietHolders: () => service.quietHolders,
-      suspendOwnClients: () => leaderRole.suspendOwnClients(),
-    });
+    const memory =
+      environment.memory &&
+      new environment.memory.Controller(context, environment.memory, {
+        admission,
+        capacity: replication.capacity,
+        isReplacingState: () => replication.isWaitingForState,
+        quietHolders: () => service.quietHolders,
+        suspendOwnClients: () => leaderRole.suspendOwnClients(),
+      });
     this.stats = new Stats(context, { ...parts, service, leaderRole, memory, repairs });
     replication.attach(service.writes, gateway.flusher);
 
@@ -141,7 +147,7 @@ export class Member {
       peers,
       leaderRole,
       replication,
-      memory,
+      ...(memory === undefined ? [] : [memory]),
       service,
       gateway,
       watches,

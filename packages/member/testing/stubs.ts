@@ -1,8 +1,8 @@
 import { supportedLevels } from '@conclave/protocol';
 import { type Admission, createAdmission } from '../src/admission/admission.ts';
 import { memoryBudgets } from '../src/admission/limits.ts';
+import { type ControlledMemory, MemoryController } from '../src/admission/memory-controller.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
-import type { HostMemory } from '../src/environment.ts';
 import { Random } from '../src/in-memory/random.ts';
 import { Meters } from '../src/meters.ts';
 import type { PeerMessage } from '../src/peers/messages.ts';
@@ -61,6 +61,11 @@ export function stubAdmission(context: MemberContext): Admission {
 }
 
 /** Returns a process whose heap has no garbage, and whose resident memory is ample. */
-export function stubMemory(usedShare: () => number): HostMemory {
-  return { usedShare, collect: async () => usedShare(), resident: () => ({ usedBytes: 0, limitBytes: 2 ** 40 }) };
+export function stubMemory(usedShare: () => number): ControlledMemory {
+  return {
+    Controller: MemoryController,
+    usedShare,
+    collect: async () => usedShare(),
+    resident: () => ({ usedBytes: 0, limitBytes: 2 ** 40 }),
+  };
 }

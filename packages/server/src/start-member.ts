@@ -1,7 +1,7 @@
 import type { EtcdApi } from '@conclave/etcd';
 import {
   type EnrollmentMethod,
-  type Environment,
+  type HostEnvironment,
   Member,
   measureSpareMemory,
   QuarantineError,
@@ -187,7 +187,7 @@ async function run(
     memoryBudgetBytes,
     measureSpareBytes: () => measureSpareMemory(memory),
   });
-  const environment: Environment = {
+  const environment: HostEnvironment = {
     clock,
     timers: host.timers,
     prng: { next: Math.random },

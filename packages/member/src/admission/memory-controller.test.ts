@@ -5,7 +5,7 @@ import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient, someSecret } from '../../testing/raw-client.ts';
 import { until } from '../../testing/until.ts';
 import type { HostConnections, HostMemory } from '../environment.ts';
-import { memoryLevels } from './memory-controller.ts';
+import { MemoryController, memoryLevels } from './memory-controller.ts';
 
 type Level = keyof typeof memoryLevels;
 
@@ -20,6 +20,7 @@ function acquire(name: string): Operation {
 
 /** A process whose memory is whatever the test sets. It would rather close its oldest connections. */
 class FakeHost implements HostMemory, HostConnections {
+  readonly Controller: typeof MemoryController = MemoryController;
   readonly shares = { heap: 0, resident: -reserveStart };
   readonly clients = new Map<string, RawClient>();
   samples = 0;

@@ -47,13 +47,6 @@ const fastestBytesPerMs = mib;
 /** Without growth, a member with a full heap collects this rarely, in multiples of the time that it takes. */
 const collectionPause = 10;
 
-/** Stands in for a host that cannot measure its memory, such as a browser. */
-const ampleMemory: HostMemory = {
-  usedShare: () => 0,
-  collect: async () => 0,
-  resident: () => ({ usedBytes: 0, limitBytes: Number.POSITIVE_INFINITY }),
-};
-
 function reserveOf(limitBytes: number): number {
   return Math.max(reserve.share * limitBytes, reserve.bytes);
 }
@@ -82,6 +75,11 @@ interface Shortage {
   readonly peaks: Record<Measure, number>;
 }
 
+/** The host names the controller, so that a browser, which cannot measure its memory, does not load it. */
+export interface ControlledMemory extends HostMemory {
+  readonly Controller: typeof MemoryController;
+}
+
 /**
  * Keeps the process alive when its real memory exceeds what the pools and the state's estimate account for. The host
  * only measures, and every decision is made here. See docs/internals/overload.md#the-memory-controller.
@@ -102,9 +100,9 @@ export class MemoryController implements Component {
   #timer: { readonly dueMs: number; readonly cancel: Cancel } | null = null;
   #isStopped = false;
 
-  constructor(context: MemberContext, consumers: MemoryConsumers) {
+  constructor(context: MemberContext, memory: HostMemory, consumers: MemoryConsumers) {
     this.#context = context;
-    this.#memory = context.memory ?? ampleMemory;
+    this.#memory = memory;
     this.#consumers = consumers;
     consumers.admission.scheduler.onWork = () => this.#noticeWork();
   }
@@ -118,7 +116,7 @@ export class MemoryController implements Component {
   }
 
   start(): void {
-    if (this.#memory !== ampleMemory) this.#sampleAfter(sampleMs.busy);
+    this.#sampleAfter(sampleMs.busy);
   }
 
   appliedUpTo(): void {

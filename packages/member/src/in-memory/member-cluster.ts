@@ -9,8 +9,9 @@ import {
 } from '@conclave/core';
 import type { LevelRange } from '@conclave/protocol';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
-import type { Clock, Environment, HostMemory, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
-import { Member } from '../member.ts';
+import type { ControlledMemory } from '../admission/memory-controller.ts';
+import type { Clock, Environment, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
+import { type HostEnvironment, Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
 import { encodeUtf8 } from '../peers/wire.ts';
@@ -37,7 +38,7 @@ type HookName = 'audit' | 'checkIssuer' | 'connections' | 'hash' | 'review' | 'v
 type Hooks = Partial<Pick<Environment, HookName>> & {
   /** Called each time a member starts. */
   readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
-  readonly memoryOf?: (member: number) => HostMemory;
+  readonly memoryOf?: (member: number) => ControlledMemory;
 };
 
 /** Settings of all members. */
@@ -201,7 +202,7 @@ export class MemberCluster {
     };
     const log = { info: () => {}, warn: record, error: record };
     const { audit, checkIssuer, connections, hash, memoryOf, releases, review, verifyJwt, ...shared } = this.#settings;
-    const environment: Environment = {
+    const environment: HostEnvironment = {
       clock: this.world.clock,
       timers: this.world.timers,
       prng: this.world.prng(memberId),

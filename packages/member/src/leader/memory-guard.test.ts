@@ -6,7 +6,8 @@ import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { SecureMembers } from '../../testing/secure-members.ts';
 import { stubMemory } from '../../testing/stubs.ts';
 import { until } from '../../testing/until.ts';
-import type { Cancel, HostMemory, LeaderDuty } from '../environment.ts';
+import type { ControlledMemory } from '../admission/memory-controller.ts';
+import type { Cancel, LeaderDuty } from '../environment.ts';
 import type { Member } from '../member.ts';
 import { StateTooLargeError } from '../replication/boot.ts';
 
@@ -261,7 +262,7 @@ test("one client's emergency writes leave room for the rollback of another", asy
 function withRealMemory(limitBytes: number, factor: (id: number) => number) {
   const estimates = new Map<number, () => number>();
   const shareOf = (id: number): number => ((estimates.get(id)?.() ?? 0) * factor(id)) / limitBytes;
-  const memoryOf = (id: number): HostMemory => stubMemory(() => shareOf(id));
+  const memoryOf = (id: number): ControlledMemory => stubMemory(() => shareOf(id));
   const attach = (id: number, { stats }: Member): unknown => estimates.set(id, () => stats.quotas.at(-1)?.used ?? 0);
   return { attach, memoryOf, shareOf };
 }
@@ -291,7 +292,7 @@ test('a follower whose real memory is twenty times the estimate stops the larges
 
 test('a member whose stored state does not fit says how much memory it needs, and starts with it', async (context) => {
   let share = 0;
-  const memoryOf = (): HostMemory => stubMemory(() => share);
+  const memoryOf = (): ControlledMemory => stubMemory(() => share);
   const { cluster, connect } = await setUp(context, 1, { memoryOf });
   await connect('10.0.0.1').call(put('k', 'v'));
   await until(() => cluster.countStoredVersions(1) > 0);
@@ -388,7 +389,7 @@ test('the reserve gets back the results that expire, but not those that stay', a
 
 test('high memory that a small state cannot explain shrinks the buffers, and stops no lock', async (context) => {
   let share = 0;
-  const memoryOf = (): HostMemory => stubMemory(() => share);
+  const memoryOf = (): ControlledMemory => stubMemory(() => share);
   const { connect, leader } = await setUp(context, 1, { stateCapacityBytes: 64 * capacityBytes, memoryOf });
   const client = connect('10.0.0.1');
   for (const value of ['a', 'b', 'c']) await client.call(put('k', value));
@@ -405,7 +406,7 @@ test('high memory that a small state cannot explain shrinks the buffers, and sto
 test('a leader stops its own client before that fills the memory, and starts it again later', async (context) => {
   let [share, peakShare, starts] = [0, 0, 0];
   let cancelGrowth: Cancel | null = null;
-  const memoryOf = (): HostMemory => stubMemory(() => share);
+  const memoryOf = (): ControlledMemory => stubMemory(() => share);
   const grow = (): void => {
     peakShare = Math.max(peakShare, (share += 0.02));
     cancelGrowth = cluster.world.timers.after(100, grow);

@@ -52,7 +52,7 @@ interface AlarmSources {
   readonly peers: Peers;
   readonly replication: Replication;
   readonly leaderRole: LeaderRole;
-  readonly memory: MemoryController;
+  readonly memory: MemoryController | undefined;
   readonly repairs: Repairs;
 }
 
@@ -136,7 +136,7 @@ export class AlarmMonitor {
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${Math.floor(disk.freeBytes / 2 ** 20)} MiB are free` : null);
-    this.#set('memoryHigh', id, this.#sources.memory.problem);
+    this.#set('memoryHigh', id, this.#sources.memory?.problem ?? null);
     this.#set('writesRefused', id, leader?.space.shortage ?? leader?.space.memory.recentRefusal ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     const stall =

@@ -46,7 +46,7 @@ interface StatsSources {
   readonly admission: Admission;
   readonly service: RequestService;
   readonly leaderRole: LeaderRole;
-  readonly memory: MemoryController;
+  readonly memory: MemoryController | undefined;
   readonly repairs: Repairs;
 }
 

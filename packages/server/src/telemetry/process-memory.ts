@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
-import type { HostMemory } from '@conclave/member';
+import { type ControlledMemory, MemoryController } from '@conclave/member';
 import type { MemoryLimits } from '../config/memory-budget.ts';
 
 /** Memory of Node.js itself, its young generation, its sockets and LevelDB under load, which no statistic covers. */
@@ -17,7 +17,8 @@ const closeMs = 5;
 const socketWeight = 2;
 
 /** Measures this process against both limits that can end it: that of V8's heap, and that of its container. */
-export class ProcessMemory implements HostMemory {
+export class ProcessMemory implements ControlledMemory {
+  readonly Controller: typeof MemoryController = MemoryController;
   readonly #limits: MemoryLimits;
   readonly #availableBytes: number;
   readonly #cgroup: string | null;
@@ -30,7 +31,7 @@ export class ProcessMemory implements HostMemory {
     this.#cgroup = cgroup;
   }
 
-  resident(): ReturnType<HostMemory['resident']> {
+  resident(): ReturnType<ControlledMemory['resident']> {
     const usedBytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(this.#cgroup);
     return { usedBytes, limitBytes: this.#availableBytes };
   }

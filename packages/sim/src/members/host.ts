@@ -3,6 +3,7 @@ import type { Configuration, MemberId } from '@conclave/core';
 import {
   type Cancel,
   type Environment,
+  type HostEnvironment,
   Member,
   type MemberSettings,
   type PeerTransport,
@@ -347,7 +348,7 @@ export class MemberHost {
     for (const action of turn) if (incarnation === this.#incarnation) action();
   };
 
-  #memory(fullAtBytes: number): Pick<Environment, 'connections' | 'memory'> {
+  #memory(fullAtBytes: number): Pick<HostEnvironment, 'connections' | 'memory'> {
     const gauge = () => this.#member?.stats.quotas.find(({ name }) => name === 'state and history');
     const process = {
       connections: this.connections,
@@ -357,7 +358,7 @@ export class MemberHost {
     return { memory, connections: memory };
   }
 
-  #environment(store: Environment['store']): Environment {
+  #environment(store: Environment['store']): HostEnvironment {
     const { print, scheduler, settings, trace, transport } = this.#world;
     const incarnation = this.#incarnation;
     const logAt = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) => {

@@ -1,4 +1,4 @@
-import type { HostConnections, HostMemory } from '@conclave/member';
+import { type ControlledMemory, type HostConnections, MemoryController } from '@conclave/member';
 import type { Random } from '@conclave/member/in-memory';
 
 export type OpenConnection = ReturnType<HostConnections['list']>[number];
@@ -18,7 +18,8 @@ interface Process {
  * Drives both inputs of a member's memory controller. The heap fills with the state, and resident memory has bursts
  * that can reach every level.
  */
-export class SimulatedMemory implements HostMemory, HostConnections {
+export class SimulatedMemory implements ControlledMemory, HostConnections {
+  readonly Controller: typeof MemoryController = MemoryController;
   readonly #process: Process;
   readonly #random: Random;
   readonly #heapBytes: number;
@@ -38,7 +39,7 @@ export class SimulatedMemory implements HostMemory, HostConnections {
     return this.usedShare();
   }
 
-  resident(): ReturnType<HostMemory['resident']> {
+  resident(): ReturnType<ControlledMemory['resident']> {
     const hasBurst = this.#process.stateBytes() !== null && this.#random.chance(burstProbability);
     return { usedBytes: limitBytes * (hasBurst ? this.#random.between(0.75, 1) : restingShare), limitBytes };
   }
