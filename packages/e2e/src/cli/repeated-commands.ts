@@ -16,6 +16,7 @@ import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/proce
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { adminSocketPath } from '@conclave/server';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { rc3 } from '../compatibility/frozen-release.ts';
 
 interface Step {
   /** The shell script that runs twice. It contains the command. */
@@ -284,6 +285,7 @@ const operations: readonly Step[] = [
     renews: /^file restored\//,
   },
   { script: 'conclave data export restored export', renews: /^file export / },
+  { script: 'conclave data migrate rc3', before: async () => rc3.copyData(join(cwd, 'rc3')) },
 
   { script: `conclave member add ${added.urls.replaceAll('127.0.0.1', 'localhost')} --learner`, refusal: 2 },
   { script: 'conclave member update localhost --name second' },
