@@ -3,6 +3,7 @@
 //
 // History (level, changes):
 // 1 Initial level.
+// 2 Safe defaults.
 import { ProtocolError } from './error.ts';
 import type { Operation } from './operations/operation.ts';
 
@@ -13,7 +14,7 @@ export interface LevelRange {
   readonly maxLevel: number;
 }
 
-export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 1 };
+export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 2 };
 
 /** The level that introduced each mutation added after level 1. */
 const mutationLevels: Readonly<Partial<Record<Operation['type'], number>>> = {};

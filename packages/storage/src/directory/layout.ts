@@ -115,7 +115,7 @@ async function listDirectory(directory: string): Promise<string[] | null> {
 }
 
 /** The newest cluster level whose directories this release can open. It equals the protocol's `maxLevel`. */
-const maxLevel = 1;
+const maxLevel = 2;
 
 /** The contents of member.json. */
 export interface MemberFile extends StoreIdentity {
