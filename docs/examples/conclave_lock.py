@@ -2,7 +2,7 @@
 
 Usage: python3 conclave_lock.py [URL ...]
 
-Like the SDK, it reads $CONCLAVE_ENDPOINTS, $CONCLAVE_CA, and $CONCLAVE_TOKEN or $CONCLAVE_TOKEN_FILE.
+Like the SDK, it reads $CONCLAVE_CA, and without URLs $CONCLAVE_ENDPOINTS and $CONCLAVE_TOKEN or $CONCLAVE_TOKEN_FILE.
 """
 
 import contextlib
@@ -39,9 +39,14 @@ class Refused(Exception):
 class Conclave:
     def __init__(self, urls=None, token=None):
         env = os.environ.get
-        urls = urls or env("CONCLAVE_ENDPOINTS", "").replace(",", " ").split() or LOCAL_URLS
-        token, token_file = token or env("CONCLAVE_TOKEN"), env("CONCLAVE_TOKEN_FILE")
-        self.urls = [re.sub("^ws", "http", url.rstrip("/")) for url in urls]
+        token_file = None
+        # The environment's token is for the environment's cluster, so other URLs do not receive it.
+        if not urls:
+            urls = env("CONCLAVE_ENDPOINTS", "").replace(",", " ").split()
+            token, token_file = token or env("CONCLAVE_TOKEN"), env("CONCLAVE_TOKEN_FILE")
+        if not urls and (token or token_file):
+            raise ValueError("a token is not sent to the default endpoints: set $CONCLAVE_ENDPOINTS")
+        self.urls = [re.sub("^ws", "http", url.rstrip("/")) for url in urls or LOCAL_URLS]
         self.tls = ssl.create_default_context(cafile=env("CONCLAVE_CA") or None)
         # The file is read for each call, because its token may be rotated.
         self.read_token = lambda: token or (token_file and pathlib.Path(token_file).read_text().strip())

@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
+import { defaultEndpoints } from '@conclave/client/internal';
 import { readCaFile } from '@conclave/client/internal/node';
 import { formatDuration } from '@conclave/server/units';
 import { duration, type Flag, type FlagTable, given, text, toggle } from './command-line/flag.ts';
@@ -9,7 +10,6 @@ import { CommandFailed, exitCode, UsageError } from './exit.ts';
 import { type NamespaceFlags, warnIfNamespaceRepeated } from './namespace.ts';
 import { formatError, json, type OutputFlags, printError, warnOnce } from './output.ts';
 
-const defaultEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];
 export const defaultTimeoutMs = 10_000;
 const maxTimeoutMs = 3_600_000;
 
@@ -22,7 +22,7 @@ interface EndpointFlags extends OutputFlags {
 export const endpointFlags: FlagTable<EndpointFlags> = {
   endpoints: {
     ...text('A,B', 'comma-separated client URLs'),
-    defaultHelp: '$CONCLAVE_ENDPOINTS or ws://127.0.0.1:7401 to 7403',
+    defaultHelp: '$CONCLAVE_ENDPOINTS, or without a token ws://127.0.0.1:7401 to 7403',
   },
   ca: { ...text('FILE', 'certificate authorities to trust for wss://'), defaultHelp: '$CONCLAVE_CA' },
   tokenFile: {
@@ -70,13 +70,16 @@ function findDataDirectory(flags: EndpointFlags & Partial<ClientFlags>): string 
 export async function parseTarget(flags: EndpointFlags & Partial<ClientFlags>): Promise<Target> {
   const directory = findDataDirectory(flags);
   if (directory !== undefined) return { endpoints: [`unix:${await findAdminSocket(directory)}`] };
-  const endpoints = parseEndpoints(flags.endpoints);
+  const named = parseEndpoints(flags.endpoints);
+  // A login for the default endpoints would be a token too, so it must be found.
+  const credentials = await readCredentials(flags.tokenFile, named ?? defaultEndpoints(false));
+  const endpoints = named ?? defaultEndpoints(credentials !== undefined);
   // Without --ca, the SDK reads $CONCLAVE_CA.
   const ca = flags.ca === undefined ? undefined : parseCaFile('--ca', flags.ca);
   // Not an error, because the cluster may advertise wss:// URLs during a migration to TLS.
   const plain = endpoints.find((url) => url.startsWith('ws:'));
   if (ca !== undefined && plain !== undefined) warnOnce(`${plain} is not encrypted: --ca applies only to wss://`);
-  return { endpoints, ca, credentials: await readCredentials(flags.tokenFile, endpoints) };
+  return { endpoints, ca, credentials };
 }
 
 async function findAdminSocket(directory: string): Promise<string> {
@@ -102,9 +105,10 @@ export function parseCaFile(label: string, path: string): string {
   }
 }
 
-export function parseEndpoints(flag: string | undefined): string[] {
+/** Returns `null` if neither the flag nor the environment names any. */
+export function parseEndpoints(flag: string | undefined): string[] | null {
   const list = flag ?? process.env['CONCLAVE_ENDPOINTS'];
-  if (list === undefined) return defaultEndpoints;
+  if (list === undefined) return null;
   const endpoints = list.split(',').map((url) => url.trim());
   for (const url of endpoints) checkEndpoint(flag === undefined ? '$CONCLAVE_ENDPOINTS' : '--endpoints', url);
   return endpoints;

@@ -25,6 +25,7 @@ import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
 import { type Key, KeySpace } from './keys/key-space.ts';
 import type { Credentials } from './link/credentials.ts';
+import { defaultEndpoints } from './link/default-endpoints.ts';
 import type { Environment, Trust } from './platform/environment.ts';
 import type { Tracer } from './platform/tracer.ts';
 import { metadataRule } from './session/session.ts';
@@ -35,7 +36,8 @@ export interface ConnectOptions extends CallOptions {
    * Member URLs, `ws://host:port` or `wss://host:port`. One reachable member is enough to discover the others.
    * If they belong to two clusters, `connect` fails. If one is down, a client with a lock keeps checking it, and
    * reports that error to `onError`.
-   * Default: the comma-separated URLs in `$CONCLAVE_ENDPOINTS`, or else the local cluster of `conclave dev`.
+   * Default: the comma-separated URLs in `$CONCLAVE_ENDPOINTS`. Without those, a client that has no credentials uses
+   * the local cluster of `conclave dev`.
    */
   readonly endpoints?: readonly string[];
   /**
@@ -123,6 +125,7 @@ const connectRules: Rules<ConnectOptions> = {
  * @throws `UNAVAILABLE` if every endpoint refuses the connection and `timeoutMs` is not set.
  * @throws `DEADLINE_EXCEEDED` if no member accepts it within `timeoutMs`, which defaults to 10,000.
  * @throws `UNAUTHENTICATED` if the cluster refuses the credentials, or requires some.
+ * @throws `INVALID_ARGUMENT` if it has credentials, but neither `endpoints` nor `$CONCLAVE_ENDPOINTS`.
  * @throws `INVALID_ARGUMENT` or `UNSUPPORTED_VERSION` if every endpoint rejects the client.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Client> {
@@ -142,7 +145,9 @@ export async function createClient(
   checkOptions(options, connectRules);
   const {
     author = null,
-    endpoints = defaultEndpoints(),
+    // The environment's token is for the environment's cluster, so other endpoints do not receive it.
+    credentials = options.endpoints === undefined ? defaultCredentials() : undefined,
+    endpoints = readEndpoints() ?? defaultEndpoints(credentials !== undefined),
     identity = 'session',
     metadata = {},
     namespace = findNamespace(),
@@ -154,8 +159,6 @@ export async function createClient(
   const { onError, onWarning = environment.warn, tracer } = options;
   const report = reportTo(onError, environment.report);
   const warn = onWarning && reportingErrors(onWarning, report);
-  // The environment's token is for the environment's cluster, so other endpoints do not receive it.
-  const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
   const trust = parseTrust(options.ca);
   const core = new ClientCore(
     {
@@ -191,8 +194,6 @@ function reportingErrors(onWarning: (message: string) => void, report: Environme
   return (message) => void callSafely(() => onWarning(message), failed);
 }
 
-const devEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];
-
 /** Browsers have no `process`. */
 function readVariable(name: string): string | undefined {
   return (globalThis as { readonly process?: { readonly env?: Record<string, string> } }).process?.env?.[name];
@@ -209,12 +210,11 @@ function defaultCredentials(): Credentials | undefined {
   return readVariable('CONCLAVE_TOKEN') || tokenFileCredentials();
 }
 
-function defaultEndpoints(): readonly string[] {
-  const endpoints =
-    readVariable('CONCLAVE_ENDPOINTS')
-      ?.split(',')
-      .map((url) => url.trim()) ?? devEndpoints;
-  for (const endpoint of endpoints) check('each entry of $CONCLAVE_ENDPOINTS', endpoint, memberUrl);
+function readEndpoints(): readonly string[] | undefined {
+  const endpoints = readVariable('CONCLAVE_ENDPOINTS')
+    ?.split(',')
+    .map((url) => url.trim());
+  for (const endpoint of endpoints ?? []) check('each entry of $CONCLAVE_ENDPOINTS', endpoint, memberUrl);
   return endpoints;
 }
 

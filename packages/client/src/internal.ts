@@ -99,6 +99,7 @@ export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts'
 export { stopAndDeleteCron, stopJob } from './jobs/stop-job.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
 export { isConfidential } from './link/credentials.ts';
+export { defaultEndpoints } from './link/default-endpoints.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { sharedWeakMap } from './platform/copies.ts';
 export type { Environment, OpenSocket, Socket, SocketEvents, Timers } from './platform/environment.ts';

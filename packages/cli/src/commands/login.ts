@@ -1,12 +1,12 @@
 import { ConclaveError, connect } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { isConfidential } from '@conclave/client/internal';
+import { defaultEndpoints, isConfidential } from '@conclave/client/internal';
 import type { Provider } from '@conclave/operator/sign-in';
 import { endpointFlags, parseCaFile, parseEndpoints, type Target } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, toggle, withDefault } from '../command-line/flag.ts';
 import { confirm, yes } from '../confirm.ts';
-import { AccessDenied, UsageError } from '../exit.ts';
+import { AccessDenied, NegativeResult, UsageError } from '../exit.ts';
 import { formatError, json, printError, quoteForShell, report, warnOnce } from '../output.ts';
 import { covers, readLogins, type SavedLogin, updateLogins } from '../saved-logins.ts';
 import { signInWithBrowser } from './login/browser.ts';
@@ -24,12 +24,12 @@ export const login: Command = command({
     callbackPort: withDefault(integer('N', 'port of the redirect URI on 127.0.0.1', 1, 65_535), 7399),
     noBrowser: toggle('only print the URL to open'),
     yes,
-    endpoints: endpointFlags.endpoints,
+    endpoints: { ...endpointFlags.endpoints, defaultHelp: '$CONCLAVE_ENDPOINTS' },
     ca: endpointFlags.ca,
     json,
   },
   async run(flags, name) {
-    const endpoints = parseEndpoints(flags.endpoints);
+    const endpoints = parseEndpoints(flags.endpoints) ?? defaultEndpoints(true);
     const exposed = endpoints.find((url) => !isConfidential(url));
     if (exposed !== undefined) throw new UsageError(`signing in needs wss:// or loopback endpoints, got ${exposed}`);
     const caFile = flags.ca ?? (process.env['CONCLAVE_CA'] || undefined);
@@ -55,14 +55,21 @@ export const login: Command = command({
 
 export const logout: Command = command({
   summary: 'Delete the tokens that `login` has saved for the endpoints.',
-  details: ['It does not end your session at the identity provider.'],
+  details: [
+    'It does not end your session at the identity provider. Exits with 1 if only other endpoints have a login.',
+  ],
   json: '{deleted}',
   flags: { endpoints: endpointFlags.endpoints, json },
   async run(flags) {
-    const endpoints = parseEndpoints(flags.endpoints);
+    const endpoints = parseEndpoints(flags.endpoints) ?? defaultEndpoints(false);
     const saved = await readLogins();
     const deleted = without(saved, endpoints).length < saved.length;
     if (deleted) await updateLogins(async (latest) => without(latest, endpoints));
+    // Without the right endpoints, the user would stay signed in and not know it.
+    if (!deleted && saved.length > 0) {
+      const others = saved.map((other) => `--endpoints ${quoteForShell(other.endpoints.join())}`).join(' or ');
+      throw new NegativeResult(`no login is saved for ${endpoints.join()}. To delete another, pass ${others}`);
+    }
     report(flags, { deleted }, `${deleted ? 'signed out of' : 'no login is saved for'} ${endpoints.join()}`);
   },
 });

@@ -49,6 +49,22 @@ test('connect defaults to $CONCLAVE_ENDPOINTS, then to the local cluster', async
   await assert.rejects(createClient(environment, {}), { message: /(ws:\/\/127.0.0.1:740[123]: refused.*){3}/ });
 });
 
+test('a token without endpoints: connect dials nothing, because any local program could listen', async (context) => {
+  const { cluster } = await Harness.start(context, 1);
+  const openSocket = context.mock.fn<OpenSocket>(new TestNetwork(cluster).environment.openSocket);
+  const environment = { ...new TestNetwork(cluster).environment, openSocket };
+  const refusal = /default endpoints.*CONCLAVE_ENDPOINTS/;
+  for (const options of [{ credentials: 'secret' }, { credentials: () => 'secret', waitForReady: false }])
+    await assertFails(context, createClient(environment, options), 'INVALID_ARGUMENT', refusal);
+  for (const name of ['CONCLAVE_TOKEN', 'CONCLAVE_TOKEN_FILE']) {
+    process.env[name] = import.meta.filename;
+    const connecting = createClient(environment, {});
+    delete process.env[name];
+    await assertFails(context, connecting, 'INVALID_ARGUMENT', refusal);
+  }
+  assert.equal(openSocket.mock.callCount(), 0);
+});
+
 test('cluster down: timeoutMs waits for it, and waitForReady: false starts from defaults', async (context) => {
   const harness = await Harness.start(context, 1);
   const { endpoints } = harness.cluster;

@@ -132,14 +132,7 @@ test("conclave dev hides its data from Git, but not the user's files", { timeout
 });
 
 // Each line reaches the cluster in a different way.
-for (const line of [
-  'get a',
-  'get a --timeout 3s',
-  'status --timeout 3s',
-  'check --timeout 3s',
-  'lock a -- true',
-  'login',
-]) {
+for (const line of ['get a', 'get a --timeout 3s', 'status --timeout 3s', 'check --timeout 3s', 'lock a -- true']) {
   test(`without a cluster, \`conclave ${line}\` suggests conclave dev`, {
     timeout,
     skip: requires('namespaces'),
