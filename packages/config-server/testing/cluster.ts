@@ -38,6 +38,8 @@ interface ClusterOptions {
   readonly members?: number;
   /** Default: virtual. */
   readonly time?: 'virtual' | 'real';
+  /** Default: ten minutes. */
+  readonly limitMs?: number;
   readonly validator?: Validate;
   /** While this returns false, every write passes. */
   readonly isReviewing?: () => boolean;
@@ -48,8 +50,14 @@ export class ConfigCluster extends TestClusterHandle {
   #admin: Client | null = null;
 
   static async start(options: ClusterOptions = {}): Promise<ConfigCluster> {
-    const { isReviewing = () => true, members = 1, time = 'virtual', validator = validate } = options;
-    const cluster = new ConfigCluster({ members, time, limitMs: 600_000 }, async (request) =>
+    const {
+      isReviewing = () => true,
+      limitMs = 600_000,
+      members = 1,
+      time = 'virtual',
+      validator = validate,
+    } = options;
+    const cluster = new ConfigCluster({ members, time, limitMs }, async (request) =>
       isReviewing() ? review(request, validator) : null,
     );
     await cluster.start();

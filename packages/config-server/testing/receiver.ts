@@ -3,12 +3,14 @@ import type { Alarm } from '@conclave/client/internal';
 import { configKeys, describeChanges, summarizeChanges } from '@conclave/config/internal';
 import type { Member } from '@conclave/member';
 import { Random } from '@conclave/member/in-memory';
+import { connectInMemory } from '../src/memory-socket.ts';
 import type { Subscription } from '../src/webhooks/backlog.ts';
 import type { Message, Reply, Webhook } from '../src/webhooks/delivery.ts';
 import { Notifier } from '../src/webhooks/notifier.ts';
 import type { ConfigCluster } from './cluster.ts';
 
-const random = new Random(1).source();
+const source = new Random(1).source();
+const random = { fraction: (): number => 0.5, bytes: (length: number): Uint8Array => source.bytes(length) };
 
 export interface Received {
   readonly id: string;
@@ -95,6 +97,15 @@ export class Notifiers implements Disposable {
     this.#attach(id);
   }
 
+  /** Writes a key with the identity of the leader's own clients. */
+  async putAsLeader(key: string, value: string): Promise<void> {
+    const { hosts, leader } = this.#cluster;
+    const { clock, timers } = hosts.world;
+    const member = (): Member => hosts.member(leader ?? 0) as Member;
+    await using client = await connectInMemory({ clock, timers, random, member }, () => {});
+    await client.put(key, value);
+  }
+
   [Symbol.dispose](): void {
     this.#watching.abort();
     for (const notifier of this.#notifiers.values()) notifier.stop();
@@ -108,7 +119,7 @@ export class Notifiers implements Disposable {
     const notifier = new Notifier(this.#receivers, {
       clock: { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() + this.aheadMs },
       timers,
-      random: { fraction: () => 0.5, bytes: (length) => random.bytes(length) },
+      random,
       log: { info: () => {}, warn: () => {}, error: () => {} },
       member,
       summarize: async ({ after, before }) => summarizeChanges(describeChanges(before, after)),

@@ -43,7 +43,7 @@ export interface Backlog {
 const maxPending = 100;
 /** Bounds the keys that the pending events name. Those of one release can have 120,000 characters. */
 const maxPendingCharacters = 262_144;
-const maxEventAgeMs = 86_400_000;
+export const maxEventAgeMs = 86_400_000;
 
 export function isExpired(time: Date, nowMs: number): boolean {
   return nowMs - time.getTime() > maxEventAgeMs;

@@ -2,26 +2,27 @@
 // ever written is safe to resume from. An older one repeats events, and none skips any.
 import type { CallOptions, Client, Revision } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import type { Problem } from '@conclave/client/internal';
-import { statsLimits, wireLimits } from '@conclave/protocol';
+import { type Incident, statsLimits, wireLimits } from '@conclave/protocol';
 import * as z from 'zod';
 import { parseJson } from '../json.ts';
-import type { Position } from './backlog.ts';
+import { type AlarmProgress, doneBy } from './alarms.ts';
+import { maxEventAgeMs, type Position } from './backlog.ts';
 
 const maxAlarms = statsLimits.maxAlarms * wireLimits.maxMembers;
-const maxItems = 5 * maxAlarms;
+const maxItems = 5 * maxAlarms + statsLimits.maxIncidents;
 /** How far back to look for a version that a leader has written. */
 const maxVersions = 10;
 
-export type AnnouncedAlarm = Pick<Problem, 'kind' | 'member' | 'severity'>;
-
-export interface Cursor {
-  /** All events up to here have been delivered. */
+export interface Cursor extends AlarmProgress {
+  /** All releases and policies up to here have been delivered. */
   readonly position: Position;
-  /** The alarms that were announced as raised. */
-  readonly alarms: readonly AnnouncedAlarm[];
-  /** Increases with each alarm event. It starts at a revision, so that a new cursor repeats no earlier number. */
-  readonly serial: number;
+}
+
+/** What the leader knows when it resumes a webhook. */
+interface Present {
+  readonly startRevision: Revision;
+  readonly incidents: readonly Incident[];
+  readonly nowMs: number;
 }
 
 // A leader with a newer release may have announced an alarm that this one does not know.
@@ -29,6 +30,8 @@ const severity = z.enum(['outage', 'critical', 'warning', 'note']).catch('warnin
 const cursorShape = z.object({
   position: z.object({ revision: z.int().min(1), key: z.string() }),
   alarms: z.array(z.object({ kind: z.string(), member: z.int().nullable(), severity })),
+  /** rc.4 does not store it. */
+  done: z.array(z.string()).optional(),
   serial: z.int(),
 });
 
@@ -41,21 +44,22 @@ export const cursorKey = (webhook: string): string => `conclave/webhooks/${webho
 export async function readCursor(
   client: Client,
   webhook: string,
-  startRevision: Revision,
+  { incidents, nowMs, startRevision }: Present,
   options: CallOptions,
 ): Promise<Cursor> {
   const { revisions } = await listKeyHistory(client, cursorKey(webhook), { ...options, limit: maxVersions });
   for (const version of revisions) {
     const cursor = toCursor(version);
-    if (cursor !== null) return cursor;
+    if (cursor !== null) return { ...cursor, done: cursor.done ?? doneBy(incidents, version.time?.getTime() ?? nowMs) };
   }
   const [latest] = revisions;
   const revision = latest === undefined ? startRevision + 1 : 1;
-  return { position: { revision, key: '' }, alarms: [], serial: latest?.revision ?? startRevision };
+  const done = doneBy(incidents, latest === undefined ? nowMs : nowMs - maxEventAgeMs);
+  return { position: { revision, key: '' }, alarms: [], done, serial: latest?.revision ?? startRevision };
 }
 
 /** Compaction removes the author. Even then, a cursor cannot skip the events that came after it was written. */
-function toCursor({ author, entry, revision, time }: KeyRevision): Cursor | null {
+function toCursor({ author, entry, revision, time }: KeyRevision): z.infer<typeof cursorShape> | null {
   if (entry === null || (time !== null && author?.startsWith('host/') !== true)) return null;
   try {
     const cursor = cursorShape.parse(parseJson(entry.value, maxItems));

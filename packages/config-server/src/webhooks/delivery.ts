@@ -1,7 +1,7 @@
 import type { Client, Revision } from '@conclave/client';
-import { type Environment, findProblems, sleep, unwrap } from '@conclave/client/internal';
+import { type Environment, sleep, unwrap } from '@conclave/client/internal';
 import type { Logger, Member } from '@conclave/member';
-import { AlarmChanges } from './alarm-changes.ts';
+import { nextAlarmStep } from './alarms.ts';
 import { type Backlog, isExpired, readBacklog, type Subscription } from './backlog.ts';
 import { type Summarize, withChanges } from './change-summary.ts';
 import { type Cursor, cursorKey, readCursor } from './cursor.ts';
@@ -30,7 +30,7 @@ export interface Reply {
 export interface DeliveryHost extends Pick<Environment, 'clock' | 'timers' | 'random'> {
   readonly log: Logger;
   readonly member: Pick<Member, 'connectClient' | 'isOutOfSpace' | 'status'> & {
-    readonly stats: Pick<Member['stats'], 'alarms' | 'meters'>;
+    readonly stats: Pick<Member['stats'], 'incidents' | 'meters'>;
   };
   readonly summarize: Summarize;
   readonly clusterName: string;
@@ -54,7 +54,6 @@ export class Delivery {
   problem: string | null = null;
   readonly #host: DeliveryHost;
   readonly #signal: AbortSignal;
-  readonly #alarms = new AlarmChanges();
   #cursor: Cursor | null = null;
   #backlog = emptyBacklog;
   /** Whether there may be events that are not in the backlog. */
@@ -95,12 +94,11 @@ export class Delivery {
   async #step(client: Client): Promise<void> {
     const { clock, member, summarize } = this.#host;
     let cursor = this.#cursor ?? (await this.#resume(client));
-    const problems = findProblems(member.status, member.stats.alarms);
-    const alarm = this.#alarms.next(problems, cursor, clock.nowMs(), new Date(clock.wallMs()));
+    const alarm = nextAlarmStep(member.stats.incidents.list(0), cursor, clock.wallMs());
     if (alarm !== null) {
-      const isWanted = this.webhook.events.includes(alarm.event.type);
+      const isWanted = alarm.event !== null && this.#wantsAlarm(alarm.event);
       if (isWanted) await this.#deliver(alarm.event);
-      cursor = await this.#save(client, alarm.cursor);
+      cursor = await this.#save(client, { ...cursor, ...alarm.progress });
       if (isWanted) return;
     }
     if (!(await this.#fillBacklog(client, cursor))) return;
@@ -113,9 +111,17 @@ export class Delivery {
     await this.#save(client, { ...cursor, position });
   }
 
+  #wantsAlarm({ type }: WebhookEvent): boolean {
+    return this.webhook.events.some((wanted) =>
+      type === 'webhook.gap' ? wanted.startsWith('alarm') : wanted === type,
+    );
+  }
+
   /** Stores the cursor at once. Otherwise a new webhook whose receiver is down would start anew after a restart. */
   async #resume(client: Client): Promise<Cursor> {
-    const cursor = await readCursor(client, this.webhook.name, this.#host.startRevision, { signal: this.#signal });
+    const { clock, member, startRevision } = this.#host;
+    const present = { startRevision, incidents: member.stats.incidents.list(0), nowMs: clock.wallMs() };
+    const cursor = await readCursor(client, this.webhook.name, present, { signal: this.#signal });
     return this.#save(client, cursor);
   }
 

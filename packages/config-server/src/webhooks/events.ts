@@ -123,6 +123,19 @@ export function expiryGap(revision: Revision, time: Date): WebhookEvent {
   return { type: 'webhook.gap', identity: `${revision}`, time, summary, page: 'config', data };
 }
 
+/** Stands for alarms that are too old to send, or whose incidents may have been evicted. */
+export function alarmGap(serial: number, time: Date): WebhookEvent {
+  const summary = 'Notifications of alarms were not delivered in time, and have been dropped.';
+  return {
+    type: 'webhook.gap',
+    identity: `alarms ${serial}`,
+    time,
+    summary,
+    page: 'timeline',
+    data: { cause: 'alarms' },
+  };
+}
+
 /** Stands for an event whose body the receiver has refused. */
 export function refusalGap({ identity, page, time, type }: WebhookEvent, status: number): WebhookEvent {
   const summary = `A ${type} notification was dropped, because this receiver refused it with HTTP status ${status}.`;

@@ -40,6 +40,8 @@ export class IncidentRecorder implements Component {
   readonly #sources: IncidentSources;
   /** The latest term that this member has led. */
   #led: { readonly term: number; readonly settledMs: number; readonly election: Incident | null } | null = null;
+  /** The alarms that were proposed at the last check. A leader whose disk has stalled cannot record them. */
+  #proposed: readonly Incident[] = [];
 
   constructor(context: MemberContext, sources: IncidentSources) {
     this.#context = context;
@@ -61,7 +63,10 @@ export class IncidentRecorder implements Component {
   list(sinceMs: number): Incident[] {
     const { ongoing } = this.outages;
     const recorded = this.#context.machine.incidents.filter(({ untilMs }) => (untilMs ?? sinceMs) >= sinceMs);
-    return ongoing === null ? recorded : [...recorded, fit(ongoing)];
+    const unrecorded = this.#proposed.filter(
+      (alarm) => !recorded.some((other) => other.untilMs === null && subjectOf(other) === subjectOf(alarm)),
+    );
+    return [...recorded, ...unrecorded, ...(ongoing === null ? [] : [fit(ongoing)])];
   }
 
   /** Called once a second with the current members and the alarms of all that are reachable. */
@@ -70,6 +75,8 @@ export class IncidentRecorder implements Component {
     const { leaderRole, proposer, reports } = this.#sources;
     const led = this.#led?.term === leaderRole.current?.term ? this.#led : null;
     const outage = this.outages.check(led !== null, members);
+    const earlier = new Map(this.#proposed.map((alarm) => [subjectOf(alarm), alarm]));
+    this.#proposed = [];
     if (led === null) return;
     const propose = (incident: Incident): void =>
       proposer.proposeInternal(() =>
@@ -90,7 +97,10 @@ export class IncidentRecorder implements Component {
       if (isBack || clock.nowMs() >= led.settledMs)
         propose({ ...incident, untilMs: Math.max(incident.sinceMs, Math.floor(clock.wallMs())) });
     }
-    for (const alarm of raised.values()) if (!unrecordedAlarms.has(alarm.kind)) propose(this.#describeAlarm(alarm));
+    this.#proposed = [...raised.values()]
+      .filter(({ kind }) => !unrecordedAlarms.has(kind))
+      .map((alarm) => earlier.get(subjectOf(alarm)) ?? this.#describeAlarm(alarm));
+    for (const incident of this.#proposed) propose(incident);
   }
 
   #describeElection(): Incident {
@@ -125,7 +135,8 @@ export class IncidentRecorder implements Component {
   /** A member has been down since its last report, which also says whether it was stopped on purpose. */
   #describeAlarm(alarm: Alarm): Incident {
     const last = alarm.kind === 'memberDown' ? this.#sources.reports.lastHeard(alarm.member as MemberId) : null;
-    const sinceMs = Math.floor(Math.min(alarm.sinceMs, last?.wallMs ?? alarm.sinceMs));
+    // The clock of the alarm's member may be ahead.
+    const sinceMs = Math.floor(Math.min(alarm.sinceMs, last?.wallMs ?? this.#context.clock.wallMs()));
     const incident = { ...alarm, document: null, sinceMs, untilMs: null };
     const record = this.#context.machine.membership().members.find(({ member }) => member === alarm.member);
     if (alarm.kind === 'memberDown' && record !== undefined && record.joinSecretHash !== null)
