@@ -7,6 +7,7 @@ import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { checkServerIdentity } from '@conclave/trust';
+import { context, createContextKey } from '@opentelemetry/api';
 import { connectScreened } from '../tls/connect-screened.ts';
 
 /** Room for the handshakes, the headers and the framing. */
@@ -16,6 +17,8 @@ const sliceBytes = 4_096;
 const pauseMs = 1;
 /** Reads of up to 64 KiB that can wait to be parsed. */
 const maxWaitingReads = 4;
+/** The key that `suppressTracing` of `@opentelemetry/core` sets. */
+const suppressTracing = createContextKey('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
 
 export interface OutboundRequest {
   readonly url: URL;
@@ -42,11 +45,18 @@ export class OutboundError extends Error {
   }
 }
 
-/** Sends a request on a connection of its own, and returns the result of `read`. Closes the connection afterward. */
+/**
+ * Sends a request on a connection of its own, and returns the result of `read`. Closes the connection afterward. The
+ * request is not traced, because any part of its URL can be a credential.
+ */
 export async function sendRequest<T>(
   outbound: OutboundRequest,
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<T> {
+  return context.with(context.active().setValue(suppressTracing, true), async () => send(outbound, read));
+}
+
+async function send<T>(outbound: OutboundRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
   const { maxBodyBytes, proxy, signal, url } = outbound;
   signal.throwIfAborted();
   const socket = connect({

@@ -54,6 +54,14 @@ export function translateForChat({ pathname }: URL, body: string): string {
   return JSON.stringify(chat.wrap(truncateUtf8(disarm(summary), maxSummaryBytes) + link));
 }
 
+/**
+ * Returns whether `Retry-After` is in seconds, as HTTP defines it. Discord used milliseconds before version 8 of its API
+ * (discord-api-docs#2360), and the URLs that it hands out name no version.
+ */
+export function hasStandardRetryAfter({ pathname }: URL): boolean {
+  return !/\/api(?:\/v[1-7])?\/webhooks\/\d+\//.test(pathname);
+}
+
 function unescapeSlack(text: string): string {
   return text.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
 }

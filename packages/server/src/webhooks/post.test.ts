@@ -38,6 +38,21 @@ test('a failure names its status and a short error code, but never repeats other
   }
 });
 
+test("Discord's Retry-After counts only where the version of its API says that it is in seconds", async (context) => {
+  const { urlFile } = await serve(context, (_request, response) =>
+    response.writeHead(429, { 'retry-after': 1_500 }).end(),
+  );
+  const { origin } = new URL(readFileSync(urlFile, 'utf8').trim());
+  for (const [api, retryAfterMs] of [
+    ['api', 0],
+    ['api/v6', 0],
+    ['api/v10', 1_500_000],
+  ] as const) {
+    const webhook = { urlFile: fileWith(context, `${origin}/${api}/webhooks/123/t0ken`) };
+    assert.equal((await post(webhook, { id: 'a', body: '{"text":"a"}' })).retryAfterMs, retryAfterMs, api);
+  }
+});
+
 test('no response keeps a request open', async (context) => {
   const silent = await serve(context, () => {});
   await assert.rejects(post(silent, message, undefined, 50), { message: 'no response within 50 ms' });

@@ -7,7 +7,7 @@ import { isLoopback } from '../config/options.ts';
 import type { WebhookSettings } from '../config/settings.ts';
 import { OutboundError, sendRequest } from '../net/outbound-request.ts';
 import { proxyFor } from '../net/proxy.ts';
-import { translateForChat } from './chats.ts';
+import { hasStandardRetryAfter, translateForChat } from './chats.ts';
 
 const requestTimeoutMs = 10_000;
 const maxFileBytes = 8_192;
@@ -34,7 +34,9 @@ export async function post(
   const { signal } = attempt;
   try {
     const headers = headersOf(message, keys);
-    return await sendRequest({ url, proxy, headers, body, maxBodyBytes: 0, signal }, toReply);
+    return await sendRequest({ url, proxy, headers, body, maxBodyBytes: 0, signal }, async (reply) =>
+      toReply(reply, url),
+    );
   } catch (error) {
     const reason = signal.aborted ? `no response within ${timeoutMs} ms` : describe(error);
     // oxlint-disable-next-line preserve-caught-error -- the cause can name the host
@@ -60,9 +62,9 @@ function headersOf({ body, id: name }: Message, keys: readonly Buffer[]): Record
 }
 
 /** A redirect is a failure. Slack answers a wrong URL with one, and its target would answer with status 200. */
-async function toReply(response: IncomingMessage): Promise<Reply> {
+async function toReply(response: IncomingMessage, url: URL): Promise<Reply> {
   const { headers, statusCode: status = 0 } = response;
-  const retryAfterMs = 1_000 * (Number(headers['retry-after']) || 0);
+  const retryAfterMs = hasStandardRetryAfter(url) ? 1_000 * (Number(headers['retry-after']) || 0) : 0;
   if (status >= 200 && status < 300) return { status, problem: null, retryAfterMs };
   const detail = status >= 300 && status < 400 ? 'redirects are not followed' : await readErrorCode(response);
   return { status, problem: `HTTP status ${status}${detail === null ? '' : ` (${detail})`}`, retryAfterMs };
