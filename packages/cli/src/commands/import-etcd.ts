@@ -8,6 +8,9 @@ import { formatCount, printError, quoteForShell, report, warnOnce } from '../out
 import { withProgress } from '../progress-line.ts';
 import { selectorFlags } from './keys.ts';
 
+/** The default of the API server's `--etcd-prefix`. */
+const kubernetesPrefix = '/registry/';
+
 export const importEtcd: Command = command({
   summary: 'Copy keys and their leases from etcd.',
   details: [
@@ -52,8 +55,17 @@ export const importEtcd: Command = command({
       using etcd = new EtcdReader({ url, tls: given({ ca, cert, key }), user, timeoutMs: target.call.timeoutMs });
       const source = await etcd.snapshot(prefix);
       if (source.count === 0) throw new NegativeResult(`etcd has no keys${all ? '' : ` that start with ${prefix}`}`);
-      if (revision < source.revision)
-        warnOnce(`revisions go back from ${source.revision} to ${revision}, which breaks Kubernetes: see docs/etcd.md`);
+      if (revision < source.revision) {
+        const regression = `revisions go back from ${source.revision} to ${revision}`;
+        const isOfKubernetes = kubernetesPrefix.startsWith(prefix)
+          ? (await etcd.snapshot(kubernetesPrefix)).count > 0
+          : prefix.startsWith(kubernetesPrefix);
+        if (isOfKubernetes) {
+          const advice = "Advance Conclave's revision first: see docs/etcd.md#move-kubernetes";
+          throw new NegativeResult(`nothing was imported: ${regression}, so Kubernetes would miss changes. ${advice}`);
+        }
+        warnOnce(`${regression}, so restart every program that remembers one`);
+      }
       const { keys, leases } = await withProgress(flags, async (onProgress) => {
         const onKey = (phase: string, done: number) =>
           onProgress?.({ phase, done, total: source.count, unit: 'entries' });

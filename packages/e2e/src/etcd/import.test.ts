@@ -91,9 +91,21 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
     for (const neighbor of ['bytes', 'bytes0']) await put(neighbor, 'not copied');
     const { code, stderr, stdout } = await runImport('bytes/');
     assert.deepEqual([code, stdout], [0, 'imported and verified 2504 keys and 0 leases'], stderr);
-    assert.match(stderr, /warning: revisions go back from \d+ to 1, which breaks Kubernetes/);
+    assert.match(stderr, /warning: revisions go back from \d+ to 1, so restart/);
     assert.equal((await keysOf('bytes')).length, 2_504);
     await assertSame('bytes/');
+  });
+
+  test('the keys of Kubernetes are refused while their revisions would go back', async () => {
+    const { revision } = await client.list('/', { countOnly: true });
+    for (let i = 0; i <= revision; i++) await put('/registry/pods/a', `${i}`);
+    for (const prefix of ['/', '/registry/', '/registry/pods/']) {
+      const { code, stderr } = await runImport(prefix);
+      assert.equal(code, 1, prefix);
+      assert.match(stderr, /nothing was imported: revisions go back .* so Kubernetes would miss changes/);
+    }
+    assert.deepEqual(await keysOf('/'), []);
+    await etcd.delete().prefix('/registry/');
   });
 
   test('grants one lease for each lease in etcd, even if their IDs differ only beyond 53 bits', async () => {

@@ -83,7 +83,7 @@ test('calls need a token, but /version and /health do not', async () => {
     const [status, { message }] = await send('/v3/kv/range', { key: btoa(key) }, headers);
     return [status, message];
   };
-  assert.equal((await secure.request('/version')).body, '{"etcdserver":"3.5.21","etcdcluster":"3.5.0"}');
+  assert.equal((await secure.request('/version')).body, '{"etcdserver":"3.5.24","etcdcluster":"3.5.0"}');
   assert.equal((await secure.request('/health')).body, '{"health":"true"}');
   assert.equal((await send('/v3/auth/authenticate', { name: 'app', password: token }))[1].token, token);
   for (const headers of [

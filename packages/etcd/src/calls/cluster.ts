@@ -3,8 +3,11 @@ import type { ClusterStatus } from '@conclave/protocol';
 import type { UnaryHandler } from '../call.ts';
 import { codes, errors, StatusError } from '../status.ts';
 
-/** Clients choose features by this version. Below 3.5.13, Kubernetes does not serve consistent lists from its cache. */
-export const etcdVersion = '3.5.21';
+/**
+ * Clients choose features by this version. Below 3.5.13, Kubernetes does not serve consistent lists from its cache.
+ * Below 3.5.24, kubeadm refuses an external etcd (`MinExternalEtcdVersion`).
+ */
+export const etcdVersion = '3.5.24';
 
 const alarmActions = { get: 0, activate: 1, deactivate: 2 } as const;
 const alarmTypes = { none: 0, noSpace: 1 } as const;
