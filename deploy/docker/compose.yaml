@@ -20,8 +20,8 @@ x-environment: &environment
     3=wss://localhost:7403,wss://conclave-3:7500
   # For HTTP requests from other containers on the network.
   CONCLAVE_ALLOW_HOSTS: conclave-1 conclave-2 conclave-3
-  CONCLAVE_LISTEN: 0.0.0.0:7400
-  CONCLAVE_LISTEN_PEER: 0.0.0.0:7500
+  CONCLAVE_LISTEN: '[::]:7400'
+  CONCLAVE_LISTEN_PEER: '[::]:7500'
   CONCLAVE_TLS_CERT: /secrets/localhost.crt
   CONCLAVE_TLS_KEY: /secrets/localhost.key
   CONCLAVE_FOUNDING_SECRET: /secrets/founding.secret

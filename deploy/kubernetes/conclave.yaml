@@ -206,8 +206,8 @@ spec:
               value: conclave.conclave.svc conclave.conclave.svc.cluster.local conclave.conclave conclave
             - { name: CONCLAVE_CLUSTER, value: conclave }
             - { name: CONCLAVE_DATA, value: /data/member }
-            - { name: CONCLAVE_LISTEN, value: '0.0.0.0:7400' }
-            - { name: CONCLAVE_LISTEN_PEER, value: '0.0.0.0:7500' }
+            - { name: CONCLAVE_LISTEN, value: '[::]:7400' }
+            - { name: CONCLAVE_LISTEN_PEER, value: '[::]:7500' }
             - { name: CONCLAVE_FOUNDING_SECRET, value: /secrets/founding/secret }
             - { name: CONCLAVE_TLS_CERT, value: /secrets/tls/tls.crt }
             - { name: CONCLAVE_TLS_KEY, value: /secrets/tls/tls.key }

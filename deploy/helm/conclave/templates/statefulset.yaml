@@ -98,8 +98,8 @@ spec:
               value: {{ include "conclave.serviceHosts" . }}
             - { name: CONCLAVE_CLUSTER, value: {{ $name }} }
             - { name: CONCLAVE_DATA, value: /data/member }
-            - { name: CONCLAVE_LISTEN, value: '0.0.0.0:7400' }
-            - { name: CONCLAVE_LISTEN_PEER, value: '0.0.0.0:7500' }
+            - { name: CONCLAVE_LISTEN, value: '[::]:7400' }
+            - { name: CONCLAVE_LISTEN_PEER, value: '[::]:7500' }
             - { name: CONCLAVE_FOUNDING_SECRET, value: /secrets/founding/secret }
             - { name: CONCLAVE_TLS_CERT, value: /secrets/tls/tls.crt }
             - { name: CONCLAVE_TLS_KEY, value: /secrets/tls/tls.key }

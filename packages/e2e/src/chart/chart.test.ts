@@ -110,6 +110,17 @@ test('a member understands the webhooks of the chart, whose files are mounted fr
   assert.equal(volumeMounts.filter(({ mountPath }) => mountPath.startsWith('/secrets/webhooks/')).length, 2);
 });
 
+test('members listen on IPv6 too, which is all that the pods of some clusters have', { skip }, () => {
+  const { template } = find(render('conclave'), 'StatefulSet').spec as {
+    template: { spec: { containers: Container[] } };
+  };
+  const addresses = template.spec.containers[0]?.env.filter(({ name }) => name.startsWith('CONCLAVE_LISTEN'));
+  assert.deepEqual(
+    addresses?.map(({ value }) => value),
+    ['[::]:7400', '[::]:7500'],
+  );
+});
+
 test('an empty list of clients does not open the network policy to everyone', { skip }, () => {
   const rules = find(render('conclave'), 'NetworkPolicy').spec['ingress'] as { from: unknown[] }[];
   assert.deepEqual(

@@ -81,7 +81,9 @@ export class HttpPort {
 
   /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
   async listen(endpoint: Endpoint | { readonly path: string }): Promise<number> {
-    await once(this.#listener.listen({ ...endpoint, backlog: bounds.listenBacklog }), 'listening');
+    // Without a host, Node.js listens on `::`, or on 0.0.0.0 if the kernel has no IPv6.
+    const place = 'host' in endpoint && endpoint.host === '::' ? { port: endpoint.port } : endpoint;
+    await once(this.#listener.listen({ ...place, backlog: bounds.listenBacklog }), 'listening');
     this.#listener.on('error', ({ message }) => this.#log.error({ reason: message }, 'cannot accept a connection'));
     const address = this.#listener.address();
     this.#port = typeof address === 'object' && address !== null ? address.port : 0;
