@@ -16,7 +16,6 @@ import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import { type MemberIdentity, ownAddress, resolveIdentity } from './config/identity.ts';
 import {
-  availableMemory,
   describeNeededMemory,
   memoryBudget,
   memoryLimits,
@@ -178,7 +177,7 @@ async function run(
   const rosterWriter = new RosterWriter(options.directory, identity.roster, log, (reason): void =>
     member.stats.meters.failingTasks.record('writing roster.json', reason, clock.nowMs()),
   );
-  const memory = new ProcessMemory(memoryLimits(options), availableMemory());
+  const memory = new ProcessMemory(memoryLimits(options));
   const managedConfig = new ManagedConfig({
     clock,
     timers,

@@ -70,3 +70,17 @@ test('the error for an invalid budget names the value and the range', () => {
     assert.throws(() => memoryBudget({ memoryBudgetMib }), { message });
   }
 });
+
+test('a soft limit lowers the heap, as it does for V8, but not below the least that V8 takes', () => {
+  const heapMib = (softMib: number): number => {
+    const heap = { limitBytes: 4_096 * mib, constrainedBytes: softMib * mib, nodeOptions: '' };
+    return memoryLimits({}, { machineBytes, containerBytes: 4_096 * mib }, heap).heapBytes / mib;
+  };
+  assert.deepEqual([64, 1_024, 4_096].map(heapMib), [256, 512, 2_048]);
+});
+
+test('the limit of the process is the lower of its budget and its container', () => {
+  const processMib = (containerMib: number): number =>
+    memoryLimits({ memoryBudgetMib: 1_024 }, { machineBytes, containerBytes: containerMib * mib }).processBytes / mib;
+  assert.deepEqual([0, 768, 2_048].map(processMib), [1_024, 768, 1_024]);
+});

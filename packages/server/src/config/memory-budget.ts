@@ -1,6 +1,7 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { baselineBytes, memoryBudgets } from '@conclave/member';
+import { findContainerLimit } from './container-limit.ts';
 import { type MemberOptions, OptionError } from './options.ts';
 
 const bytesPerMib = 2 ** 20;
@@ -23,18 +24,24 @@ const stateShare = 3 / 8;
 const stateHeapShare = 0.6;
 
 function measureMemory(): Memory {
-  return { machineBytes: totalmem(), containerBytes: process.constrainedMemory() };
+  return { machineBytes: totalmem(), containerBytes: findContainerLimit(process.constrainedMemory()) };
 }
 
 /** The limit that V8 reports for its heap, and the flags of Node.js. */
 interface Heap {
   readonly limitBytes: number;
+  /** The memory limit from which Node.js has sized the heap. It may be a soft one. */
+  readonly constrainedBytes?: number | undefined;
   readonly nodeOptions: string;
 }
 
 function describeHeap(): Heap {
   const nodeOptions = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  return { limitBytes: getHeapStatistics().heap_size_limit, nodeOptions };
+  return {
+    limitBytes: getHeapStatistics().heap_size_limit,
+    constrainedBytes: process.constrainedMemory(),
+    nodeOptions,
+  };
 }
 
 /** The two limits at which a member's process dies. */
@@ -46,22 +53,27 @@ export interface MemoryLimits {
 }
 
 /** Returns the memory at which the system kills this process, whatever its budget. */
-export function availableMemory({ containerBytes = 0, machineBytes }: Memory = measureMemory()): number {
+function availableMemory({ containerBytes = 0, machineBytes }: Memory): number {
   return containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
 }
 
 export function memoryLimits(
   { memoryBudgetMib = memoryBudgetsMib.max }: Pick<MemberOptions, 'memoryBudgetMib'>,
   memory: Memory = measureMemory(),
-  { limitBytes, nodeOptions }: Heap = describeHeap(),
+  { constrainedBytes = 0, limitBytes, nodeOptions }: Heap = describeHeap(),
 ): MemoryLimits {
   const availableBytes = availableMemory(memory);
-  const bytes = memoryBudgetMib < memoryBudgetsMib.max ? memoryBudgetMib * bytesPerMib : availableBytes;
+  // A budget can stand for a limit that this process cannot see. The largest one stands for any amount.
+  const bytes = Math.min(
+    availableBytes,
+    memoryBudgetMib < memoryBudgetsMib.max ? memoryBudgetMib * bytesPerMib : Infinity,
+  );
+  const heapBasisBytes = constrainedBytes > 0 ? Math.max(constrainedBytes, memoryBudgets.min) : availableBytes;
   // The limit that V8 reports includes the young generation, which is 43% of it in the smallest container.
   const flagMib = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
   const defaultBytes = /--max[-_](?:heap[-_]size|old[-_]space[-_]size[-_]percentage)/.test(nodeOptions)
     ? limitBytes
-    : availableBytes / 2;
+    : Math.min(availableBytes, heapBasisBytes) / 2;
   const oldBytes = flagMib === undefined ? defaultBytes : Number(flagMib) * bytesPerMib;
   return {
     processBytes: Math.max(bytes, memoryBudgets.min),

@@ -10,7 +10,7 @@ import { ProcessMemory } from './process-memory.ts';
 const mib = 2 ** 20;
 /** One share of this is 1,000 MiB. */
 const limits = { processBytes: 1_128 * mib, heapBytes: Number.POSITIVE_INFINITY };
-const memory = new ProcessMemory(limits, limits.processBytes);
+const memory = new ProcessMemory(limits);
 
 test('buffers count while they are in use, and not once they are collected', async () => {
   const before = await memory.collect();
@@ -42,6 +42,6 @@ test('the socket buffers of a container count twice', (context) => {
   const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
   context.after(() => rmSync(cgroup, { recursive: true }));
   writeFileSync(join(cgroup, 'memory.stat'), `anon 4096\npercpu 72\nsock ${40_000 * mib}\nvmalloc 0\n`);
-  const { limitBytes, usedBytes } = new ProcessMemory(limits, 100_000 * mib, cgroup).resident();
+  const { limitBytes, usedBytes } = new ProcessMemory({ ...limits, processBytes: 100_000 * mib }, cgroup).resident();
   assert.equal((usedBytes / limitBytes).toFixed(1), '0.8');
 });

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import { type ControlledMemory, MemoryController } from '@conclave/member';
+import { readIfPresent } from '../config/container-limit.ts';
 import type { MemoryLimits } from '../config/memory-budget.ts';
 
 /** Memory of Node.js itself, its young generation, its sockets and LevelDB under load, which no statistic covers. */
@@ -20,20 +20,18 @@ const socketWeight = 2;
 export class ProcessMemory implements ControlledMemory {
   readonly Controller: typeof MemoryController = MemoryController;
   readonly #limits: MemoryLimits;
-  readonly #availableBytes: number;
   readonly #cgroup: string | null;
   #lastCollection = Promise.resolve();
   #isCollectionQueued = false;
 
-  constructor(limits: MemoryLimits, availableBytes: number, cgroup: string | null = findOwnCgroup()) {
+  constructor(limits: MemoryLimits, cgroup: string | null = findOwnCgroup()) {
     this.#limits = limits;
-    this.#availableBytes = availableBytes;
     this.#cgroup = cgroup;
   }
 
   resident(): ReturnType<ControlledMemory['resident']> {
     const usedBytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(this.#cgroup);
-    return { usedBytes, limitBytes: this.#availableBytes };
+    return { usedBytes, limitBytes: this.#limits.processBytes };
   }
 
   usedShare(scope?: 'with young objects'): number {
@@ -107,15 +105,6 @@ function findOwnCgroup(): string | null {
 /** With cgroup v2, the kernel's buffers of sockets count toward the limit (admin-guide/cgroup-v2, memory.stat). */
 function measureSockets(cgroup: string | null): number {
   return cgroup === null ? 0 : Number(/^sock (\d+)/m.exec(readIfPresent(`${cgroup}/memory.stat`))?.[1] ?? 0);
-}
-
-/** Returns nothing if the system has no such file, or its process has just exited. */
-function readIfPresent(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }
 
 /**
