@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import http from 'node:http';
+import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { post } from '@conclave/server/webhook';
@@ -32,4 +34,16 @@ test('instrumentation of sockets and HTTP records nothing of a request to a webh
   await post(receiver.webhook, { id: 'a', body: '{"type":"webhook.test"}' });
   assert.deepEqual(isRecorded, { 'net.client.socket': false, 'http.client.request.start': false });
   assert.ok(tracer.startSpan('other').isRecording(), 'other spans are recorded');
+});
+
+test('a tracer that patches `http.request` never sees the URL of a webhook', async (testContext) => {
+  await using receiver = await WebhookReceiver.start();
+  const { mock } = testContext.mock.method(http, 'request');
+  syncBuiltinESMExports();
+  testContext.after(() => {
+    mock.restore();
+    syncBuiltinESMExports();
+  });
+  const { status } = await post(receiver.webhook, { id: 'a', body: '{"type":"webhook.test"}' });
+  assert.deepEqual([status, mock.callCount()], [200, 0]);
 });

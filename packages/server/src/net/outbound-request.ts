@@ -1,11 +1,12 @@
 // An HTTP request from a member to a server outside the cluster, which may be hostile. The limits apply to the raw
 // bytes of the socket, so they cover every layer above it: a proxy's response, TLS records, 1xx responses and chunks.
 import { on, once } from 'node:events';
-import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
+import { ClientRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
+import { urlToHttpOptions } from 'node:url';
 import { checkServerIdentity } from '@conclave/trust';
 import { context, createContextKey } from '@opentelemetry/api';
 import { connectScreened } from '../tls/connect-screened.ts';
@@ -118,9 +119,10 @@ async function exchange(
   const route = proxy === null ? stream : await openTunnel(secure(stream, proxy), proxy, url);
   const connection = secure(route, url, trust);
   const method = body === undefined ? 'GET' : 'POST';
-  const options = { protocol: 'http:', method, headers: { host: url.host, ...headers } };
+  const options = { ...urlToHttpOptions(url), protocol: 'http:', method, headers: { host: url.host, ...headers } };
   return new Promise((resolve, reject) => {
-    const sent = request(url, { ...options, createConnection: () => connection }, resolve).on('error', reject);
+    // Tracers patch `request`, and one with an older OpenTelemetry API than ours does not see `suppressTracing`.
+    const sent = new ClientRequest({ ...options, createConnection: () => connection }, resolve).on('error', reject);
     // After status 101, Node.js closes the request without a response or an error.
     sent.on('close', () => reject(Object.assign(new Error('the server sent no response'), { code: 'ECONNRESET' })));
     sent.end(body);
@@ -132,7 +134,7 @@ export async function openTunnel(connection: Duplex, { password, username }: URL
   const path = `${url.hostname}:${portOf(url)}`;
   const credentials = Buffer.from(decodeURIComponent(`${username}:${password}`)).toString('base64');
   const headers = { host: path, ...((username || password) && { 'proxy-authorization': `Basic ${credentials}` }) };
-  const sent = request({ method: 'CONNECT', path, headers, createConnection: () => connection }).end();
+  const sent = new ClientRequest({ method: 'CONNECT', path, headers, createConnection: () => connection }).end();
   const [{ statusCode }] = (await once(sent, 'connect')) as [IncomingMessage];
   if (statusCode === 200) return connection;
   throw new OutboundError(`the proxy sent HTTP status ${statusCode} instead of a tunnel`, statusCode);
