@@ -1,6 +1,12 @@
 // Lists and checks cover every namespace that the caller may see, unless `--namespace` chooses one.
 import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { listNamespaces } from '@conclave/client/internal';
+import {
+  configKeys,
+  jobFolders,
+  listNamespaces,
+  listNamespacesInUse,
+  type NamespaceContent,
+} from '@conclave/client/internal';
 import type { Connection } from './client.ts';
 import type { NamespaceFlags } from './namespace.ts';
 import { type Cell, warnOnce } from './output.ts';
@@ -10,30 +16,43 @@ export interface Scope extends Connection {
   readonly namespace: string;
 }
 
+const foldersOf: Readonly<Record<NamespaceContent, readonly string[]>> = {
+  documents: [configKeys.document],
+  jobs: [jobFolders.cron, jobFolders.once],
+};
+
 /**
- * Returns the scopes in which the caller has `permission` for all `folders`, in key order. Without folders, the command
- * lists whole namespaces, and the root includes them all.
+ * Returns the scopes in which the caller has `permission` for the `content`, in key order. Without `content`, the
+ * command lists whole namespaces, and the root includes them all.
  */
 export async function listScopes(
   flags: NamespaceFlags,
   { call, client }: Connection,
   permission: Parameters<AccessInfo['allows']>[0],
-  folders?: readonly string[],
+  content?: NamespaceContent,
 ): Promise<Scope[]> {
   const own = { call, client, namespace: flags.namespace ?? '' };
   if (flags.namespace !== undefined) return [own];
   // Asking first keeps refusals out of the audit log.
   const { allows } = await whoami(client, call);
-  if (folders === undefined && allows(permission)) return [own];
-  const scopes = folders?.every((prefix) => allows(permission, { prefix })) ? [own] : [];
-  for (const { prefix: namespace } of await listNamespaces(client, call)) {
-    const needed = folders?.map((folder) => namespace + folder) ?? [namespace];
-    const lacking = needed.find((prefix) => !allows(permission, { prefix }));
-    if (lacking === undefined) scopes.push({ call, client: client.namespace(namespace), namespace });
-    else warnOnce(`the namespace ${namespace} is left out, because you lack ${permission} on ${lacking}`);
+  if (content === undefined && allows(permission)) return [own];
+  const findLacking = (namespace: string): string | undefined =>
+    (content === undefined ? [''] : foldersOf[content])
+      .map((folder) => namespace + folder)
+      .find((prefix) => !allows(permission, { prefix }));
+  const created = (await listNamespaces(client, call)).map(({ prefix }) => prefix);
+  for (const namespace of created) {
+    const lacking = findLacking(namespace);
+    if (lacking !== undefined)
+      warnOnce(`the namespace ${namespace} is left out, because you lack ${permission} on ${lacking}`);
   }
+  const used = content === undefined ? created : (await listNamespacesInUse(client, content, call)).namespaces;
+  const scopes = used
+    .filter((namespace) => findLacking(namespace) === undefined)
+    .map((namespace) => (namespace === '' ? own : { call, client: client.namespace(namespace), namespace }));
+  if (scopes.length > 0 || created.some((namespace) => findLacking(namespace) === undefined)) return scopes;
   // A caller who may see nothing gets the cluster's refusal instead of an empty list.
-  return scopes.length > 0 ? scopes : [own];
+  return [own];
 }
 
 /** Returns a table of the items. It starts with their namespaces, unless one was chosen or all are in the root. */

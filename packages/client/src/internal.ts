@@ -21,6 +21,7 @@ export {
   lockStatsLimits,
   type MemberDetails,
   type MemberSample,
+  type NamespaceContent,
   originalClusterId,
   type SnapshotDelivery,
   type StatsSpan,
@@ -39,7 +40,7 @@ export {
   topLocks,
 } from './admin/lock-stats.ts';
 export { connectedMember } from './admin/members.ts';
-export { listNamespaces, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
+export { listNamespaces, listNamespacesInUse, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
 export { perform } from './admin/perform.ts';
 export { findProblems, type Problem } from './admin/problems.ts';
 export { type AccessRules, getAccessRules } from './admin/rules.ts';

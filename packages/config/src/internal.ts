@@ -1,6 +1,6 @@
 // The parts that this project's other packages need. Not a stable API.
 
-export { configKeys, findNamespaceProblem, isEncrypted, namespaceOfDocument, secretPaths } from '@conclave/protocol';
+export { configKeys, isEncrypted, namespaceOfDocument, secretPaths } from '@conclave/protocol';
 export * from './approval.ts';
 export * from './changes.ts';
 export { differences } from './difference.ts';

@@ -362,7 +362,7 @@ export class Member {
 
   /** Whether this member leads, and rejects writes that would grow the state. */
   get isOutOfSpace(): boolean {
-    return (this.#leaderRole.current?.space.shortage ?? null) !== null;
+    return this.#leaderRole.current?.space.isFull ?? false;
   }
 
   /** Returns when this member would expire a lease, or `undefined` if it is not the leader or has no such lease. */

@@ -22,6 +22,17 @@ export function findNamespaceProblem(prefix: string): string | null {
   return canBeNamespace(prefix) ? null : `a namespace must be outside conclave/ and not contain ${configKeys.document}`;
 }
 
+/** Returns whether a key is reserved or one of the cluster's records. */
+export function isInternalKey(key: string): boolean {
+  return key.startsWith('conclave/') || key.startsWith('\0');
+}
+
+/** Returns the namespace in which a key is a document, or `null` if there is none. */
+export function documentPrefixOf(key: string): string | null {
+  const length = key.indexOf(configKeys.document);
+  return length === -1 || isInternalKey(key) ? null : key.slice(0, length);
+}
+
 /** Returns the part of a document's whole key before `config/`. It is empty for a document of the root. */
 export function namespaceOfDocument(key: string): string {
   return key.slice(0, Math.max(0, key.indexOf(configKeys.document)));

@@ -33,7 +33,13 @@ export {
 } from './codec.ts';
 export type * from './command.ts';
 export { maxEntryCommands, noConnection } from './command.ts';
-export { canBeNamespace, configKeys, findNamespaceProblem, namespaceOfDocument } from './config-keys.ts';
+export {
+  canBeNamespace,
+  configKeys,
+  documentPrefixOf,
+  findNamespaceProblem,
+  namespaceOfDocument,
+} from './config-keys.ts';
 export { isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
 export { inFairOrder } from './fair-order.ts';
@@ -42,7 +48,7 @@ export type { Emergency } from './fields.ts';
 export { type Fence, initialRevision, type LeaseId, type Revision } from './fields.ts';
 export * from './frame.ts';
 export * from './id-map.ts';
-export { isJobLock, jobFolders } from './job-locks.ts';
+export { isJobLock, jobFolders, jobPrefixOf } from './job-locks.ts';
 export * from './join-token.ts';
 export { scanJson } from './json-scan.ts';
 export { assertMutationEnabled, type LevelRange, supportedLevels } from './level.ts';

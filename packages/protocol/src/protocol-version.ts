@@ -4,9 +4,10 @@
 //
 // History (version, schema hash, changes):
 // 1 f1b941b0f1a1c2f2 Initial version.
+// 2 16e99f1f215d4f3a Adds the query namespacesInUse.
 import { ProtocolError } from './error.ts';
 
-export const protocolVersion = 1;
+export const protocolVersion = 2;
 
 /** The oldest version that this release still supports. */
 export const minProtocolVersion = 1;

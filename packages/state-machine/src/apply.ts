@@ -22,7 +22,7 @@ import { incidentSet } from './incidents.ts';
 import { compact, historyTrim } from './keys/compaction.ts';
 import { type AppliedEvents, LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
-import { retentionApply, retentionSet } from './keys/retention.ts';
+import { adoptNamespaces, extendAllDocuments, retentionApply, retentionSet } from './keys/retention.ts';
 import { checkReview } from './keys/review.ts';
 import { clusterLevel } from './level.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
@@ -248,8 +248,11 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return memberRole(state, context, operation);
     case 'clusterSet':
       return clusterSet(state, context, operation);
-    case 'clusterLevel':
-      return clusterLevel(state, context, operation);
+    case 'clusterLevel': {
+      const result = clusterLevel(state, context, operation);
+      if (result.changed) extendAllDocuments(state);
+      return result;
+    }
     case 'rulesSet':
       return rulesSet(state, context, operation);
     case 'quotaSet':
@@ -310,6 +313,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'rules':
     case 'quotas':
     case 'namespaces':
+    case 'namespacesInUse':
       throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query and cannot be applied as a command`);
   }
 }
@@ -323,5 +327,6 @@ export function commitRevision(state: State, context: ApplyContext): AppliedEven
   if (changes.length === 0) return null;
   for (const { version } of changes)
     counters.writesChecksum = (counters.writesChecksum + state.keys.checksum(version)) >>> 0;
+  adoptNamespaces(state, changes);
   return new LazyEvents(state.keys, context, changes);
 }

@@ -18,6 +18,7 @@ export {
 } from './errors.ts';
 export type { AppliedEvents } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
+export type { RestrictedNamespacesInUse } from './keys/namespaces-in-use.ts';
 export type { FirstByRevision } from './keys/range.ts';
 export { mayBeManaged, type ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
@@ -36,9 +37,11 @@ export {
   type MemoryCounts,
   type MemoryUse,
   maxInflatedResponseBytes,
+  putsOf,
   returnsEntries,
 } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
+export { Applications, type KeyResource } from './quotas/applications.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export type { Repair } from './repair.ts';

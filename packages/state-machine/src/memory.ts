@@ -1,13 +1,13 @@
 // Estimates the memory that the state takes. Unlike the size of the heap, the estimate includes no garbage, and falls
 // as soon as data is removed. It leaves out the tables that are small even when full, such as the quotas.
-import { type Command, type Identity, type Operation, unnumbered } from '@conclave/protocol';
+import { type Command, type Identity, type Operation, type Put, unnumbered } from '@conclave/protocol';
 import { maxCachedResponseBytes, maxIdempotentResponseBytes, unknownFlow } from './bounds.ts';
 import { itemBytes } from './item-bytes.ts';
 import { prepaidResponses } from './sessions/lease.ts';
 import type { State } from './state.ts';
 
 /** The parts of the state that the estimate reads. */
-export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'rules' | 'shares' | 'sweeper'>;
+export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'prefixQuotas' | 'rules' | 'shares' | 'sweeper'>;
 
 export interface MemoryUse {
   /** Memory of everything that compaction cannot free. */
@@ -17,7 +17,8 @@ export interface MemoryUse {
 }
 
 export function estimateMemory({ keys, rules, shares }: MemoryCounts): MemoryUse {
-  const liveBytes = keys.liveBytes + shares.sessionMemory.taken + shares.dataMemory.taken + rules.current.memoryBytes;
+  const keyBytes = keys.liveBytes + keys.namespaces.size * itemBytes.key;
+  const liveBytes = keyBytes + shares.sessionMemory.taken + shares.dataMemory.taken + rules.current.memoryBytes;
   return { liveBytes, historyBytes: keys.totalBytes - keys.liveBytes };
 }
 
@@ -68,10 +69,14 @@ export function estimateResponseMemory(counts: MemoryCounts, { identity }: Comma
   return bytes;
 }
 
+/** Returns the puts of an operation, in both branches. */
+export function putsOf(operation: Operation): Put[] {
+  return stepsOf(operation).filter((step) => step.type === 'put');
+}
+
 /** Returns the most memory that the puts of an operation can add. */
 export function estimateKeyMemory(operation: Operation): number {
-  const puts = stepsOf(operation).filter((step) => step.type === 'put');
-  return puts.reduce((sum, { key }) => sum + itemBytes.key + itemBytes.version + key.length, 0);
+  return putsOf(operation).reduce((sum, { key }) => sum + itemBytes.key + itemBytes.version + key.length, 0);
 }
 
 function stepsOf(operation: Operation): readonly Operation[] {

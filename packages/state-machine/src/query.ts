@@ -46,6 +46,8 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
       return queryQuotas(state, query);
     case 'namespaces':
       return listNamespaces(state);
+    case 'namespacesInUse':
+      return yield* state.keys.namespaces.listInSteps(query);
     case 'members':
       return listMembers(state);
   }

@@ -38,7 +38,7 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   if (type === 'delete') return deleteBytes(state, operation);
   if (type === 'txn') return txnBytes(state, operation);
   if (type === 'rules') return state.rules.current.encodedListing.length;
-  if (type === 'history' || type === 'quotas') return limits.maxRangeBytes;
+  if (type === 'history' || type === 'quotas' || type === 'namespacesInUse') return limits.maxRangeBytes;
   // Even the smallest page sorts all keys of the lease.
   if (type === 'leaseKeys') return listBytes(0, state.leases.get(operation.lease)?.keys.size ?? 0);
   if (type === 'namespaces') return listBytes(0, state.prefixQuotas.quotas.length);

@@ -109,6 +109,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'quotas':
     case 'namespaceSet':
     case 'namespaces':
+    case 'namespacesInUse':
     case 'historyTrim':
     case 'lossExplain':
     case 'lostHolds':

@@ -45,7 +45,7 @@ export interface OpenOptions extends Identity {
   readonly directory: string;
   /** Size of the reserve file, which is deleted if the disk is too full to open. 96 MiB by default, 0 for none. */
   readonly reserveBytes?: number;
-  /** Below this much free space `space().low` is true. 256 MiB by default. */
+  /** The low-space watermark, which `space()` reports. 256 MiB by default. */
   readonly lowSpaceBytes?: number;
   /** Shrinks LevelDB's write buffers, which take up to 96 MiB with the default of 1. */
   readonly bufferScale?: number;
@@ -364,7 +364,7 @@ class LevelStorage implements Storage {
   async space(): Promise<Space> {
     await assertPresent(this.#parts.layout, () => this.state);
     const free = await freeBytes(this.#parts.layout.directory);
-    return { freeBytes: free, low: free < this.#parts.lowSpaceBytes, reserveIntact: this.#reserveIntact };
+    return { freeBytes: free, lowBytes: this.#parts.lowSpaceBytes, reserveIntact: this.#reserveIntact };
   }
 
   async restoreReserve(): Promise<boolean> {

@@ -226,8 +226,8 @@ export interface RepairStore {
 
 export interface Space {
   readonly freeBytes: number;
-  /** Whether free space is below the low-space watermark. */
-  readonly low: boolean;
+  /** The low-space watermark. */
+  readonly lowBytes: number;
   /** `false` if the reserve file was deleted so that the store could open on a full disk. */
   readonly reserveIntact: boolean;
 }

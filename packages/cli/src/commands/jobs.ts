@@ -188,7 +188,7 @@ async function findTargets(
 /** Returns the named jobs, or all if there are no names. A name that no job has may start with a namespace. */
 async function findJobs(flags: NamespaceFlags, connection: Connection, names: readonly string[]): Promise<ScopedJob[]> {
   const all: ScopedJob[] = [];
-  for (const scope of await listScopes(flags, connection, 'keys read', [jobFolders.cron, jobFolders.once])) {
+  for (const scope of await listScopes(flags, connection, 'keys read', 'jobs')) {
     for (const kind of kinds) {
       for await (const { key } of scope.client.list(jobFolders[kind], { ...scope.call, keysOnly: true })) {
         const name = parseJobName(key.slice(jobFolders[kind].length));
@@ -201,7 +201,7 @@ async function findJobs(flags: NamespaceFlags, connection: Connection, names: re
     name === (known.includes(name) ? job.name : job.namespace + job.name);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
-  if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}: pass the application's --namespace`);
+  if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}`);
   const unknown = names.find((name) => !all.some((job) => isCalled(job, name)));
   if (unknown !== undefined)
     throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);

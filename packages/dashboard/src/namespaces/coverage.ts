@@ -1,5 +1,5 @@
 // A page covers the chosen namespace, or else everything.
-import { listNamespaces } from '@conclave/client/internal';
+import { listNamespaces, listNamespacesInUse, type NamespaceContent } from '@conclave/client/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../auth/user.ts';
 import { client } from '../cluster/connection.ts';
@@ -36,7 +36,13 @@ export function coveredPart(prefix: string): string | null {
   return startsWith(chosenNamespace.peek(), prefix) ? chosenNamespace.peek() : null;
 }
 
-/** Returns those that the page covers among the root, the namespaces and `others`, in order. */
-export function coveredPrefixes(others: Iterable<string>): string[] {
-  return [...new Set([chosenNamespace.peek(), ...(namespaces.value ?? []), ...others])].filter(isCovered).toSorted();
+/** Returns the covered namespaces, created or not, that have documents or jobs which the user may read, in order. */
+export async function findNamespacesInUse(content: NamespaceContent, signal: AbortSignal): Promise<string[]> {
+  const { more, namespaces: used } = await listNamespacesInUse(client, content, {
+    consistency: 'local',
+    maxPages: 1,
+    signal,
+  });
+  const unlisted = more ? [chosenNamespace.peek(), ...(namespaces.peek() ?? [])] : [];
+  return [...new Set([...used, ...unlisted])].filter(isCovered).toSorted();
 }

@@ -5,7 +5,8 @@ import { after, mock, test } from 'node:test';
 import { listCommands } from '@conclave/cli/src/command-line/command.ts';
 import { loadProgram } from '@conclave/cli/src/commands.ts';
 import type { Client } from '@conclave/client';
-import { createToken, deletePrincipal, listRoles, setCluster, setQuota } from '@conclave/client/admin';
+import { createToken, deletePrincipal, listRoles, setQuota } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
@@ -113,15 +114,17 @@ test('delete says what ends, refuses while a role is in use, and never deletes k
   await run('namespace inspect old/', 1);
 });
 
-test('a document under a prefix that is no namespace gets a warning where its history matters', async () => {
-  const warns = async (line: string, prefix: string): Promise<boolean> =>
-    (await run(`config ${line} --namespace ${prefix}`)).includes(`${prefix} is not a namespace`);
-  await run('config export files --namespace shop/');
-  for (const line of ['apply files', 'set of-shop 2', 'history of-shop', 'rollback of-shop'])
-    assert.equal(await warns(line, 'plain/'), true, line);
-  assert.equal(await warns('get of-shop', 'plain/'), false);
-  assert.equal(await warns('set a 1', 'shop/inner/'), true);
-  assert.equal(await warns('set a 1', 'shop/'), false);
-  await setCluster(admin, { extendedPrefixes: ['plain/'] });
-  assert.equal(await warns('set a 1', 'plain/'), false);
+test('a namespace that nobody created has its jobs checked, and its documents listed and rolled back', async () => {
+  const plain = admin.namespace('plain/eu/');
+  for (const value of ['10', '5000']) await plain.put('config/limits', value);
+  await assert.rejects(
+    once(plain, 'migration', () => Promise.reject(new Error('broken'))),
+    /broken/,
+  );
+  assert.match(await run('jobs check', 1), /plain\/eu\/.*migration/);
+  assert.match(await run('config list'), /plain\/eu\/ +limits/);
+  assert.match(await run('timeline'), /plain\/eu\/.*migration/);
+  await perform(admin, { type: 'compact', revision: (await admin.put('later', '')).revision, keepExtended: true });
+  await run('config rollback limits --namespace plain/eu/');
+  assert.equal((await plain.get('config/limits'))?.text(), '10');
 });

@@ -143,8 +143,6 @@ test('on call stops a run, and the history says who did', options, async () => {
 test('on a phone, a long namespace leaves room for the name of a job', options, async () => {
   await using _job = cron(team.app.namespace('production/europe/orders/'), 'expire-carts', '0 0 29 2 *', () => {});
   await goTo('Jobs');
-  await page.getByLabel('Add prefix').fill('shop/production/europe/orders/');
-  await page.keyboard.press('Enter');
   await page.setViewportSize(phone);
   const cell = page.getByRole('cell', { name: 'expire-carts' });
   const [outer, name] = [await cell.boundingBox(), await cell.getByText('expire-carts').boundingBox()];

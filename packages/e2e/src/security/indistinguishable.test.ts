@@ -60,6 +60,7 @@ const probes: Readonly<Record<string, ClientOperation>> = {
   'an acquire': acquire('lock', 'a'),
   'the quotas': { type: 'quotas', principal: null },
   'the namespaces': { type: 'namespaces' },
+  'the namespaces with documents': { type: 'namespacesInUse', content: 'documents', after: null },
   'a put': write('drop/a'),
 };
 

@@ -197,6 +197,7 @@ const operations: Cases<ClientOperation> = {
   quotas: [[monitors, () => ({ principal: null })]],
   quotaSet: [[adminOnly, () => ({ prefixes: [], principals: [], cluster: [] })]],
   namespaces: [[everyone, () => ({})]],
+  namespacesInUse: [[everyone, () => ({ content: 'jobs', after: null })]],
   namespaceSet: [[adminOnly, () => ({ prefix: bytes('app/'), rolePrefix: null })]],
   rules: [[adminOnly, () => ({})]],
   rulesSet: [[adminOnly, () => ({ changes: [], ifIndex: null })]],

@@ -82,6 +82,7 @@ const administrative: ReadonlySet<Operation['type']> = new Set([
   'rules',
   'quotas',
   'namespaces',
+  'namespacesInUse',
 ]);
 
 export function listOperations(api: Api, cluster: Welcome): ApiOperation<PlainRequest>[] {

@@ -1,6 +1,8 @@
 // Most queries are allowed or refused as a whole. These results span several grants, so each caller gets its part.
 import {
+  configKeys,
   endOfPrefix,
+  fromLatin1,
   type LockName,
   type LockWaiter,
   type LostHold,
@@ -12,7 +14,7 @@ import {
   type StatsResult,
   type Txn,
 } from '@conclave/protocol';
-import type { Response, RestrictedLostHoldList } from '@conclave/state-machine';
+import type { Response, RestrictedLostHoldList, RestrictedNamespacesInUse } from '@conclave/state-machine';
 
 export interface Viewer {
   readonly principal: string | null;
@@ -24,8 +26,18 @@ type Requester = Pick<LockWaiter, 'owner' | 'process'>;
 const reading: readonly Permission[] = ['keys read', 'locks read', 'semaphores read', 'elections read'];
 
 /** Makes a query skip what the viewer may not see, if removing that afterward would leave the page short. */
-export function restrictQuery(viewer: Viewer, query: Query | Txn): Query | Txn | RestrictedLostHoldList {
-  return query.type === 'lostHolds' ? { ...query, mayRead: (lock) => seesLock(viewer, lock) } : query;
+export function restrictQuery(
+  viewer: Viewer,
+  query: Query | Txn,
+): Query | Txn | RestrictedLostHoldList | RestrictedNamespacesInUse {
+  if (query.type === 'lostHolds') return { ...query, mayRead: (lock: LockName) => seesLock(viewer, lock) };
+  if (query.type !== 'namespacesInUse') return query;
+  const name = fromLatin1(query.content === 'jobs' ? 'jobs/' : configKeys.document);
+  const mayRead = (namespace: Uint8Array): boolean => {
+    const folder = Uint8Array.of(...namespace, ...name);
+    return viewer.permissions.covers('keys read', folder, endOfPrefix(folder));
+  };
+  return { ...query, mayRead };
 }
 
 /** Removes from a response what the viewer may not see. */

@@ -159,8 +159,13 @@ export class MemberCluster {
   }
 
   setDiskLow(id: number, low: boolean): void {
+    this.setDiskRoom(id, low ? -1 : Number.MAX_SAFE_INTEGER - 2);
+  }
+
+  /** Sets the free space above the low-space watermark. */
+  setDiskRoom(id: number, roomBytes: number): void {
     const { disk } = this.#host(id);
-    disk.space = { ...disk.space, freeBytes: low ? 1 : Number.MAX_SAFE_INTEGER, low };
+    disk.space = { ...disk.space, freeBytes: 2 + roomBytes, lowBytes: 2 };
   }
 
   member(id: number): Member | undefined {

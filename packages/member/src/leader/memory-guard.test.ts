@@ -134,13 +134,35 @@ test('leases that fill the share of a client raise an alarm, and leave room for 
   assert.equal(alarm(), undefined);
 });
 
-test('a full state rejects leases together with puts, and before sessions', async (context) => {
+for (const [leaky, shop, areCreated] of [
+  ['leaky/', 'shop/', true],
+  ['leaky/', 'shop/', false],
+  ['prod/leaky/', 'prod/shop/', false],
+  ['', 'shop/', true],
+] as const) {
+  test(`keys that fill "${leaky}" leave room for "${shop}", ${areCreated ? 'a' : 'no'} namespace`, async (context) => {
+    const { connect, leader } = await setUp(context);
+    const client = connect('10.0.0.1');
+    if (areCreated) await write(client, { type: 'namespaceSet', prefix: bytes(shop), rolePrefix: 'shop' });
+    await assert.rejects(
+      repeat(async (index) => write(client, put(`${leaky}${index}/`.padEnd(1_000, 'x'), ''))),
+      new RegExp(`NO_SPACE memory is low: .* Delete keys${leaky && ` under "${leaky}"`}, revoke`),
+    );
+    for (let index = 0; index < 20; index++) await write(client, put(`${shop}orders/${index}`, ''));
+    await write(client, grant);
+    assert.equal(leader().isOutOfSpace, false, 'releases and webhooks would pause for all applications');
+  });
+}
+
+test('a state that is full for all applications rejects leases together with puts, and before sessions', async (context) => {
   const { connect } = await setUp(context);
   const client = connect('10.0.0.1');
-  await assert.rejects(
-    repeat(async (index) => write(client, longKey(index))),
-    stateIsFull,
-  );
+  for (const folder of ['a', 'b', 'c']) {
+    await assert.rejects(
+      repeat(async (index) => write(client, put(`${folder}/${index}`.padEnd(limits.maxKeyBytes), ''))),
+      stateIsFull,
+    );
+  }
   await assert.rejects(write(client, grant), stateIsFull);
   await client.openSession(limits.maxTtlMs);
 });

@@ -14,8 +14,11 @@ import { decodeKnown } from '../decode-known.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import { putShare } from '../replication/state-capacity.ts';
 import { growsState } from './growth.ts';
+import { KeyShares } from './key-shares.ts';
 import { MemoryReserve } from './memory-reserve.ts';
 
+/** Between `putShare` and this share of the capacity, only the applications within their shares can add keys. */
+const smallApplicationsShare = 0.86;
 /** Puts also stop at this share of the capacity with history included, which leaves the rest for sessions and locks. */
 const historyShare = 0.9;
 /** The reserve for emergency writes, and for the responses to deletes that nobody has paid for. */
@@ -25,9 +28,6 @@ const minReserveBytes = 131_072;
 const headroomShares = { ofFree: 1 / 4, min: 1 / 64 };
 /** Shorter history is compacted only if nothing else helps, because that frees little and can end watches. */
 const minHalvedRevisions = 100;
-
-/** The alarm lasts this long after a client was rejected for exceeding its share. */
-const clientAlarmMs = 60_000;
 
 /** The growing operations that add no data. They are the last to be rejected. */
 const forLocks: ReadonlySet<Operation['type']> = new Set(['sessionOpen', 'lockAcquire', 'lockConvert']);
@@ -41,15 +41,17 @@ export class MemoryGuard {
   #capacityBytes = 0;
   /** The configured capacity in each member's last report. It still holds while that member restarts. */
   readonly #configured = new Map<MemberId, number>();
+  readonly #keyShares: KeyShares;
   readonly #reserve = new MemoryReserve();
   /** Whether a command was rejected since the last `upkeep`. */
   #hasRejected = false;
-  /** The latest rejection of a client that had exceeded its share. */
-  #clientRefusal: { readonly message: string; readonly atMs: number } | null = null;
+  readonly #onShareExceeded: (message: string) => void;
 
-  constructor(context: MemberContext, reports: MemberReports) {
+  constructor(context: MemberContext, reports: MemberReports, onShareExceeded: (message: string) => void) {
+    this.#onShareExceeded = onShareExceeded;
     this.#context = context;
     this.#reports = reports;
+    this.#keyShares = new KeyShares(context, 'memory');
     this.#smallest = context.settings.id;
     this.#updateCapacity();
     reports.onReport = () => this.#updateCapacity();
@@ -70,21 +72,20 @@ export class MemoryGuard {
     }
   }
 
-  /** Why all clients' puts are rejected, or `null` if they are not. */
+  /** Why the puts of the largest applications or of all are rejected, or `null` if they are not. */
   get shortage(): string | null {
     return this.#describeShortage(estimateMemory(this.#context.machine.memoryCounts));
   }
 
-  /** Why a single client was rejected a moment ago, or `null`. */
-  get recentRefusal(): string | null {
-    const refusal = this.#clientRefusal;
-    return refusal !== null && this.#context.clock.nowMs() - refusal.atMs < clientAlarmMs ? refusal.message : null;
+  /** Whether the puts of all applications are rejected. */
+  get isFull(): boolean {
+    return this.#isFull(estimateMemory(this.#context.machine.memoryCounts));
   }
 
   /** Memory that the writes in flight may add at worst. `refusal` knows nothing of them until they are applied. */
   get headroomBytes(): number {
     const { historyBytes, liveBytes } = estimateMemory(this.#context.machine.memoryCounts);
-    const freeBytes = this.#capacityBytes - liveBytes - historyBytes;
+    const freeBytes = this.#capacityBytes * historyShare - liveBytes - historyBytes;
     return Math.max(freeBytes * headroomShares.ofFree, this.#capacityBytes * headroomShares.min);
   }
 
@@ -110,7 +111,7 @@ export class MemoryGuard {
     const hasRejected = this.#hasRejected;
     this.#hasRejected = false;
     const freeBytes = this.#capacityBytes * historyShare - use.liveBytes - use.historyBytes;
-    const trim = freeBytes <= 0 ? this.#planTrim() : null;
+    const trim = freeBytes <= 0 ? this.#planTrim(use) : null;
     if (trim !== null) return trim;
     if (freeBytes <= 0 && revision - compacted > 1) return { type: 'compact', revision, keepExtended: true };
     if (use.historyBytes > freeBytes && revision - compacted >= minHalvedRevisions)
@@ -120,10 +121,12 @@ export class MemoryGuard {
   }
 
   /** Halves the largest extended history if their sum is too large. An owner within an equal share loses nothing. */
-  #planTrim(): Operation | null {
+  #planTrim({ liveBytes }: MemoryUse): Operation | null {
     const histories = this.#context.machine.memoryCounts.sweeper.extendedHistories;
     // A lowered capacity means that something else fills the memory, so it must not cost anyone their rollbacks.
-    const limitBytes = Math.min(...this.#configured.values()) * (historyShare - putShare);
+    const capacityBytes = Math.min(...this.#configured.values());
+    const keyShare = Math.min(Math.max(liveBytes / capacityBytes, putShare), smallApplicationsShare);
+    const limitBytes = capacityBytes * (historyShare - keyShare);
     if (histories.reduce((sum, { bytes }) => sum + bytes, 0) <= limitBytes) return null;
     const { middle, owner } = histories.reduce((a, b) => (a.bytes >= b.bytes ? a : b));
     return { type: 'historyTrim', owner, revision: middle };
@@ -140,24 +143,24 @@ export class MemoryGuard {
     if (operation === null) return shortage;
     const isExhausted = use.liveBytes + use.historyBytes >= this.#capacityBytes;
     const addsData = growsState(operation) && !forLocks.has(operation.type);
-    const isStoppedForAll = addsData ? shortage !== null : isExhausted;
+    const lack = addsData ? this.#describeLack(use, operation) : isExhausted ? shortage : null;
     const responseBytes = estimateResponseMemory(counts, command, operation);
     // A client's leases and idempotency keys count only against further ones, so they never keep its sessions out.
     const isChargedAsData = operation.type === 'leaseGrant' || command.identity.by === 'key';
     const usedBytes = isChargedAsData ? payer.bytes : payer.sessionBytes;
     // Keys belong to no client, so a put needs a share only for its response.
     const isFree = addsData && !isChargedAsData && responseBytes === 0;
-    if (!isStoppedForAll && (usedBytes < shareBytes || isFree)) return null;
+    if (lack === null && (usedBytes < shareBytes || isFree)) return null;
 
     const isWayOut = addsData ? !isExhausted && isEmergencyWrite(command.emergency, operation) : !growsState(operation);
     const needed = { responseBytes, keyBytes: estimateKeyMemory(operation) };
     const reserveBytes = Math.max(minReserveBytes, this.#capacityBytes * reserveShare);
     if (isWayOut && this.#reserve.take(payer, needed, reserveBytes)) return null;
-    if (isStoppedForAll) return shortage;
+    if (lack !== null) return lack;
     const subject = `the sessions, locks, leases and results of client ${payer.client} take`;
     const remedy = operation.type === 'leaseGrant' ? leaseAdvice : 'Release some';
     const message = this.#describe(subject, usedBytes, shareBytes, remedy);
-    this.#clientRefusal = { message, atMs: this.#context.clock.nowMs() };
+    this.#onShareExceeded(message);
     return message;
   }
 
@@ -166,10 +169,25 @@ export class MemoryGuard {
     return fairShare(this.#capacityBytes, isShort ? liveBytes + historyBytes : liveBytes);
   }
 
-  #describeShortage({ historyBytes, liveBytes }: MemoryUse): string | null {
+  /** Returns why there is no room for the data of an operation, whichever client sends it, or `null`. */
+  #describeLack(use: MemoryUse, operation: Operation): string | null {
+    if (this.#isFull(use)) return this.#describeShortage(use);
+    if (use.liveBytes < this.#capacityBytes * putShare) return null;
+    const excess = this.#keyShares.findExcess(operation, this.#capacityBytes * smallApplicationsShare - use.liveBytes);
+    return excess && this.#describeShortage(use, excess);
+  }
+
+  /** A lowered capacity has no room for small applications, because the estimate is then known to be too low. */
+  #isFull({ historyBytes, liveBytes }: MemoryUse): boolean {
+    const isLowered = this.#capacityBytes !== this.#configured.get(this.#smallest);
+    if (liveBytes >= this.#capacityBytes * (isLowered ? putShare : smallApplicationsShare)) return true;
+    return liveBytes + historyBytes >= this.#capacityBytes * historyShare;
+  }
+
+  #describeShortage({ historyBytes, liveBytes }: MemoryUse, keys = 'keys'): string | null {
     const [liveLimit, totalLimit] = [this.#capacityBytes * putShare, this.#capacityBytes * historyShare];
     if (liveBytes >= liveLimit)
-      return this.#describe('the state takes', liveBytes, liveLimit, 'Delete keys, revoke leases');
+      return this.#describe('the state takes', liveBytes, liveLimit, `Delete ${keys}, revoke leases`);
     if (liveBytes + historyBytes < totalLimit) return null;
     return this.#describe(
       'the state and its history take',

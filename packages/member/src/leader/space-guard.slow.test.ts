@@ -138,3 +138,28 @@ test('a single member rejects writes that grow the state while it is low on disk
   cluster.setDiskLow(1, false);
   await until(async () => isAccepted(client));
 });
+
+test('values that fill the disks stop their own application, and leave room for another', async (context) => {
+  const { clients, cluster } = await setUp(context);
+  const [client] = clients as [RawClient];
+  const value = 'x'.repeat(100_000);
+  for (let index = 0; index < 10; index++) await client.call(put(`leaky/${index}`, value));
+  const [first, ...others] = cluster.ids as [number, ...number[]];
+  cluster.setDiskRoom(first, 200_000);
+  await cluster.sleep(3_000);
+  await client.call(put('leaky/one-tight-disk', ''));
+
+  for (const id of others) cluster.setDiskRoom(id, 200_000);
+  await cluster.sleep(3_000);
+  await assert.rejects(
+    client.call(put('leaky/new', '')),
+    /NO_SPACE .* the keys under "leaky\/" have used up their share/,
+  );
+  await client.call(put('leaky/0', 'shorter'));
+  await client.call(put('shop/order', 'x'));
+  await client.openSession(10_000);
+  const leader = cluster.member(cluster.leader!)!;
+  await until(() =>
+    leader.stats.alarms.some(({ detail, kind }) => kind === 'writesRefused' && detail.includes('leaky/')),
+  );
+});

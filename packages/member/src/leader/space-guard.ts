@@ -6,6 +6,7 @@ import { chooseSuccessor } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
 import { growsState } from './growth.ts';
+import { KeyShares } from './key-shares.ts';
 import { MemoryGuard } from './memory-guard.ts';
 
 /** Emergency writes may take a quarter of the leader's free space during one shortage, within these bounds. */
@@ -13,6 +14,9 @@ const minReserveBytes = 1_048_576;
 const maxReserveBytes = 33_554_432;
 /** Estimated disk space of an emergency write beyond its operation. */
 const writeOverheadBytes = 1_024;
+
+/** The alarm lasts this long after a client or an application was rejected for exceeding its share. */
+const shareAlarmMs = 60_000;
 
 const diskShortage = 'disk space is low: only reads, rollbacks and writes that free space are accepted';
 
@@ -30,11 +34,17 @@ export class SpaceGuard {
   /** Bytes that emergency writes have taken since space became short. `null` while there is space. */
   #reserve: FlowShare | null = null;
   #lastTransferMs = Number.NEGATIVE_INFINITY;
+  readonly #keyShares: KeyShares;
+  /** The space that a majority has above the low-space watermark, less what writes have taken since it was measured. */
+  #roomBytes = Number.POSITIVE_INFINITY;
+  /** The latest rejection for exceeding a share. */
+  #shareRefusal: { readonly message: string; readonly atMs: number } | null = null;
 
   constructor(context: MemberContext, replication: Replication) {
     this.#context = context;
     this.#replication = replication;
-    this.memory = new MemoryGuard(context, replication.reports);
+    this.memory = new MemoryGuard(context, replication.reports, (message) => this.#recordRefusal(message));
+    this.#keyShares = new KeyShares(context, 'disk');
     this.#update();
     replication.disk.onMeasured = () => {
       this.#update();
@@ -52,13 +62,41 @@ export class SpaceGuard {
     return this.#reserve === null ? this.memory.shortage : diskShortage;
   }
 
+  /** Whether the growing writes of all applications are rejected. */
+  get isFull(): boolean {
+    return this.#reserve !== null || this.memory.isFull;
+  }
+
+  /** Why a single client or application was rejected a moment ago, or `null`. */
+  get recentRefusal(): string | null {
+    const refusal = this.#shareRefusal;
+    return refusal !== null && this.#context.clock.nowMs() - refusal.atMs < shareAlarmMs ? refusal.message : null;
+  }
+
+  #recordRefusal(message: string): string {
+    this.#shareRefusal = { message, atMs: this.#context.clock.nowMs() };
+    return message;
+  }
+
   get headroomBytes(): number {
     return this.memory.headroomBytes;
   }
 
   /** Returns why the command must not be proposed, or `null`. Its operation is decoded only when space is short. */
   refusal(command: Command): string | null {
-    return this.#fitsOnDisk(command) ? this.memory.refusal(command) : diskShortage;
+    if (!this.#fitsOnDisk(command)) return diskShortage;
+    const refusal = this.#describeExcess(command) ?? this.memory.refusal(command);
+    // Both the log and the state store get a copy.
+    if (refusal === null) this.#roomBytes -= 2 * command.operation.length;
+    return refusal;
+  }
+
+  #describeExcess({ emergency, operation }: Command): string | null {
+    const decoded = this.#keyShares.isTight(this.#roomBytes) ? decodeKnown(operation) : null;
+    if (decoded === null || isEmergencyWrite(emergency, decoded)) return null;
+    const excess = this.#keyShares.findExcess(decoded, Math.max(0, this.#roomBytes));
+    const problem = `disk space is getting low, and the ${excess} have used up their share`;
+    return excess && this.#recordRefusal(`${problem}. Delete some, or give the members larger disks`);
   }
 
   #fitsOnDisk({ emergency, flow, operation }: Command): boolean {
@@ -75,14 +113,20 @@ export class SpaceGuard {
   }
 
   #update(): void {
-    const { freeBytes, isLow } = this.#replication.disk;
+    const { disk, reports } = this.#replication;
+    const { freeBytes, isLow } = disk;
+    const { configuration } = this.#context.raft.status();
+    this.#roomBytes = reachedByQuorum(
+      configuration,
+      (id) => reports.get(id)?.diskRoomBytes ?? Number.POSITIVE_INFINITY,
+    );
     if (!isLow && this.#quorumHasSpace()) {
       this.#reserve = null;
       return;
     }
     if (this.#reserve !== null) return;
     this.#reserve = new FlowShare(Math.max(minReserveBytes, Math.min(maxReserveBytes, freeBytes / 4)));
-    const voters = votersOf(this.#context.raft.status().configuration);
+    const voters = votersOf(configuration);
     const low = voters.filter((id) => this.#diskOf(id) === 'low');
     const unreachable = voters.filter((id) => this.#diskOf(id) === 'unknown');
     this.#context.log.error({ low, unreachable }, 'disks are low: rejecting writes that would grow the state');

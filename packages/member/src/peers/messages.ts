@@ -12,6 +12,7 @@ import {
   list,
   nullable,
   object,
+  optional,
   pair,
   type Shape,
   string,
@@ -103,6 +104,8 @@ export const packedMessages = {
     maxLevel: integer,
     /** Free space is below the low-space watermark. */
     diskLow: boolean,
+    /** Free space above that watermark, or `null` if it is unknown. Members of level 1 omit it. */
+    diskRoomBytes: optional(integer),
     /** The largest state that the sender has memory for, by the estimate. */
     capacityBytes: integer,
     /** Replaces `capacityBytes` while the sender's measured memory is high. */

@@ -44,6 +44,11 @@ export function nullable<T>(shape: Shape<T>): Shape<T | null> {
   return (value, field) => (value === null ? null : shape(value, field));
 }
 
+/** Like `nullable`, for a field that older senders omit. */
+export function optional<T>(shape: Shape<T>): Shape<T | null> {
+  return (value, field) => nullable(shape)(value ?? null, field);
+}
+
 /** An array of at most `max` items. The size of a frame bounds any array. */
 export function list<T>(shape: Shape<T>, max = Number.POSITIVE_INFINITY): Shape<readonly T[]> {
   return (value, field) => {

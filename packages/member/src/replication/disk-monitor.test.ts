@@ -7,7 +7,7 @@ import { DiskMonitor } from './disk-monitor.ts';
 
 /** A monitor with a fake disk. The test triggers each measurement. */
 class Fixture {
-  space: Space | Error = { freeBytes: 1_000, low: false, reserveIntact: true };
+  space: Space | Error = { freeBytes: 1_000, lowBytes: 100, reserveIntact: true };
   readonly logs: string[] = [];
   restored = 0;
   readonly monitor: DiskMonitor;
@@ -55,11 +55,11 @@ test('low disk space and its recovery are each logged once, with the free bytes'
   const fixture = new Fixture();
   await fixture.measure();
   assert.deepEqual(fixture.logs, []);
-  fixture.space = { freeBytes: 10, low: true, reserveIntact: true };
+  fixture.space = { freeBytes: 10, lowBytes: 100, reserveIntact: true };
   await fixture.measure();
   await fixture.measure();
   assert.equal(fixture.monitor.isLow, true);
-  fixture.space = { freeBytes: 5_000, low: false, reserveIntact: true };
+  fixture.space = { freeBytes: 5_000, lowBytes: 100, reserveIntact: true };
   await fixture.measure();
   await fixture.measure();
   assert.equal(fixture.monitor.isLow, false);
@@ -71,20 +71,20 @@ test('low disk space and its recovery are each logged once, with the free bytes'
 
 test('a used reserve is refilled once the disk is no longer low', async () => {
   const fixture = new Fixture();
-  fixture.space = { freeBytes: 10, low: true, reserveIntact: false };
+  fixture.space = { freeBytes: 10, lowBytes: 100, reserveIntact: false };
   await fixture.measure();
   assert.equal(fixture.restored, 0);
-  fixture.space = { freeBytes: 5_000, low: false, reserveIntact: false };
+  fixture.space = { freeBytes: 5_000, lowBytes: 100, reserveIntact: false };
   await fixture.measure();
   assert.equal(fixture.restored, 1);
-  fixture.space = { freeBytes: 5_000, low: false, reserveIntact: true };
+  fixture.space = { freeBytes: 5_000, lowBytes: 100, reserveIntact: true };
   await fixture.measure();
   assert.equal(fixture.restored, 1);
 });
 
 test('failed measurements are logged once, and the last result is kept', async () => {
   const fixture = new Fixture();
-  fixture.space = { freeBytes: 10, low: true, reserveIntact: true };
+  fixture.space = { freeBytes: 10, lowBytes: 100, reserveIntact: true };
   await fixture.measure();
   fixture.space = new Error('EIO');
   await fixture.measure();

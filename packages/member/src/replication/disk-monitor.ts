@@ -9,6 +9,8 @@ export class DiskMonitor {
   onMeasured: (() => void) | null = null;
   /** Says what has been deleted from the data directory, or is `null`. */
   damage: string | null = null;
+  /** Free space above the storage's watermark, or `null` before the first measurement. */
+  roomBytes: number | null = null;
   readonly #context: MemberContext;
   #isLow = false;
   #freeBytes = 0;
@@ -82,7 +84,9 @@ export class DiskMonitor {
   }
 
   async #measure(): Promise<void> {
-    const { freeBytes, low, reserveIntact } = await this.#context.store.space();
+    const { freeBytes, lowBytes, reserveIntact } = await this.#context.store.space();
+    const low = freeBytes < lowBytes;
+    this.roomBytes = Math.max(0, freeBytes - lowBytes);
     if (low && !this.#isLow) this.#context.log.error({ freeBytes }, 'the disk is low: free up space');
     if (!low && this.#isLow) this.#context.log.info({ freeBytes }, 'the disk has room again');
     this.#isLow = low;

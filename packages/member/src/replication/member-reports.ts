@@ -105,6 +105,7 @@ export class MemberReports {
       release: host?.version ?? '',
       maxLevel: levels.maxLevel,
       diskLow: this.#disk.isLow,
+      diskRoomBytes: this.#disk.roomBytes,
       capacityBytes: configuredCapacity(settings),
       loweredCapacityBytes: this.#capacity.loweredBytes,
       connections: this.connections,

@@ -137,7 +137,7 @@ export class AlarmMonitor {
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${Math.floor(disk.freeBytes / 2 ** 20)} MiB are free` : null);
     this.#set('memoryHigh', id, this.#sources.memory?.problem ?? null);
-    this.#set('writesRefused', id, leader?.space.shortage ?? leader?.space.memory.recentRefusal ?? null);
+    this.#set('writesRefused', id, leader?.space.shortage ?? leader?.space.recentRefusal ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     const stall =
       this.logStall ??

@@ -7,9 +7,10 @@ import {
   listIncidents,
   listLostLocks,
   listNamespaces,
+  listNamespacesInUse,
   unwrap,
 } from '@conclave/client/internal';
-import { configKeys } from '@conclave/protocol';
+import { configKeys, type NamespaceContent } from '@conclave/protocol';
 import { keepFairShares, type Timeline } from './entry.ts';
 import { describeEpisode } from './episodes.ts';
 import { describeIncident } from './incidents.ts';
@@ -36,9 +37,19 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
   const { limit = 200, namespace: chosen, since, ...call } = options;
   const { root } = unwrap(client);
   const read = { ...call, consistency: 'local' } as const;
-  const [{ allows }, declared] = await Promise.all([whoami(root, call), listNamespaces(root, read)]);
-  const known = chosen ? [chosen] : declared.map(({ prefix }) => prefix);
-  const namespaces = chosen === undefined ? ['', ...known] : [chosen];
+  const listUsed = async (content: NamespaceContent) => listNamespacesInUse(root, content, { ...read, maxPages: 1 });
+  const [{ allows }, created, withJobs, withDocuments] = await Promise.all([
+    whoami(root, call),
+    listNamespaces(root, read),
+    listUsed('jobs'),
+    listUsed('documents'),
+  ]);
+  const select = (all: readonly string[]): readonly string[] => (chosen === undefined ? all : [chosen]);
+  const declared = ['', ...created.map(({ prefix }) => prefix)];
+  const all = [...new Set([...declared, ...withJobs.namespaces, ...withDocuments.namespaces])];
+  const namespaces = select(all);
+  // A namespace that nobody created can lie within another.
+  const known = chosen ? [chosen] : all.toSorted((a, b) => b.length - a.length);
   const namespaceOf = (name: string): string => known.find((prefix) => name.startsWith(prefix)) ?? '';
   const mayRead = (prefix: string): boolean => allows('keys read', { prefix });
 
@@ -56,7 +67,9 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
   };
   const releases = async (): Promise<Timeline> => {
     const whole = configKeys.release + (chosen ?? '');
-    const folders = namespaces.map((namespace) => configKeys.release + namespace + configKeys.document);
+    const folders = select(withDocuments.namespaces).map(
+      (namespace) => configKeys.release + namespace + configKeys.document,
+    );
     const list = async (prefix: string) => root.list({ prefix }, { ...read, keysOnly: true, limit: maxReleaseRecords });
     const all = mayRead(whole) ? await list(whole) : null;
     // A list that is cut off would leave out the namespaces that sort last.
@@ -65,11 +78,11 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     const found = await readReleases(root, records, namespaceOf, since, read);
     return { ...found, more: [found, ...lists].some(({ more }) => more) };
   };
-  const contention = namespaces.map(async (namespace): Promise<Timeline> => {
+  const contention = select(declared).map(async (namespace): Promise<Timeline> => {
     const recent = (await listEpisodes(root, namespace, call)).filter((each) => each.isOngoing || each.until >= since);
     return { entries: recent.map((episode) => describeEpisode(episode, namespace)), more: false };
   });
-  const jobs = namespaces
+  const jobs = select(withJobs.namespaces)
     .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
     .filter(({ kind, namespace }) => mayRead(namespace + jobFolders[kind]))
     .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs))
@@ -82,6 +95,6 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     .toSorted((a, b) => b.at.getTime() - a.at.getTime());
   return {
     entries: keepFairShares(entries, limit, (entry) => entry),
-    more: entries.length > limit || parts.some(({ more }) => more),
+    more: entries.length > limit || [...parts, withJobs, withDocuments].some(({ more }) => more),
   };
 }

@@ -95,6 +95,7 @@ const operations: Table<ClientOperation> = {
   quotaSet: admin,
   // The member leaves out what the sender may not see.
   namespaces: nothing,
+  namespacesInUse: nothing,
   namespaceSet: admin,
 };
 

@@ -1,9 +1,9 @@
-// Namespaces: the key prefixes that admins have given to applications.
+// Namespaces: the key prefixes of applications.
 
 import { count } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
-import { boolean, bytes, integer, string } from '../schema/primitives.ts';
+import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 
 const prefix = bytes(1, limits.maxNamespaceBytes);
@@ -51,4 +51,25 @@ export const NamespaceDescription = struct({
 export interface NamespaceListResult extends Infer<typeof NamespaceListResult> {}
 export const NamespaceListResult = variant('namespaces', 43, {
   namespaces: list<NamespaceDescription>(NamespaceDescription, limits.maxNamespaces),
+});
+
+export type NamespaceContent = 'documents' | 'jobs';
+
+const anyPrefix = bytes(0, limits.maxKeyBytes);
+
+/**
+ * Lists the prefixes with documents or jobs that the sender may read, whether or not an admin has created them as
+ * namespaces. The root is the empty prefix. Needs protocol version 2.
+ */
+export interface NamespacesInUse extends Infer<typeof NamespacesInUse> {}
+export const NamespacesInUse = variant('namespacesInUse', 45, {
+  content: choice<NamespaceContent>({ documents: 0, jobs: 1 }),
+  /** The last prefix of the previous page. */
+  after: nullable(anyPrefix),
+});
+
+export interface NamespacesInUseResult extends Infer<typeof NamespacesInUseResult> {}
+export const NamespacesInUseResult = variant('namespacesInUse', 45, {
+  prefixes: list(anyPrefix, limits.maxListEntries),
+  more: boolean,
 });

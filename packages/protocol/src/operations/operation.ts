@@ -59,6 +59,7 @@ const queries = [
   rules.RulesQuery,
   quotas.QuotasQuery,
   namespaces.NamespaceList,
+  namespaces.NamespacesInUse,
 ];
 
 /** Tags 48 to 63. Only members may propose these. */
@@ -120,6 +121,7 @@ const results = [
   quotas.QuotasResult,
   namespaces.NamespaceSetResult,
   namespaces.NamespaceListResult,
+  namespaces.NamespacesInUseResult,
 ];
 
 /** A mutation that a client may send. */

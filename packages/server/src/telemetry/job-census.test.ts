@@ -47,6 +47,18 @@ test('every member counts failed, hung and abandoned jobs by namespace, unless i
   assert.equal((await new JobCensus(memberOf(cluster)).count()).size, 0);
 });
 
+test('the jobs of a namespace that nobody created count too, and a flood of namespaces raises an alert', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect({ onError: () => {} });
+  await assert.rejects(once(client.namespace('prod/shop/'), 'import', fail));
+  const count = async () => Object.fromEntries(await new JobCensus(memberOf(cluster)).count());
+  assert.deepEqual(await count(), { '': none, 'prod/shop/': { ...none, failed: 1 } });
+
+  const steps = Array.from({ length: censusLimits.namespaces }, (_, i) => ({ put: `t/${i}/jobs/once/%`, value: '' }));
+  while (steps.length > 0) await client.txn({ then: steps.splice(0, 1_000) });
+  assert.deepEqual((await count())[''], { ...none, unchecked: 1 });
+});
+
 test('counts are cached', async () => {
   await using cluster = await ConfigCluster.start();
   const shop = await open(cluster, 'shop');

@@ -16,6 +16,7 @@ import {
   type KeyValue,
   type LockListResult,
   type NamespaceListResult,
+  type NamespacesInUseResult,
   noConnection,
   ProtocolError,
   type RangeResult,
@@ -30,6 +31,8 @@ export interface JobCounts {
 }
 
 export const censusLimits = {
+  /** The search for namespaces that nobody created ends once there are this many in all. */
+  namespaces: 2_000,
   jobsPerNamespace: 10_000,
   bytesPerNamespace: 16_777_216,
   /** Twice the largest result of a job. Parsing a larger record would block the event loop. */
@@ -65,8 +68,7 @@ export class JobCensus {
   async count(): Promise<ReadonlyMap<string, JobCounts>> {
     const { clock, raft, timers, unready } = this.#member;
     if (raft.leader === null || unready !== null) return new Map();
-    const { namespaces } = this.#member.queryLocally({ type: 'namespaces' }) as NamespaceListResult;
-    const prefixes = ['', ...namespaces.map(({ prefix }) => decoder.decode(prefix))];
+    const { isComplete, prefixes } = this.#listNamespaces();
     const all = prefixes.map(
       (prefix) => [prefix, this.#cache.get(prefix) ?? { counts: null, expiresMs: clock.nowMs() }] as const,
     );
@@ -78,7 +80,27 @@ export class JobCensus {
         .finally(cancel)
         .then(resolve, reject);
     });
-    return new Map(all.flatMap(([prefix, { counts }]) => (counts === null ? [] : [[prefix, counts]])));
+    const found = new Map(all.flatMap(([prefix, { counts }]) => (counts === null ? [] : [[prefix, counts] as const])));
+    const root = found.get('');
+    // Each namespace that was left out has at least one job.
+    return isComplete || root === undefined ? found : found.set('', { ...root, unchecked: root.unchecked + 1 });
+  }
+
+  /** Returns the root, the namespaces that were created, and the other prefixes that have jobs. */
+  #listNamespaces(): { readonly prefixes: string[]; readonly isComplete: boolean } {
+    const { namespaces } = this.#member.queryLocally({ type: 'namespaces' }) as NamespaceListResult;
+    const prefixes = new Set(['', ...namespaces.map(({ prefix }) => decoder.decode(prefix))]);
+    let after: Uint8Array | null = null;
+    do {
+      const page = this.#member.queryLocally({
+        type: 'namespacesInUse',
+        content: 'jobs',
+        after,
+      }) as NamespacesInUseResult;
+      for (const prefix of page.prefixes) prefixes.add(decoder.decode(prefix));
+      after = page.more ? page.prefixes.at(-1)! : null;
+    } while (after !== null && prefixes.size < censusLimits.namespaces);
+    return { prefixes: [...prefixes], isComplete: after === null };
   }
 
   async #refresh(namespace: string, cached: Cached): Promise<void> {

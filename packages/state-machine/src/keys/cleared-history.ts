@@ -3,6 +3,7 @@
 import { configKeys, electionKey, limits, type Revision } from '@conclave/protocol';
 import { fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import type { State } from '../state.ts';
+import { otherDocuments } from './extended-prefixes.ts';
 import { compactExtended } from './retention.ts';
 
 /** Beyond this, the history of the oldest one is really compacted. */
@@ -18,7 +19,7 @@ export function clearHistory(state: State, prefix: string): void {
     const oldest = others.shift()!;
     const starts = areas.map((area) => area + oldest.prefix);
     const affected = retention.prefixes.filter(({ text }) => starts.some((start) => overlap(start, text)));
-    const owners = new Set(affected.map(({ owner }) => owner));
+    const owners = new Set([otherDocuments, ...affected.map(({ owner }) => owner)]);
     counters.compacted = Math.max(counters.compacted, oldest.revision);
     compactExtended(state, (owner) => (owners.has(owner) ? oldest.revision : 0));
   }

@@ -1,14 +1,14 @@
 // The key prefixes that have extended retention, and the owner whose budget pays for each. See
 // docs/decisions/config-history.md.
 
-import { auditKey, auditSubjects, configKeys, type Revision } from '@conclave/protocol';
+import { auditKey, auditSubjects, configKeys, documentPrefixOf, type Revision } from '@conclave/protocol';
 import { prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import { partitionPoint } from '../mvcc/binary-search.ts';
 
 export interface ExtendedPrefix {
   /** The prefix as a Latin-1 string. */
   readonly text: string;
-  /** A namespace, the empty string for the root, a subject of the audit trail, or `sharedOwner`. */
+  /** A namespace, the empty string for the root, a subject of the audit trail, `sharedOwner` or `otherDocuments`. */
   readonly owner: string;
   /** The compacted revision of its keys, unless that of all keys is lower. */
   readonly from: Revision;
@@ -22,7 +22,17 @@ const sharedOwner = 'shared';
 
 const recordPrefixes = [configKeys.policy, configKeys.release];
 
+/**
+ * From level 2 on, this entry stands for all documents that no other entry covers. It is its own owner, and no key
+ * starts with it.
+ */
+export const otherDocuments = '\0documents';
+
 export function findExtendedPrefix(prefixes: ExtendedPrefixes, key: string): ExtendedPrefix | null {
+  return findListed(prefixes, key) ?? (documentPrefixOf(key) === null ? null : findListed(prefixes, otherDocuments));
+}
+
+function findListed(prefixes: ExtendedPrefixes, key: string): ExtendedPrefix | null {
   for (let start = key; start !== ''; ) {
     const position = partitionPoint(0, prefixes.length, (index) => prefixes[index]!.text <= start);
     if (position === 0) return null;
@@ -44,8 +54,14 @@ function commonStart(a: string, b: string): string {
 export function floorOfSpan(prefixes: ExtendedPrefixes, { high, low }: Span, compacted: Revision): Revision {
   const overlapping = prefixes.filter(({ text }) => text < high && (text >= low || low.startsWith(text)));
   const enclosing = overlapping.findLastIndex(({ text }) => low.startsWith(text) && high <= prefixEnd(text));
-  if (enclosing === -1) return compacted;
-  return Math.min(compacted, Math.max(...overlapping.slice(enclosing).map(({ from }) => from)));
+  const covering = overlapping.slice(Math.max(0, enclosing));
+  if (enclosing === -1) {
+    const namespace = documentPrefixOf(low);
+    const others = findListed(prefixes, otherDocuments);
+    if (others === null || namespace === null || high > prefixEnd(namespace + configKeys.document)) return compacted;
+    covering.push(others);
+  }
+  return Math.min(compacted, Math.max(...covering.map(({ from }) => from)));
 }
 
 /** Returns the revision before which each owner has no history left. */
@@ -70,19 +86,22 @@ export function reassignPrefixes(
   namespaces: readonly string[],
   configured: readonly string[],
   compacted: Revision,
+  coversAllDocuments: boolean,
 ): ExtendedPrefixes {
   const owners = assignOwners(namespaces, configured);
+  if (coversAllDocuments) owners.set(otherDocuments, otherDocuments);
   const after = [...owners.keys()].toSorted().map((text) => {
     return { text, owner: owners.get(text)!, from: findExtendedPrefix(before, text)?.from ?? compacted };
   });
   for (const { from, text } of before) {
-    const heir: { from: Revision } | null = findExtendedPrefix(after, text);
+    // A configured prefix can contain documents.
+    const heir: { from: Revision } | null = findListed(after, text) ?? findListed(after, otherDocuments);
     if (heir !== null) heir.from = Math.max(heir.from, Math.min(from, compacted));
   }
   return after;
 }
 
-function assignOwners(namespaces: readonly string[], configured: readonly string[]): ReadonlyMap<string, string> {
+function assignOwners(namespaces: readonly string[], configured: readonly string[]): Map<string, string> {
   const owners = new Map<string, string>(auditSubjects.map((subject) => [toLatin1(auditKey(subject)), subject]));
   for (const namespace of ['', ...namespaces])
     for (const record of ['', ...recordPrefixes]) owners.set(record + namespace + configKeys.document, namespace);

@@ -1,6 +1,7 @@
 // Reads past changes: by revision for watches, and by key for the `history` query.
 
 import {
+  configKeys,
   type HistoryQuery,
   type HistoryResult,
   type KeyChange,
@@ -20,7 +21,7 @@ import type { State } from '../state.ts';
 import type { Steps } from '../steps.ts';
 import { clearedUpTo } from './cleared-history.ts';
 import { eventBytes, keyEvent, wholeRevisionBytes } from './events.ts';
-import { findExtendedPrefix } from './extended-prefixes.ts';
+import { findExtendedPrefix, otherDocuments } from './extended-prefixes.ts';
 import { checkReadable } from './range.ts';
 import { describeRetention, oldestReadable } from './retention.ts';
 
@@ -168,7 +169,11 @@ function retentionFor(state: State, key: Uint8Array | null): Retention {
   const retention = describeRetention(state);
   if (key === null) return retention;
   const prefix = findExtendedPrefix(state.retention.prefixes, toLatin1(key));
-  return { ...retention, extendedPrefixes: prefix === null ? [] : [fromLatin1(prefix.text)] };
+  if (prefix === null) return { ...retention, extendedPrefixes: [] };
+  return {
+    ...retention,
+    extendedPrefixes: [fromLatin1(prefix.text === otherDocuments ? configKeys.document : prefix.text)],
+  };
 }
 
 /** Yields, newest first, the changes since `oldest` and the value that was current at `oldest`. */

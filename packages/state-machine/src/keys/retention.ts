@@ -3,7 +3,11 @@
 // of their owners has its own budget.
 
 import {
+  configKeys,
+  documentPrefixOf,
+  findNamespaceProblem,
   initialRevision,
+  limits,
   type Retention,
   type RetentionApplyResult,
   type RetentionSet,
@@ -13,17 +17,19 @@ import {
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import type { Counters } from '../counters.ts';
-import { latin1, list, struct, uint } from '../encoding/fields.ts';
+import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import { partitionPoint } from '../mvcc/binary-search.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
+import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
 import {
   type ExtendedPrefixes,
   findExtendedPrefix,
   floorOfSpan,
   floorsOfOwners,
+  otherDocuments,
   raiseFloors,
   reassignPrefixes,
 } from './extended-prefixes.ts';
@@ -75,6 +81,8 @@ export class RetentionRecord implements StoredRecord {
   gaps: readonly Gap[] = [];
   /** The prefixes whose history is hidden up to a revision, oldest first. See `cleared-history.ts`. */
   cleared: readonly { readonly prefix: string; readonly revision: Revision }[] = [];
+  /** The namespaces that have a budget because they were used, although nobody created them. `null` before level 2. */
+  uncreated: readonly string[] | null = null;
 }
 
 /** The parts of the state that retention uses. */
@@ -82,7 +90,7 @@ interface RetentionState {
   readonly retention: RetentionRecord;
   readonly counters: Counters;
   readonly keys: VersionStore;
-  readonly prefixQuotas: { readonly namespaces: readonly { readonly prefix: string }[] };
+  readonly prefixQuotas: Pick<PrefixQuotas, 'namespaceOf' | 'namespaces'>;
   readonly tracker: ChangeTracker;
 }
 
@@ -91,19 +99,23 @@ const sampleList = list(struct({ atMs: uint, revision: uint, changes: uint, byte
 export const retentionTable: Table<RetentionState> = defineTable({
   name: 'retention',
   prefix: 0x0a,
-  fields: struct({
-    ageMs: uint,
-    revisions: uint,
-    bytes: uint,
-    extendedAgeMs: uint,
-    extendedChanges: uint,
-    configured: list(latin1),
-    prefixes: list(struct({ text: latin1, owner: latin1, from: uint })),
-    samples: sampleList,
-    budgets: list(struct({ owner: latin1, samples: sampleList, changes: uint, bytes: uint })),
-    gaps: list(struct({ after: uint, before: uint })),
-    cleared: list(struct({ prefix: latin1, revision: uint })),
-  }),
+  fields: struct(
+    {
+      ageMs: uint,
+      revisions: uint,
+      bytes: uint,
+      extendedAgeMs: uint,
+      extendedChanges: uint,
+      configured: list(latin1),
+      prefixes: list(struct({ text: latin1, owner: latin1, from: uint })),
+      samples: sampleList,
+      budgets: list(struct({ owner: latin1, samples: sampleList, changes: uint, bytes: uint })),
+      gaps: list(struct({ after: uint, before: uint })),
+      cleared: list(struct({ prefix: latin1, revision: uint })),
+      uncreated: nullable(list(latin1)),
+    },
+    ['uncreated'],
+  ),
   load: ({ retention }, row) => Object.assign(retention, row, { isActive: true }),
 });
 
@@ -127,6 +139,33 @@ export function countChange(
   budget.changes += 1;
   budget.bytes = wrap(budget.bytes + bytes);
   tracker.markDirty(retention);
+}
+
+/** From now on, every document has extended history, whatever its prefix. */
+export function extendAllDocuments(state: RetentionState): void {
+  state.retention.uncreated ??= [];
+  assignHistory(state);
+}
+
+/**
+ * Gives a budget to each namespace that the changes use for documents, if an admin could have created it. Beyond the
+ * limit, new ones share the budget of `otherDocuments`.
+ */
+export function adoptNamespaces(state: RetentionState, changes: readonly { readonly version: Version }[]): void {
+  const { keys, prefixQuotas, retention } = state;
+  if (retention.uncreated === null || retention.uncreated.length >= limits.maxNamespaces) return;
+  let adopted: Set<string> | undefined;
+  for (const { version } of changes) {
+    const key = keys.key(version);
+    if (!key.includes(configKeys.document) || !keys.isPut(version)) continue;
+    if (findExtendedPrefix(retention.prefixes, key)?.owner !== otherDocuments) continue;
+    const namespace = documentPrefixOf(key)!;
+    const isValid = namespace.length <= limits.maxNamespaceBytes && findNamespaceProblem(namespace) === null;
+    if (isValid && prefixQuotas.namespaceOf(namespace) === '') (adopted ??= new Set()).add(namespace);
+  }
+  if (adopted === undefined) return;
+  retention.uncreated = [...retention.uncreated, ...adopted].slice(0, limits.maxNamespaces);
+  assignHistory(state);
 }
 
 function wrap(byteTotal: number): number {
@@ -213,8 +252,12 @@ export function activateRetention(state: RetentionState): void {
 
 /** Updates the extended prefixes and their budgets after the namespaces or the configured prefixes have changed. */
 export function assignHistory({ counters, prefixQuotas, retention, tracker }: RetentionState): void {
-  const namespaces = prefixQuotas.namespaces.map(({ prefix }) => prefix);
-  retention.prefixes = reassignPrefixes(retention.prefixes, namespaces, retention.configured, counters.compacted);
+  const created = new Set(prefixQuotas.namespaces.map(({ prefix }) => prefix));
+  const uncreated = retention.uncreated?.filter((prefix) => !created.has(prefix)) ?? null;
+  const namespaces = [...created, ...(uncreated ?? [])];
+  const { configured, prefixes } = retention;
+  retention.uncreated = uncreated;
+  retention.prefixes = reassignPrefixes(prefixes, namespaces, configured, counters.compacted, uncreated !== null);
   const existing = new Map(retention.budgets.map((budget) => [budget.owner, budget]));
   const owners = [...floorsOfOwners(retention.prefixes).keys()].toSorted();
   retention.budgets = owners.map((owner) => existing.get(owner) ?? { owner, samples: [], changes: 0, bytes: 0 });

@@ -127,6 +127,17 @@ export class OrderedKeys {
     return true;
   }
 
+  /** Returns every `stride`th key, including deleted ones. */
+  sample(stride: number): KeyId[] {
+    const sample: KeyId[] = [];
+    let position = 0;
+    for (const { ids } of this.#buckets) {
+      for (; position < ids.length; position += stride) sample.push(ids[position]!);
+      position -= ids.length;
+    }
+    return sample;
+  }
+
   /** Returns the index of the bucket that `key` belongs in. Requires at least one bucket. */
   #findBucket(key: string): number {
     return partitionPoint(1, this.#buckets.length, (i) => this.#buckets[i]!.from <= key) - 1;

@@ -18,6 +18,7 @@ import type { RunningDigest } from '../encoding/digest.ts';
 import { fromLatin1, type Span } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
+import { NamespaceIndex } from '../keys/namespaces-in-use.ts';
 import type { Steps } from '../steps.ts';
 import type { Block } from './block.ts';
 import type { BlockStore, Location } from './block-store.ts';
@@ -64,6 +65,10 @@ export class VersionStore {
   /** Estimated memory of the existing keys with their current puts, and of the whole store. */
   liveBytes = 0;
   totalBytes = 0;
+  /** Size of the current values. */
+  liveValueBytes = 0;
+
+  readonly namespaces: NamespaceIndex = new NamespaceIndex();
 
   /** The store keeps each key's current put in `digest`. Older versions are left out, so sweeping does not show. */
   constructor(blocks: BlockStore, digest: RunningDigest, cacheBytes?: number) {
@@ -124,6 +129,11 @@ export class VersionStore {
    */
   scan(span: Span, visit: (latest: Version) => boolean, options: ScanOptions = {}): boolean {
     return this.#ordered.scan(span, (id) => visit(this.#keys.latest.get(id)!), options);
+  }
+
+  /** Returns the current puts among every `stride`th key, in the order of the keys. */
+  sample(stride: number): Version[] {
+    return this.#ordered.sample(stride).flatMap((id) => this.#ifPut(this.#keys.latest.get(id)) ?? []);
   }
 
   // Reading a version. `VersionFields` describes the fields.
@@ -284,9 +294,15 @@ export class VersionStore {
     }
     if (fields.kind === 'put') this.#digest.add(location);
     this.totalBytes += this.previous(version) === null ? this.#bytesOfKey(id) : itemBytes.version;
-    if (fields.kind === 'put' && replaced === null) this.liveBytes += this.#bytesOfKey(id);
-    if (fields.kind !== 'put' && replaced !== null) this.liveBytes -= this.#bytesOfKey(id);
+    this.liveValueBytes += fields.value.length - (replaced === null ? 0 : this.valueBytes(replaced));
+    if (fields.kind === 'put' && replaced === null) this.#countKey(id, 1);
+    if (fields.kind !== 'put' && replaced !== null) this.#countKey(id, -1);
     return version;
+  }
+
+  #countKey(id: KeyId, change: 1 | -1): void {
+    this.liveBytes += change * this.#bytesOfKey(id);
+    this.namespaces.count(this.#keys.name(id), change);
   }
 
   /** Estimates the memory of a key with one version. */

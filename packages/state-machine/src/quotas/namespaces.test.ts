@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { limits, type Operation, type RuleChange } from '@conclave/protocol';
+import { limits, type NamespaceContent, type Operation, type RuleChange } from '@conclave/protocol';
 import { MachineMember } from '../../testing/member.ts';
-import { between, namespace, one, put, range, remove } from '../../testing/operations.ts';
+import { between, compact, namespace, one, put, range, remove } from '../../testing/operations.ts';
 import { bytes, text } from '../../testing/plain.ts';
 
 function list({ machine }: MachineMember): string[] {
@@ -136,4 +136,87 @@ test('the history of a deleted namespace stays hidden after too many others were
   member.do(namespace('shop/'));
   const isReadable = (key: string): boolean => member.machine.query(range(one(key), { revision })).type === 'range';
   assert.deepEqual(keys.filter(isReadable), ['bank/config/a']);
+});
+
+function inUse({ machine }: MachineMember, content: NamespaceContent, after: string | null = null): string[] {
+  const result = machine.query({ type: 'namespacesInUse', content, after: after === null ? null : bytes(after) });
+  assert.ok(result.type === 'namespacesInUse', result.type);
+  return [...result.prefixes.map(text), ...(result.more ? ['more'] : [])];
+}
+
+test('the prefixes that have documents or jobs are found at any depth, also after a restart', () => {
+  const member = new MachineMember();
+  const keys = ['jobs/cron/a', 'a/b/c/jobs/once/x', 'shop:jobs/cron/x', 'cronjobs/once/x', 'old/jobs/runs/x/1'];
+  keys.push('shop/config/a', 'shop/config/b/config/c', 'conclave/instances/gone/config/a@1');
+  for (const key of keys) member.do(put(key, '1'));
+  member.do(remove(one('shop/config/a')));
+  member.checkpoint();
+  member.restart();
+  assert.deepEqual([inUse(member, 'jobs'), inUse(member, 'documents')], [['', 'a/b/c/', 'shop:'], ['shop/']]);
+  member.do(remove(between('s', 't')));
+  assert.deepEqual([inUse(member, 'jobs'), inUse(member, 'documents')], [['', 'a/b/c/'], []]);
+});
+
+test('a long list of namespaces in use comes in pages', () => {
+  const member = new MachineMember();
+  for (let index = 0; index <= limits.maxListEntries; index++) member.do(put(`${1_000 + index}/jobs/once/x`, ''));
+  assert.deepEqual(inUse(member, 'jobs').slice(-2), ['1999/', 'more']);
+  assert.deepEqual(inUse(member, 'jobs', '1999/'), ['2000/']);
+});
+
+/** Overwrites the key, lets the ordinary history end, and returns whether the first value can still be read. */
+function keepsHistory(member: MachineMember, key: string, meanwhile: () => void = () => {}): boolean {
+  const { revision } = member.do(put(key, 'first'));
+  member.do(put(key, 'second'));
+  meanwhile();
+  member.do(compact(member.do(put('other', '')).revision, true));
+  member.machine.sweep(Number.POSITIVE_INFINITY);
+  member.checkpoint();
+  member.restart();
+  const result = member.machine.query(range(one(key), { revision }));
+  if (result.type === 'error') assert.equal(result.code, 'COMPACTED');
+  else assert.deepEqual(result.type === 'range' && result.entries.map(({ value }) => text(value!)), ['first']);
+  return result.type === 'range';
+}
+
+const levelTwo: Operation = { type: 'clusterLevel', level: 2 };
+
+test('from level 2 on, a document has extended history under any prefix', () => {
+  const member = new MachineMember();
+  member.do(namespace('made/'));
+  assert.equal(keepsHistory(member, 'shop/config/a'), false);
+  assert.equal(
+    keepsHistory(member, 'early/config/a', () => member.do(levelTwo)),
+    true,
+  );
+  for (const prefix of ['shop/', 'prod/shop/', 'shop:', 'made/tenant/', 'shared'])
+    assert.equal(keepsHistory(member, `${prefix}config/a`), true, prefix);
+  assert.equal(
+    keepsHistory(member, 'late/config/a', () => member.do(namespace('late/'))),
+    true,
+  );
+  for (const key of ['shop/key', 'conclave/instances/shop/config/a@1']) assert.equal(keepsHistory(member, key), false);
+});
+
+test('a namespace that nobody created has its own budget of history', () => {
+  const member = new MachineMember();
+  member.do(levelTwo);
+  const unchanged = { ageMs: null, revisions: null, bytes: null, extendedPrefixes: null, extendedAgeMs: null };
+  member.do({ type: 'retentionSet', ...unchanged, extendedChanges: 16 });
+  const flood = (): void => {
+    for (let index = 0; index < 64; index++) {
+      member.do(put('noisy/config/a', `${index}`));
+      member.do({ type: 'retentionApply' });
+    }
+  };
+  assert.equal(keepsHistory(member, 'quiet/config/a', flood), true);
+  assert.equal(keepsHistory(member, 'noisy/config/b', flood), false);
+});
+
+test('documents beyond the limit of namespaces still have extended history', () => {
+  const member = new MachineMember();
+  member.do(levelTwo);
+  const then = Array.from({ length: limits.maxNamespaces }, (_, index) => put(`${index}/config/a`, ''));
+  member.do({ type: 'txn', compares: [], then, else: [] });
+  assert.equal(keepsHistory(member, 'shop/config/a'), true);
 });

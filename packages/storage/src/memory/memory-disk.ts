@@ -65,7 +65,7 @@ interface UnfinishedWrite extends PendingWrite {
 
 export class MemoryDisk {
   /** The result of `Storage.space()`. */
-  space: Space = { freeBytes: Number.MAX_SAFE_INTEGER, low: false, reserveIntact: true };
+  space: Space = { freeBytes: Number.MAX_SAFE_INTEGER, lowBytes: 0, reserveIntact: true };
   /** The result of `Storage.scrub()`. */
   latentDamage: string | null = null;
   /** Set it to make `openMemoryStorage` reject, like `quarantineDirectory`. */

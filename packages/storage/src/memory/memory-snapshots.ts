@@ -25,8 +25,8 @@ function createSink(
   const image: StateImage = { generation, checkpoint: null, records: new Map() };
   const assertWritable = (): void => {
     if (!alive()) throw new StorageError('closed', 'The state is closed');
-    const { freeBytes, low } = disk.space;
-    if (low)
+    const { freeBytes, lowBytes } = disk.space;
+    if (freeBytes < lowBytes)
       throw new StorageError('no-space', `Not enough space for snapshot ${id}: only ${freeBytes} bytes are free`);
   };
   assertWritable();

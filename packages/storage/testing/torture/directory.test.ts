@@ -159,6 +159,6 @@ test('the reserve is created, and recreated if it is missing', async (context) =
   const storage = await reopen(directory, options);
   assert.equal(await reserve(), options.reserveBytes);
   const space = await storage.space();
-  assert.ok(space.reserveIntact && !space.low && space.freeBytes > 0);
+  assert.ok(space.reserveIntact && space.freeBytes > space.lowBytes);
   await storage.close();
 });

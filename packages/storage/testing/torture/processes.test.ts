@@ -136,10 +136,10 @@ test('a full disk loses nothing, and the reserve lets the member reopen', async 
   await initStorage({ directory, ...identity, ...options, configuration: founders });
   let storage = await reopen(directory, options);
   const size = 20_000;
-  const { freeBytes, low } = await storage.space();
-  assert.equal(low, false);
+  const { freeBytes, lowBytes } = await storage.space();
+  assert.ok(freeBytes > lowBytes, 'space starts above the watermark');
   await writeFile(join(disk.path, 'filler'), Buffer.alloc(freeBytes - 8_000_000));
-  assert.equal((await storage.space()).low, true, 'space is reported as low before a write fails');
+  assert.ok((await storage.space()).freeBytes < lowBytes, 'space is reported as low before a write fails');
   let durable = 0;
   const append = async (): Promise<void> =>
     storage.log.persist([job({ term: 1, entries: entries(durable + 1, durable + 1, 1, size) })]);

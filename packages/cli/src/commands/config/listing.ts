@@ -25,7 +25,7 @@ export const list: Command = command({
       await checkNamespace(flags, connection);
       const access = await whoami(unwrap(connection.client).root, connection.call);
       const lists: Listed[][] = [];
-      for (const scope of await listScopes(flags, connection, 'keys read', [configKeys.document]))
+      for (const scope of await listScopes(flags, connection, 'keys read', 'documents'))
         lists.push(await listDocuments(scope, access));
       return lists.flat();
     });

@@ -19,7 +19,6 @@ import { RejectingInstances } from './instances.tsx';
 import { PolicyNames } from './policy-names.tsx';
 import { LatestRelease } from './release.tsx';
 import { SecretFields } from './secret-fields.tsx';
-import { ShortHistory } from './short-history.tsx';
 
 const sections = { value: 'Value', release: 'Release', policy: 'Policy', history: 'History' } as const;
 
@@ -93,7 +92,6 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           <PolicyNames document={document} policy={policy} isVerbose={section === 'policy'} />
         ) : null}
         {may.value.readPrefix(document.instances) ? <RejectingInstances document={document} /> : null}
-        {section === 'value' || section === 'history' ? <ShortHistory document={document} /> : null}
         {content()}
       </div>
     </section>

@@ -4,10 +4,9 @@ import type { Release } from '@conclave/config';
 import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { findNamespacesInUse } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
-import { findPlainPrefixes } from '../keys/queries.ts';
 import { type Document, documentAt } from './document.ts';
 
 /** The latest change to a document or its release. */
@@ -22,11 +21,9 @@ const maxParallelReads = 50;
 
 /** Returns a function that lists the readable documents, newest change first. It rereads only those that changed. */
 export function documentLister(): (signal: AbortSignal) => AsyncGenerator<LatestChange, void, void> {
-  let folders: readonly string[] | undefined;
   let known = new Map<string, LatestChange>();
   return async function* listDocuments(signal) {
-    folders ??= await findPlainPrefixes(configKeys.document, signal);
-    const revisions = await listRevisions(folders, signal);
+    const revisions = await listRevisions(signal);
     const newest = [...revisions].toSorted(([, a], [, b]) => b - a);
     const previous = known;
     known = new Map();
@@ -44,7 +41,7 @@ export function documentLister(): (signal: AbortSignal) => AsyncGenerator<Latest
 }
 
 /** Returns the key of each document with the latest revision of its value and its release. */
-async function listRevisions(folders: readonly string[], signal: AbortSignal): Promise<Map<string, number>> {
+async function listRevisions(signal: AbortSignal): Promise<Map<string, number>> {
   const list = async (prefix: string): Promise<KeyEntry[]> => {
     const options = { keysOnly: true, limit: maxKeysPerRange, signal } as const;
     const ranges = may.peek().readableRanges(prefix);
@@ -59,9 +56,10 @@ async function listRevisions(folders: readonly string[], signal: AbortSignal): P
         entry.modRevision,
       ]),
     );
-  const [policies, releases] = await Promise.all([listRecords(configKeys.policy), listRecords(configKeys.release)]);
-  const managed = [...policies.keys()].flatMap((key) => documentAt(key)?.namespace ?? []);
-  const prefixes = coveredPrefixes([...folders, ...managed]);
+  const [prefixes, releases] = await Promise.all([
+    findNamespacesInUse('documents', signal),
+    listRecords(configKeys.release),
+  ]);
   const documents = await Promise.all(prefixes.map(async (prefix) => list(prefix + configKeys.document)));
   return new Map(
     documents.flat().map(({ keyBytes, modRevision }) => {

@@ -1,17 +1,15 @@
 import type { KeyEntry } from '@conclave/client';
 import { assessJob, findFailure, runsForStatus } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
-import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { findNamespacesInUse } from '../../namespaces/coverage.ts';
 import { hrefTo } from '../../router.ts';
 import { parseJobKey } from '../jobs/job.ts';
 import { fetchListedJob, type ListedJob } from '../jobs/queries.ts';
-import { findPlainPrefixes } from '../keys/queries.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
 const maxJobsPerKind = 1_000;
 /** The SDK's limit. Other writers can store a megabyte, which the browser would have to lay out. */
 const maxErrorLength = 1_024;
-const searchIntervalMs = 60_000;
 
 interface Stored extends ListedJob {
   readonly revision: number;
@@ -19,15 +17,11 @@ interface Stored extends ListedJob {
 
 /** Finds the jobs whose latest run has failed, and those that hang or are overdue. */
 export function jobScanner(signal: AbortSignal): Scanner {
-  const seen = new Set(may.peek().jobNamespaces);
-  let searchDueMs = 0;
   const readJobs = cachedReader(async (key) => readJob(key, signal));
   return async () => {
-    if (seen.size > 0 && performance.now() >= searchDueMs) {
-      for (const found of await findPlainPrefixes('jobs/', signal)) seen.add(found);
-      searchDueMs = performance.now() + searchIntervalMs;
-    }
-    const prefixes = coveredPrefixes(seen).filter((prefix) => may.peek().readPrefix(`${prefix}jobs/`));
+    const prefixes = (await findNamespacesInUse('jobs', signal)).filter((prefix) =>
+      may.peek().readPrefix(`${prefix}jobs/`),
+    );
     // A request can wait for a reconnect, and a run that has ended meanwhile must not look as if it hangs.
     const listedMs = Date.now();
     const lists = await readEach(['cron', 'once'] as const, async (kind) => {

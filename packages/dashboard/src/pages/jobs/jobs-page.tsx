@@ -12,8 +12,8 @@ import { useSort } from '../../design/sortable.tsx';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
+import { isCovered } from '../../namespaces/coverage.ts';
 import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
-import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type JobId, type JobKind, jobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
 import { type ListedJob, useAllJobs, useJob, useJobIds, useJobNamespaces } from './queries.ts';
@@ -21,11 +21,12 @@ import { type ListedJob, useAllJobs, useJob, useJobIds, useJobNamespaces } from 
 export function JobsPage(): JSX.Element {
   const { job = null, prefix = chosenNamespace.value, show } = route.value.query;
   const kind = show === 'once' ? 'once' : 'cron';
-  const { error, found: namespaces, isDone } = useJobNamespaces(prefix);
+  const { error, found: namespaces, isDone } = useJobNamespaces();
   const selected: JobId | null = job === null ? null : { namespace: prefix, kind, name: job };
   // Without any namespace that the user may read, an empty list would claim that there are no jobs.
   const isAllowed =
-    may.value.readPrefix(`${prefix}jobs/`) || (prefix === chosenNamespace.value && (namespaces.length > 0 || !isDone));
+    may.value.readPrefix(`${prefix}jobs/`) ||
+    (prefix === chosenNamespace.value && may.value.jobNamespaces.some(isCovered));
   return (
     <>
       <div class="page-head">
@@ -36,17 +37,8 @@ export function JobsPage(): JSX.Element {
           value={kind}
           onChange={(next) => navigate('jobs', { show: next, prefix })}
         />
-        <input
-          class="input side job-prefix"
-          placeholder="Add prefix"
-          aria-label="Add prefix"
-          onChange={({ currentTarget }) =>
-            navigate('jobs', { show: kind, namespace: null, prefix: withSeparator(currentTarget.value) })
-          }
-        />
       </div>
       <Failure error={error} />
-      {prefix === chosenNamespace.value ? null : <UnknownPrefix prefix={prefix} />}
       {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
           <JobList
@@ -63,10 +55,6 @@ export function JobsPage(): JSX.Element {
       )}
     </>
   );
-}
-
-function withSeparator(prefix: string): string {
-  return prefix.trim().replace(/[\p{L}\p{N}]$/u, '$&/');
 }
 
 interface JobColumn extends Column {
@@ -169,8 +157,7 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
       title={kind === 'cron' ? 'No scheduled jobs found' : 'No one-time jobs found'}
       seesAll={may.value.readPrefix(chosenNamespace.value)}
     >
-      A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>. If
-      its prefix is no namespace, add the prefix above.
+      A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>.
     </NoneFound>
   );
   return (

@@ -4,9 +4,8 @@ import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
 import { maxMatches, type QueryResult, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
-import { coveredPrefixes } from '../../namespaces/coverage.ts';
+import { findNamespacesInUse } from '../../namespaces/coverage.ts';
 import { readEach } from '../inbox/scan.ts';
-import { findPlainPrefixes } from '../keys/queries.ts';
 import { type JobId, type JobKind, jobKey, parseJobKey } from './job.ts';
 
 async function* listJobIds(
@@ -54,16 +53,10 @@ export function useAllJobs(
   return useScan(isEnabled ? 'jobs' : null, listJobs, () => true);
 }
 
-/**
- * Returns the covered prefixes whose jobs the user may read. Besides the namespaces and `requested`, it has those that
- * top-level folders and grants reveal.
- */
-export function useJobNamespaces(requested: string): Omit<Scan<string>, 'scanned'> {
-  const listStored = (signal: AbortSignal): Promise<string[]> => findPlainPrefixes('jobs/', signal);
-  const stored = useScan('namespaces', listStored, () => true);
-  const known = new Set([...may.value.jobNamespaces, requested, ...stored.found]);
-  const found = coveredPrefixes(known).filter((namespace) => may.value.readPrefix(`${namespace}jobs/`));
-  return { found, isDone: stored.isDone, error: stored.error };
+/** Returns the covered namespaces that have jobs which the user may read. */
+export function useJobNamespaces(): Scan<string> {
+  const listUsed = async (signal: AbortSignal): Promise<string[]> => findNamespacesInUse('jobs', signal);
+  return useScan('namespaces', listUsed, (namespace) => may.peek().readPrefix(`${namespace}jobs/`));
 }
 
 /** Keeps a job and its last `maxRuns` runs up to date. The value is `null` if the job has no record. */

@@ -7,8 +7,6 @@ import { client } from '../../cluster/connection.ts';
 import { type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
 import { hidesJobKeys } from '../../job-internals.tsx';
-import { isCovered, namespaces } from '../../namespaces/coverage.ts';
-import { chosenNamespace } from '../../router.ts';
 import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { jobFolderOf, withoutJobKeys } from './job-keys.ts';
 import { formatKey, parseKey } from './key-name.ts';
@@ -84,32 +82,6 @@ export function readableKeys(prefix: string): ReadKeys {
     }
     return { entries, more: false };
   };
-}
-
-/** The number of top-level keys and folders that are tried as prefixes, and the page size for finding them. */
-const maxTopLevelNames = 200;
-const topLevelPageSize = 50;
-/** A longer name is not tried, because it may leave no room for the rest of a key. */
-const maxPrefixBytes = 1_024;
-
-/**
- * Returns covered prefixes that have keys under `folder` but are no namespace, because an application can use any
- * prefix without setup. It finds only those that the top-level folders and the user's grants reveal.
- */
-export async function findPlainPrefixes(folder: string, signal: AbortSignal): Promise<string[]> {
-  const top = new FolderListing(new Uint8Array(0), async (from) => readableKeys('')(from, topLevelPageSize));
-  if (chosenNamespace.peek() === '') await top.readTo(maxTopLevelNames);
-  const granted = may.peek().readableRanges('');
-  const starts = [...top.rows.map(({ start }) => start), ...granted.map(({ from }) => from)];
-  const names = new Set(
-    starts.filter(({ length }) => length <= maxPrefixBytes).map((start) => formatKey(start).split(folder)[0] ?? ''),
-  );
-  for (const namespace of namespaces.peek() ?? []) names.delete(namespace);
-  const counted = [...names].filter(isCovered).map(async (name) => {
-    const { count } = await countKeys(name + folder, signal);
-    return count > 0 ? [name] : [];
-  });
-  return (await Promise.all(counted)).flat();
 }
 
 export interface LiveFolderListing extends LivePagedList<Item> {
