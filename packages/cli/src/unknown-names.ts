@@ -11,7 +11,7 @@ import { formatKey, type OutputFlags, warnOnce } from './output.ts';
 const maxNeighbors = 500;
 
 /** For a name that should exist. */
-export function warnIfUnknown(kind: string, name: string, known: readonly string[]): void {
+function warnIfUnknown(kind: string, name: string, known: readonly string[]): void {
   if (!known.includes(name)) warnOnce(`there is no ${kind} ${name}${suggestName(name, known)}`);
 }
 

@@ -27,15 +27,8 @@ import { toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-
-interface Finding {
-  /** A `problem` makes the check fail. A `note` is informational. */
-  readonly severity: 'problem' | 'note';
-  readonly message: string;
-  readonly remedy: string;
-  /** File name in docs/operations/runbooks, without the extension. */
-  readonly runbook?: string;
-}
+import type { Finding } from './check-finding.ts';
+import { checkLocks } from './check-locks.ts';
 
 const slowWatchLagRevisions = 1_000;
 const pollMs = 1_000;
@@ -65,10 +58,12 @@ export const check: Command = command({
   summary: 'Diagnose cluster problems and suggest fixes.',
   details: [
     'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
+    'A lock that has been held for a minute while other requests wait for it is a problem too.',
     'Wrong credentials or TLS settings are an error, even with --wait.',
     '',
     'Use --wait between the restarts of members. It counts a member that is behind, or does not have its role yet, as',
-    'a problem. A slow disk, frequent elections, mass expiry, failing tasks and expiring tokens are then notes.',
+    'a problem. A slow disk, frequent elections, mass expiry, failing tasks, expiring tokens and stuck locks are then',
+    'notes.',
   ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: checkFlags,
@@ -177,6 +172,10 @@ async function examine(
     ...(await checkProgress(survey, timeoutMs, isWaiting ? 'problem' : 'note')),
     ...details.flatMap((member) => (member === null ? [] : checkWatchLag(member))),
     ...checkReleases(survey),
+    // Reading a lock needs a leader, and there is a problem anyway without one.
+    ...(status.leader === null
+      ? []
+      : await checkLocks({ client, call: { timeoutMs: timeoutMs / 2 } }, isWaiting).catch(describeUncheckedLocks)),
   ];
 }
 
@@ -269,6 +268,13 @@ export function describeChange(membership: string, desired: string = membership)
 function asFailure(error: unknown): ConclaveError {
   if (ConclaveError.is(error) && !isRefusal(error)) return error;
   throw error;
+}
+
+function describeUncheckedLocks(error: unknown): Finding[] {
+  if (!ConclaveError.is(error)) throw error;
+  return [
+    { severity: 'note', message: `The locks were not checked: ${error.message}.`, remedy: 'Check again shortly.' },
+  ];
 }
 
 function checkWatchLag({ clients, member }: MemberDetails): Finding[] {

@@ -2,7 +2,6 @@ import { ConclaveError } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
   assessJob,
-  type CronAction,
   controlCron,
   describeSkipped,
   findFailure,
@@ -15,12 +14,10 @@ import {
   parseJobName,
   readJob,
   runsForStatus,
-  stopAndDeleteCron,
-  stopJob,
   suggestName,
   unwrap,
 } from '@conclave/client/internal';
-import { formatDuration } from '@conclave/operator';
+import { deleteJob, formatDuration, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
 import { type Connection, clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
@@ -87,13 +84,10 @@ const check = command({
 interface Change extends Pick<Command, 'summary' | 'details'> {
   /** Default: only scheduled jobs. */
   readonly appliesTo?: readonly JobName['kind'][];
-  /** Returns false if there was nothing to change. */
-  readonly apply: (job: ScopedJob, write: WriteConnection['write']) => Promise<boolean>;
-  /** Each follows the job's name. */
-  readonly messages: { readonly changed: string; readonly unchanged: string };
+  readonly apply: (job: ScopedJob, write: WriteConnection['write']) => Promise<JobActionResult>;
 }
 
-function changeCommand({ apply, appliesTo = ['cron'], messages, ...help }: Change): Command {
+function changeCommand({ apply, appliesTo = ['cron'], ...help }: Change): Command {
   return command({
     ...help,
     json: '{namespace,name,changed}',
@@ -102,27 +96,36 @@ function changeCommand({ apply, appliesTo = ['cron'], messages, ...help }: Chang
     async run(flags, operand) {
       await withClient(flags, async (connection) => {
         const [job, ...namesakes] = await findTargets(flags, connection, operand, appliesTo);
-        let changed = false;
-        for (const each of [job, ...namesakes]) changed ||= await apply(each, connection.write);
-        const message = `${job.namespace}${job.name} ${changed ? messages.changed : messages.unchanged}`;
-        report(flags, { namespace: job.namespace, name: job.name, changed }, message);
+        let result = await apply(job, connection.write);
+        for (const namesake of result.changed ? [] : namesakes) {
+          const other = await apply(namesake, connection.write);
+          if (other.ok) result = other;
+        }
+        const { changed, message, ok } = result;
+        if (ok || flags.json) report(flags, { namespace: job.namespace, name: job.name, changed }, message);
+        if (!ok) throw new NegativeResult(message);
       });
     },
   });
 }
 
-function control(action: CronAction): Change['apply'] {
-  return async ({ client, name }, write) => controlCron(client, name, action, write);
+/** Each message follows the job's name. */
+function control(action: 'pause' | 'resume', messages: Record<'changed' | 'unchanged', string>): Change['apply'] {
+  return async (job, write) => {
+    const changed = await controlCron(job.client, job.name, action, write);
+    const message = `${job.namespace}${job.name} ${changed ? messages.changed : messages.unchanged}`;
+    return { ok: true, changed, message };
+  };
 }
 
 const runNow = changeCommand({
   summary: 'Ask the application to run a scheduled job now.',
   details: [
     'One instance runs the job as soon as no other run is in progress or due, even if the job is paused.',
-    'The command does not wait for the run. Repeating it before the run starts changes nothing.',
+    'Waits until the run has started, or is next in line behind one in progress. Exits with 1 if that does not happen',
+    'within --timeout. The request then stays, until an instance takes it or `conclave jobs stop` withdraws it.',
   ],
-  apply: control('run'),
-  messages: { changed: 'will run as soon as an instance is free.', unchanged: 'is already waiting to run.' },
+  apply: async ({ client, name }, write) => requestRun(client, name, write),
 });
 
 const stop = changeCommand({
@@ -131,34 +134,32 @@ const stop = changeCommand({
     'Aborts its signal and records it as failed, with your name and reason. No instance starts that run again.',
     'A scheduled job goes on with its next run after one TTL, unless you pause it first. A one-time job refuses its',
     'callers until you delete the key jobs/once/NAME.',
+    'Also withdraws a request from `conclave jobs run`. Exits with 1 if there is neither a run nor a request, unless the',
+    'last run was stopped.',
   ],
   appliesTo: kinds,
-  apply: async (job, write) => stopJob(job.client, job, write),
-  messages: { changed: 'was told to stop. This run will not start again.', unchanged: 'is not running.' },
+  apply: async (job, write) => stopRun(job.client, job, write),
 });
 
 const pause = changeCommand({
   summary: 'Stop a scheduled job from firing.',
   details: ['A run in progress continues, unless you stop it. A paused job does not fail `conclave jobs check`.'],
-  apply: control('pause'),
-  messages: { changed: 'is paused.', unchanged: 'is already paused.' },
+  apply: control('pause', { changed: 'is paused.', unchanged: 'is already paused.' }),
 });
 
 const resume = changeCommand({
   summary: 'Let a paused job fire again.',
   details: ['The firings that it has missed do not run. A run that was interrupted starts again.'],
-  apply: control('resume'),
-  messages: { changed: 'continues with its next firing.', unchanged: 'is not paused.' },
+  apply: control('resume', { changed: 'continues with its next firing.', unchanged: 'is not paused.' }),
 });
 
 const remove = changeCommand({
   summary: 'Delete a scheduled job and its history.',
   details: [
     'Stops a run in progress first.',
-    'An instance that still has the job registers it again, and it then fires even if it was paused.',
+    'Exits with 1 if an instance still has the job and registers it again. A paused job is then paused again.',
   ],
-  apply: async ({ client, name }, write) => stopAndDeleteCron(client, name, write),
-  messages: { changed: 'is deleted.', unchanged: 'was already deleted.' },
+  apply: async ({ client, name }, write) => deleteJob(client, name, write),
 });
 
 export const jobs: Command = {

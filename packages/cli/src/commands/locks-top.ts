@@ -1,7 +1,9 @@
+import { whoami } from '@conclave/client/admin';
 import { type LockFigures, lockStatsLimits, type TopLocks, topLocks } from '@conclave/client/internal';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, integer, withDefault } from '../command-line/flag.ts';
+import { AccessDenied } from '../exit.ts';
 import { namespace } from '../namespace.ts';
 import { type Cell, formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 import { checkNamespace } from '../unknown-names.ts';
@@ -40,6 +42,10 @@ export const top: Command = command({
   async run(flags) {
     const { limit, namespace: prefix = '', span } = flags;
     const { locks, patterns, since } = await withClient(flags, async ({ call, client }) => {
+      // The cluster leaves out what the caller may not read, which would look like a quiet hour.
+      const { ranges } = await whoami(client, call);
+      if (ranges('locks read').length + ranges('semaphores read').length === 0)
+        throw new AccessDenied(`you lack the permission locks read${prefix === '' ? '' : ` in ${prefix}`}`);
       const ranking = await topLocks(client, { span, prefix, limit, ...call });
       if (ranking.locks.length === 0) await checkNamespace(flags, { call, client });
       return ranking;

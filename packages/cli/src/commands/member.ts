@@ -128,6 +128,7 @@ function setRole(role: 'voter' | 'learner', summary: string): Command {
       await withClient(flags, async (connection) => {
         const id = resolveMember(operand, await listMembers(connection.client, connection.call));
         await changeRole(flags, connection, id, role);
+        if (role === 'voter' && !flags.wait) await checkPromotable(connection, id);
       });
     },
   });
@@ -239,6 +240,12 @@ async function removeStopped(connection: WriteConnection, memberId: number): Pro
     throw new UsageError(`member ${memberId} is still running: stop it first, or give the new member other URLs`);
   }
   await removeMember(connection.client, memberId, connection.write);
+}
+
+async function checkPromotable({ call, client }: Connection, memberId: number): Promise<void> {
+  const target = (await client.status(call)).members.find(({ id }) => id === memberId);
+  if (target !== undefined && (target.membership === 'voter' || target.role !== 'unreachable')) return;
+  throw new NegativeResult(`member ${memberId} is not running, so it stays a learner until it starts and catches up`);
 }
 
 async function isRunning({ call, client }: Connection, memberId: number): Promise<boolean> {

@@ -1,7 +1,9 @@
+import { type AccessInfo, whoami } from '@conclave/client/admin';
 import { formatDuration, readTimeline, type TimelineEntry } from '@conclave/operator';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, withDefault } from '../command-line/flag.ts';
+import { AccessDenied } from '../exit.ts';
 import { namespace } from '../namespace.ts';
 import { type Cell, report, warnOnce } from '../output.ts';
 
@@ -22,14 +24,23 @@ export const timeline: Command = command({
   },
   async run(flags) {
     const since = new Date(Date.now() - flags.sinceMs);
-    const { entries, more } = await withClient(flags, async ({ call, client }) =>
-      readTimeline(client, { since, namespace: flags.namespace, limit: maxEntries, ...call }),
-    );
+    const { entries, more } = await withClient(flags, async ({ call, client }) => {
+      const timeline = await readTimeline(client, { since, namespace: flags.namespace, limit: maxEntries, ...call });
+      if (timeline.entries.length === 0) checkAccess(await whoami(client, call));
+      return timeline;
+    });
     const table = [['TIME', 'LASTED', 'NAMESPACE', 'EVENT'], ...entries.map(toRow)];
     report(flags, { entries, more }, entries.length > 0 ? table : `No entries since ${since.toISOString()}.`);
     if (more) warnOnce('some entries are left out: narrow the timeline with --since or --namespace');
   },
 });
+
+/** An empty timeline must not pass for a quiet night. */
+function checkAccess({ allows, ranges }: AccessInfo): void {
+  const areas = ['keys', 'locks', 'semaphores', 'elections'] as const;
+  if (allows('cluster read') || areas.some((area) => ranges(`${area} read`).length > 0)) return;
+  throw new AccessDenied('you may see no entries: you need cluster read, or permission to read keys or locks');
+}
 
 function toRow(entry: TimelineEntry): Cell[] {
   const { at, detail, isOngoing, title, until } = entry;

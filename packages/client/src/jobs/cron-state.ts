@@ -105,17 +105,18 @@ export function endRun(before: CronInfo, ended: JobOutcome & Firing): { info: Cr
   return { info: { ...before, last: startedUntil(before), running: null, troubledAt }, finished };
 }
 
-export type CronAction = 'run' | 'pause' | 'resume';
+export type CronAction = 'run' | 'withdraw' | 'pause' | 'resume';
 
 /** Each returns `null` if the job is already in that state. */
 const actions: Readonly<Record<CronAction, (info: CronInfo, time: Date) => CronInfo | null>> = {
   run: (info, time) => (info.requestedAt === null ? { ...info, requestedAt: time } : null),
+  withdraw: (info) => (info.requestedAt === null ? null : { ...info, requestedAt: null }),
   pause: (info, time) => (info.isPaused ? null : { ...info, isPaused: true, pausedAt: info.pausedAt ?? time }),
   resume: (info, time) => (info.isPaused ? { ...info, isPaused: false, resumedAt: time } : null),
 };
 
 /**
- * Asks a job's instances for a manual run, or pauses or resumes its schedule. Returns `false` if that changed nothing.
+ * Requests or withdraws a manual run, or pauses or resumes the schedule. Returns `false` if that changed nothing.
  * @throws `NOT_FOUND` if there is no such job.
  */
 export async function controlCron(

@@ -44,7 +44,7 @@ test('a monitor learns which jobs have failed, and with write access runs, pause
   await setRole(host, 'monitor', ['keys read shop/jobs/', 'keys write shop/jobs/cron/', 'keys write shop/jobs/runs/']);
   await expectJobs('run import', 1, /import is a one-time job/);
   await expectJobs('pause nightly/report', 0, /^shop\/nightly\/report is paused\.$/);
-  await expectJobs('run nightly/report', 0, /will run as soon as an instance is free/);
+  await expectJobs('run nightly/report', 0, /^shop\/nightly\/report has started/);
   await waitFor(
     async () => (await listCronRuns(shop, 'nightly/report')).length === 1,
     waitTimeoutMs,

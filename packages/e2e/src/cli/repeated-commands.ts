@@ -140,11 +140,14 @@ const data: readonly Step[] = [
   { script: 'conclave elect job me -- true', renews: /^revision/ },
   { script: `conclave once job -- sh -c 'echo ran >> once.log'` },
   {
-    script: 'conclave jobs run report',
+    // No instance takes the request.
+    script: 'conclave jobs run report --timeout 2s',
+    first: async () => sh('conclave jobs run report --timeout 2s', 1),
+    refusal: 1,
     before: async () =>
       client.put('jobs/cron/report', JSON.stringify({ schedule: '@daily', timezone: 'UTC', last: new Date() })),
   },
-  { script: 'conclave jobs stop report' },
+  { script: 'conclave jobs stop report', refusal: 1 },
   { script: 'conclave jobs pause report' },
   { script: 'conclave jobs resume report' },
   { script: 'conclave jobs delete report', refusal: 1 },
@@ -240,7 +243,7 @@ const access: readonly Step[] = [
     before: async () => setId(admin.createToken(client, 'app')),
     refusal: 1,
   },
-  { script: 'conclave principal block app --now' },
+  { script: 'conclave principal block app --now', before: async () => admin.setAccessMode(client, 'enforce') },
   { script: 'conclave principal unblock app' },
   { script: 'conclave principal delete app', refusal: 1 },
   { script: issuerSet, removes: [`${issuerSet} --rule "app sub=b"`, 'rule app sub=b'] },
@@ -289,7 +292,12 @@ const operations: readonly Step[] = [
 
   { script: `conclave member add ${added.urls.replaceAll('127.0.0.1', 'localhost')} --learner`, refusal: 2 },
   { script: 'conclave member update localhost --name second' },
-  { script: 'conclave member promote localhost' },
+  {
+    // The learner has not started.
+    script: 'conclave member promote localhost',
+    first: async () => sh('conclave member promote localhost', 1),
+    refusal: 1,
+  },
   { script: 'conclave member demote localhost' },
   {
     script: 'conclave member replace localhost',

@@ -1,10 +1,11 @@
 import { blockPrincipal, deletePrincipal, setPrincipal, unblockPrincipal } from '@conclave/client/admin';
-import { foldSubject, getAccessRules } from '@conclave/client/internal';
+import { foldSubject, getAccessRules, suggestName } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { repeatable, required, text } from '../../command-line/flag.ts';
+import { NegativeResult } from '../../exit.ts';
 import { report, reportRemoved } from '../../output.ts';
-import { checkPrincipal, warnIfResembling, warnIfUnknown } from '../../unknown-names.ts';
+import { checkPrincipal, warnIfResembling } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 
 const list = command({
@@ -54,7 +55,9 @@ function lockOut(summary: string, change: typeof blockPrincipal, outcome: string
         await change(connection.client, name, connection.write);
         if (name.includes('/')) await checkPrincipal(connection, name);
         const line = `${name} ${outcome}`;
-        return { data: { principal: name }, line, lost: 'credentials', concerns: (owner) => isSame(owner, name) };
+        const concerns = (owner: string): boolean => isSame(owner, name);
+        const needsEnforcement = change === blockPrincipal;
+        return { data: { principal: name }, line, lost: 'credentials', needsEnforcement, concerns };
       });
     },
   });
@@ -70,7 +73,9 @@ const unblock = command({
       const blocked = all.filter((other) => isSame(other, name));
       // The cluster refuses an unknown principal or issuer.
       for (const each of new Set([name, ...blocked])) await unblockPrincipal(client, each, write);
-      if (blocked.length === 0) warnIfUnknown('blocked principal', name, all);
+      // Without a similar name, this is probably a repetition.
+      const suggestion = blocked.length === 0 ? suggestName(name, all) : '';
+      if (suggestion !== '') throw new NegativeResult(`${name} is not blocked${suggestion}`);
       return blocked;
     });
     report(flags, { principal: name }, `${name} ${found.length > 0 ? 'unblocked' : 'was not blocked'}`);

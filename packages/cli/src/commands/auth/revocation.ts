@@ -22,7 +22,8 @@ import {
   withClient,
 } from '../../client.ts';
 import { type FlagTable, toggle } from '../../command-line/flag.ts';
-import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../../output.ts';
+import { NegativeResult } from '../../exit.ts';
+import { formatKey, jsonBytes, printError, printJson, printLine, printTable, warnOnce } from '../../output.ts';
 
 interface Revocation {
   /** The result of the change, under `--json` and as a line. */
@@ -30,6 +31,8 @@ interface Revocation {
   readonly line: string;
   /** Lost credentials affect all of an owner's requests. Lost permissions affect those that no role allows anymore. */
   readonly lost: 'credentials' | 'permissions';
+  /** Set if the change has no purpose while the access rules are not enforced. */
+  readonly needsEnforcement?: boolean;
   readonly concerns: (owner: string, roles: readonly string[]) => boolean;
 }
 
@@ -73,7 +76,12 @@ async function reportRevocation(
 ): Promise<void> {
   const ended = flags.now;
   if (!flags.json) printLine(revocation.line);
-  const requests = await findAffected(connection, revocation).catch((error: unknown) => {
+  let isEnforced = true;
+  const find = async (): Promise<LockRequest[]> => {
+    isEnforced = (await whoami(connection.client, connection.call)).mode === 'enforce';
+    return isEnforced || revocation.lost === 'credentials' ? findAffected(connection, revocation) : [];
+  };
+  const requests = await find().catch((error: unknown) => {
     if (ended || !isAccessError(error)) throw error;
     printError('conclave: the change removed your own access, so the affected locks cannot be listed');
     return [];
@@ -93,12 +101,21 @@ async function reportRevocation(
     ]);
     printTable([['KIND', 'NAME', 'PRINCIPAL', 'SESSION', 'STATE'], ...rows], { hasHeader: true });
   }
+  if (!isEnforced) reportUnenforced(flags, revocation);
+}
+
+function reportUnenforced({ now }: RevocationFlags, { lost, needsEnforcement }: Revocation): void {
+  const explain = (effect: string): string =>
+    `the access rules are not enforced, so ${effect} until you run \`conclave auth enforce\``;
+  if (now && lost === 'permissions') throw new NegativeResult(explain('no hold was ended. Roles limit nobody'));
+  const message = explain('any client can read and write everything, even without credentials,');
+  if (needsEnforcement === true) throw new NegativeResult(message);
+  warnOnce(message);
 }
 
 async function findAffected(connection: Connection, { concerns, lost }: Revocation): Promise<LockRequest[]> {
   const { call, client } = connection;
   const rules = await getAccessRules(client, call);
-  if (lost === 'permissions' && (await whoami(client, call)).mode !== 'enforce') return [];
   const allowsByOwner = new Map<string, AccessInfo['allows']>();
   const affected: LockRequest[] = [];
   for await (const request of listRequests(connection)) {

@@ -12,7 +12,7 @@ import {
 } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, type FlagTable, repeatable, text, withDefault } from '../../command-line/flag.ts';
-import { UsageError } from '../../exit.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
 import { printError, printJson, report } from '../../output.ts';
 import { warnIfResembling } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
@@ -88,7 +88,11 @@ type Roles = { readonly roles?: readonly string[] };
 
 /** Roles belong to the principal, so a different `--role` would silently change what its other tokens may do. */
 async function resolveRoles({ call, client }: Connection, principal: string, roles: string[]): Promise<Roles> {
-  const { principals } = await getAccessRules(client, call);
+  const { blocked, principals } = await getAccessRules(client, call);
+  if (blocked.includes(principal))
+    throw new NegativeResult(
+      `${principal} is blocked, so the token would not work: revoke its old tokens, and unblock it`,
+    );
   warnIfResembling('principal', principal, principals);
   const current = principals.find(({ name }) => name === principal)?.roles;
   if (current === undefined) {

@@ -1,5 +1,6 @@
 import type { WriteOptions } from '@conclave/client';
-import { controlCron, type Job, stopAndDeleteCron, stopJob } from '@conclave/client/internal';
+import { controlCron, type Job } from '@conclave/client/internal';
+import { deleteJob, requestRun, stopRun } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -14,7 +15,7 @@ const actions = {
   resume: { label: 'Resume', effect: 'The job continues with its next firing. Those that it has missed do not run.' },
   delete: {
     label: 'Delete',
-    effect: 'Its run stops, and its history goes too. An instance that still has the job registers it again, unpaused.',
+    effect: 'Its run stops, and its history goes too. An instance that still has the job registers it again.',
   },
 } as const;
 
@@ -56,9 +57,14 @@ export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job 
   );
 }
 
-async function apply(id: JobId, action: Action, options: WriteOptions): Promise<boolean> {
+async function apply(id: JobId, action: Action, options: WriteOptions): Promise<void> {
   const client = clientIn(id.namespace);
-  if (action === 'stop') return stopJob(client, id, options);
-  if (action === 'delete') return stopAndDeleteCron(client, id.name, options);
-  return controlCron(client, id.name, action, options);
+  if (action === 'pause' || action === 'resume') {
+    await controlCron(client, id.name, action, options);
+    return;
+  }
+  const { message, ok } = await (action === 'stop'
+    ? stopRun(client, id, options)
+    : (action === 'run' ? requestRun : deleteJob)(client, id.name, options));
+  if (!ok) throw new Error(message);
 }

@@ -140,7 +140,8 @@ export class ProcessOperator {
   async #runMemberCommand(...args: readonly string[]): Promise<string | null> {
     const command = ['member', ...args, '--timeout', `${commandTimeoutMs}ms`];
     const { code, stderr, stdout } = await runConclave(command, { env: this.#cluster.environment });
-    if (code === 0) return stdout;
+    // The promotion of a learner that is still starting goes ahead later.
+    if (code === 0 || stderr.includes('stays a learner')) return stdout;
     this.#log(`${command.join(' ')} exited with code ${code}: ${stderr}`);
     return null;
   }
