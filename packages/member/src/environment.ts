@@ -2,7 +2,7 @@
 
 import type { MemberId, Prng } from '@conclave/core';
 import type { AlarmKind, ErrorCode, Flow, Issuer, Permissions, ProtocolError, Role } from '@conclave/protocol';
-import type { ReviewSubject } from '@conclave/state-machine';
+import type { ReviewSubject, ValueCache } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -261,6 +261,8 @@ export interface Environment {
   readonly log: Logger;
   readonly transport: PeerTransport;
   readonly store: Store;
+  /** If omitted, every value is read from `store`, which suits a store in memory. */
+  readonly ValueCache?: typeof ValueCache;
   /** If omitted, the member collects no samples and raises no alarms. */
   readonly host?: Host;
   /** If omitted, nothing corrects a wrong estimate of the state's memory. */

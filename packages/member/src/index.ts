@@ -5,6 +5,7 @@ export {
   FailedCommandError,
   UnknownFormatError,
   UnsupportedLevelError,
+  ValueCache,
 } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';

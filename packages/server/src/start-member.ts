@@ -6,6 +6,7 @@ import {
   measureSpareMemory,
   QuarantineError,
   StateTooLargeError,
+  ValueCache,
 } from '@conclave/member';
 import { hasMemberFile, quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
@@ -201,6 +202,7 @@ async function run(
       },
     },
     store: storage,
+    ValueCache,
     host,
     memory,
     connections: {

@@ -41,6 +41,7 @@ export {
   returnsEntries,
 } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
+export { ValueCache } from './mvcc/value-cache.ts';
 export { Applications, type KeyResource } from './quotas/applications.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';

@@ -66,7 +66,7 @@ export interface State {
 export function emptyState(source: ValueSource): State {
   const digest = new RunningDigest();
   const blocks = new BlockStore(source);
-  const keys = new VersionStore(blocks, digest, source.cacheBytes);
+  const keys = new VersionStore(blocks, digest, source.createCache);
   const tracker = new ChangeTracker(digest);
   const shares = new Shares();
   return {

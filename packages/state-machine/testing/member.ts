@@ -12,12 +12,15 @@ import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
 import { type Change, recordKey } from '../src/encoding/record.ts';
 import type { ValueSource } from '../src/mvcc/block-store.ts';
 import { historyTables } from '../src/mvcc/history-tables.ts';
+import { ValueCache, type ValueCacheFactory } from '../src/mvcc/value-cache.ts';
 import { type Checkpoint, StateMachine } from '../src/state-machine.ts';
 import { hex } from './plain.ts';
 
 export class RecordStore implements ValueSource {
   readonly records: Map<string, StateRecord> = new Map();
   reads = 0;
+  cacheBytes = 67_108_864;
+  readonly createCache: ValueCacheFactory = (addresses) => new ValueCache(addresses, this.cacheBytes);
 
   read(key: Uint8Array): Uint8Array | undefined {
     this.reads += 1;

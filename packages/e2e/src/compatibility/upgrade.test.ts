@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Lock } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
 import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
@@ -52,6 +53,10 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
     assert.equal((await inspectLock(client, name)).holders[0]?.fence, fence);
   };
 
+  const uncreated = olderClient.namespace('uncreated/');
+  const { revision: documentRevision } = await uncreated.put('config/limits', '10');
+  await uncreated.put('config/limits', '5000');
+
   await deployment.roll(load, newer, 1, 2);
   if (addsLevel)
     await deployment.eventually(/cannot finalize yet. Upgrade member 3/, newer, 'upgrade', 'finalize', '--yes');
@@ -70,6 +75,8 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   await deployment.roll(load, newer, await cluster.leader());
   await assertHeld(olderHold);
   await assertHeld(newerHold);
+  await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
+  assert.equal((await uncreated.get('config/limits', { revision: documentRevision }))?.text(), '10');
 
   if (addsLevel) {
     // On a slow machine, the total outage lasts longer than the default TTL.
@@ -93,6 +100,7 @@ test('the command line of each release works with a member of the other', { skip
     await deployment.succeed(release, 'namespace', 'create', `${name}/`);
     assert.match(await deployment.succeed(release, 'role', 'list'), new RegExp(`${name}-app`));
     await deployment.succeed(release, 'token', 'create', name, '--role', `${name}-app`);
+    assert.match(await deployment.succeed(release, 'config', 'list'), new RegExp(name));
     for (const line of ['status', 'timeline', 'locks list']) await deployment.succeed(release, ...line.split(' '));
   };
 

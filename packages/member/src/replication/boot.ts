@@ -35,8 +35,7 @@ export class StateTooLargeError extends Error {
 }
 
 interface LoadOptions {
-  /** Limit of the value cache. */
-  readonly cacheBytes?: number;
+  readonly createCache?: ValueSource['createCache'];
   /** Makes a state that does not fit fail with `StateTooLargeError`, before it kills the process. */
   readonly memory?: HostMemory | undefined;
   /** A running member passes its timers, so that it keeps responding to its peers. */
@@ -46,8 +45,12 @@ interface LoadOptions {
 /** The value cache comes on top of the capacity. This share makes it smaller on members with less than 1 GiB. */
 const cacheShare = 1 / 3;
 
-export function loadOptions(settings: MemberSettings, { memory }: Pick<Environment, 'memory'>): LoadOptions {
-  return { cacheBytes: Math.floor(configuredCapacity(settings) * cacheShare), memory };
+export function loadOptions(
+  settings: MemberSettings,
+  { memory, ValueCache }: Pick<Environment, 'memory' | 'ValueCache'>,
+): LoadOptions {
+  const cacheBytes = Math.floor(configuredCapacity(settings) * cacheShare);
+  return { createCache: ValueCache && ((addresses) => new ValueCache(addresses, cacheBytes)), memory };
 }
 
 /** Loads the state machine and Raft's boot state from disk. Rejects if the log and the state are inconsistent. */
@@ -67,9 +70,9 @@ export async function recover(store: Store, options: LoadOptions): Promise<Recov
 /** Loads the last checkpoint. Values are read through `store.state`, which changes when a snapshot is installed. */
 export async function loadState(
   store: { readonly state: StateStore },
-  { cacheBytes, memory, timers }: LoadOptions = {},
+  { createCache, memory, timers }: LoadOptions = {},
 ): Promise<StateMachine> {
-  const values: ValueSource = { read: (key) => store.state.get(key) ?? undefined, cacheBytes };
+  const values: ValueSource = { read: (key) => store.state.get(key) ?? undefined, createCache };
   const { checkpointed } = store.state;
   if (checkpointed === null) return new StateMachine({ values });
   const { digest, position } = checkpointed;

@@ -10,6 +10,7 @@ import {
   QuarantineError,
   StateTooLargeError,
   UnsupportedLevelError,
+  ValueCache,
 } from '@conclave/member';
 import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/in-memory';
 import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
@@ -254,7 +255,11 @@ export class MemberHost {
     const { clock, log, timers } = environment;
     const hooks =
       config && configHooks(config, this.#random.fork('config'), { clock, timers, log, member: () => member });
-    const member: Member = await Member.open(this.#settings, { ...environment, ...hooks }, storage.storeUuid);
+    const member: Member = await Member.open(
+      this.#settings,
+      { ...environment, ...hooks, ValueCache },
+      storage.storeUuid,
+    );
     return member;
   }
 

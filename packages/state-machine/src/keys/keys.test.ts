@@ -198,7 +198,7 @@ test('a page does not evict its own cached values, which its last step would hav
   const value = 'v'.repeat(8 * kib);
   for (const prefix of 'abc') for (let i = 0; i < 50; i++) member.do(put(`${prefix}${i}`, value));
   member.checkpoint();
-  Object.assign(member.store, { cacheBytes: 100 * value.length });
+  member.store.cacheBytes = 100 * value.length;
   member.restart();
   // This fills the cache, and the values of `a` are the oldest in it.
   for (const keys of [between('a', 'b'), between('c', 'd')]) member.machine.query(range(keys));

@@ -16,6 +16,7 @@ import { Block } from './block.ts';
 import { BlockReader, BlockWriter, slotsPerBlock, verifyBlock } from './block-format.ts';
 import { blockKey, historyTables } from './history-tables.ts';
 import { RemovedSlots } from './removed-slots.ts';
+import type { ValueCacheFactory } from './value-cache.ts';
 import type { Origin, VersionFields } from './version.ts';
 
 /** Reading one value fetches its whole block. A larger version gets a block of its own. */
@@ -30,8 +31,8 @@ const digestFields = struct<Digest>({ count: uint, high: uint, low: uint });
 export interface ValueSource {
   /** Returns `undefined` if the record is missing. An exception stops the member. */
   read(recordKey: Uint8Array): Uint8Array | undefined;
-  /** Memory for values that were read or updated recently. The default and the maximum are 64 MiB. */
-  readonly cacheBytes?: number | undefined;
+  /** Creates the cache of values that were read or updated recently. A source in memory needs none. */
+  readonly createCache?: ValueCacheFactory | undefined;
 }
 
 /** The place of a stored version, and its checksum. */

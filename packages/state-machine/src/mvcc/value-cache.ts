@@ -19,6 +19,8 @@ export const maxPackedBytes = 4_096;
 /** An address in segment 0, which never exists. */
 const notCached = 0;
 
+export type ValueCacheFactory = (addresses: Column<Version, number>) => ValueCache;
+
 /** Recently used values. Eviction drops the least recently used segment. */
 export class ValueCache {
   readonly #addresses: Column<Version, number>;
@@ -28,7 +30,7 @@ export class ValueCache {
   #nextAddress = notCached;
   #freeBytes = 0;
 
-  constructor(addresses: Column<Version, number>, maxBytes: number = maxCacheBytes) {
+  constructor(addresses: Column<Version, number>, maxBytes: number) {
     this.#addresses = addresses;
     this.#segments = new LRUCache({
       maxSize: Math.min(maxBytes, maxCacheBytes),

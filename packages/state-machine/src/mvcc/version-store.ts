@@ -26,7 +26,7 @@ import { ColumnTable } from './column-table.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys, type ScanOptions } from './ordered-keys.ts';
 import { Shortcuts } from './shortcuts.ts';
-import { maxPackedBytes, ValueCache } from './value-cache.ts';
+import { maxPackedBytes, type ValueCache, type ValueCacheFactory } from './value-cache.ts';
 import { type Origin, type Version, type VersionFields, type VersionKind, versionKinds } from './version.ts';
 import { VersionQueue } from './version-queue.ts';
 
@@ -56,7 +56,7 @@ export class VersionStore {
   /** Keys that are waiting for `finishLoading`. */
   #loadedKeys: KeyId[] = [];
   readonly #blocks: BlockStore;
-  readonly #cache: ValueCache;
+  readonly #cache: ValueCache | undefined;
   readonly #digest: RunningDigest;
 
   /** Complete from the compacted revision on. The sweep takes older versions from its front. */
@@ -71,9 +71,9 @@ export class VersionStore {
   readonly namespaces: NamespaceIndex = new NamespaceIndex();
 
   /** The store keeps each key's current put in `digest`. Older versions are left out, so sweeping does not show. */
-  constructor(blocks: BlockStore, digest: RunningDigest, cacheBytes?: number) {
+  constructor(blocks: BlockStore, digest: RunningDigest, createCache?: ValueCacheFactory) {
     this.#blocks = blocks;
-    this.#cache = new ValueCache(this.#cacheAddress, cacheBytes);
+    this.#cache = createCache?.(this.#cacheAddress);
     this.#digest = digest;
   }
 
@@ -187,23 +187,23 @@ export class VersionStore {
 
   /** Returns the value, possibly from disk. Large scans set `bypassCache` to avoid evicting hot values. */
   value(version: Version, bypassCache = false): Uint8Array {
-    return this.#cache.get(version, this.valueBytes(version))?.slice() ?? this.#readValue(version, bypassCache);
+    return this.#cache?.get(version, this.valueBytes(version))?.slice() ?? this.#readValue(version, bypassCache);
   }
 
   /** Like `value`, but may return a view that retains a much larger buffer. Do not store the result. */
   borrowValue(version: Version): Uint8Array {
-    return this.#cache.get(version, this.valueBytes(version)) ?? this.#readValue(version, false);
+    return this.#cache?.get(version, this.valueBytes(version)) ?? this.#readValue(version, false);
   }
 
   isCached(version: Version): boolean {
-    return this.#cache.has(version);
+    return this.#cache?.has(version) ?? false;
   }
 
   #readValue(version: Version, bypassCache: boolean): Uint8Array {
     const location = this.#locate(version);
     // A view would keep the whole block in memory, or see its memory reused.
     const value = this.#blocks.read(location).fields().value.slice();
-    if (!bypassCache && !this.#blocks.isInMemory(location.block)) this.#cache.add(version, value);
+    if (!bypassCache && !this.#blocks.isInMemory(location.block)) this.#cache?.add(version, value);
     return value;
   }
 
@@ -246,7 +246,7 @@ export class VersionStore {
    */
   #cacheUpdate(version: Version, replaced: Version, value: Uint8Array): void {
     if (value.length > maxPackedBytes || this.#blocks.isInMemory(this.#block.get(replaced)!)) return;
-    this.#cache.add(version, value);
+    this.#cache?.add(version, value);
   }
 
   /** Removes a key's oldest version, and the key if it has no other. The version must have left the version queue. */
@@ -284,7 +284,7 @@ export class VersionStore {
     const version = this.#rows.allocate();
     this.#key.set(version, id);
     this.#revision.set(version, revision);
-    this.#cache.forget(version);
+    this.#cache?.forget(version);
     this.#setFields(version, fields);
     this.#setLocation(version, location);
     this.#linkAsLatest(version, id);
