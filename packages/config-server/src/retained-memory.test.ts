@@ -85,6 +85,8 @@ test('the controller and its census keep no keys of waiting or rolling releases'
   assert.ok(retained < keys.length * 7_600, `the controller takes ${retained} bytes`);
 });
 
+const { signal } = new AbortController();
+
 test('a webhook holds only a page of keys while it looks for events', async () => {
   await using cluster = await ConfigCluster.start({ isReviewing: () => false });
   const client = await cluster.connect();
@@ -93,14 +95,16 @@ test('a webhook holds only a page of keys while it looks for events', async () =
   const before = heapBytes();
   let reads = 0;
   const options = {
+    signal,
     get timeoutMs(): number {
       if (++reads < 20) return 10_000;
       throw new Error(`${heapBytes() - before}`);
     },
   };
+  const source = { client, member: cluster.hosts.member(1)! };
   const subscription = { events: ['policy.changed'], prefix: '' } as const;
   await assert.rejects(
-    readBacklog(client, subscription, { revision: 1, key: '' }, 0, options),
+    readBacklog(source, subscription, { revision: 1, key: '' }, 0, options),
     ({ message }: Error) => {
       assert.ok(Number(message) < keys.length * 3_800, `the search takes ${message} bytes`);
       return true;
@@ -115,10 +119,11 @@ test('a webhook keeps fewer events if they are large, and skips none', async () 
   await putAll(client, [longKey(0), 'config/small'], (key) => [policyKey(key), { approval: 'reviewer' }]);
   for (let i = 0; i < 8; i++) await putAll(client, [longKey(0)], (key) => proposal(key, keys));
   await putAll(client, ['config/small'], (key) => proposal(key));
+  const source = { client, member: cluster.hosts.member(1)! };
   const subscription = { events: ['release.proposed'], prefix: '' } as const;
-  const first = await readBacklog(client, subscription, { revision: 1, key: '' }, 0, {});
+  const first = await readBacklog(source, subscription, { revision: 1, key: '' }, 0, { signal });
   assert.deepEqual([first.pending.length, first.end], [4, null]);
-  const second = await readBacklog(client, subscription, first.pending[3]!.position, 0, {});
+  const second = await readBacklog(source, subscription, first.pending[3]!.position, 0, { signal });
   assert.equal(second.pending.length, 5);
   assert.notEqual(second.end, null);
 });

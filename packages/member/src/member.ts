@@ -19,7 +19,13 @@ import {
   type Result,
   supportedLevels,
 } from '@conclave/protocol';
-import { assertLevelSupported, FailedCommandError, UnsupportedLevelError } from '@conclave/state-machine';
+import {
+  assertLevelSupported,
+  type ChangedKeys,
+  type ChangedKeysQuery,
+  FailedCommandError,
+  UnsupportedLevelError,
+} from '@conclave/state-machine';
 import type { Applicant } from './access/access-control.ts';
 import { type Admission, createAdmission } from './admission/admission.ts';
 import { memoryBudgets } from './admission/limits.ts';
@@ -297,6 +303,11 @@ export class Member {
     } catch (error) {
       throw toRequestError(this.#context, error, 'not-applied');
     }
+  }
+
+  /** Returns a page of the keys that have changed in this member's own state, including deleted ones. */
+  changedKeys(query: ChangedKeysQuery): ChangedKeys {
+    return this.#context.machine.changedKeys(query);
   }
 
   /** Returns the first frame to send to a peer. Throws `PeerRefusedError` if the other end has the wrong key. */

@@ -16,6 +16,7 @@ export {
   UnknownFormatError,
   UnsupportedLevelError,
 } from './errors.ts';
+export type { ChangedKeys, ChangedKeysQuery } from './keys/changed-keys.ts';
 export type { AppliedEvents } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
 export type { RestrictedNamespacesInUse } from './keys/namespaces-in-use.ts';

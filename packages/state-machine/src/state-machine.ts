@@ -23,6 +23,7 @@ import type { Change } from './encoding/record.ts';
 import { catchProtocolError, type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault } from './errors.ts';
 import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
+import { type ChangedKeys, type ChangedKeysQuery, findChangedKeys } from './keys/changed-keys.ts';
 import { clearedUpTo } from './keys/cleared-history.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
@@ -265,6 +266,10 @@ export class StateMachine {
     const { keys } = this.#currentState();
     const version = keys.putAt(keys.latest(key), revision);
     return version !== null && keys.revision(version) === revision ? keys.value(version) : null;
+  }
+
+  changedKeys(query: ChangedKeysQuery): ChangedKeys {
+    return findChangedKeys(this.#currentState(), query);
   }
 
   hasKeysWithPrefix(prefix: string): boolean {

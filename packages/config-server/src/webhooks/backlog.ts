@@ -1,7 +1,8 @@
 // Events are not stored. They are derived from the history of policies and releases, which every member keeps. A watch
 // could not do that, because it reaches back only as far as the history of ordinary keys, which may be seconds.
-import { type CallOptions, type Client, ConclaveError, type KeyEntry, type Revision } from '@conclave/client';
+import type { CallOptions, Client, Revision } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/admin';
+import { sleep, unwrap } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
 import {
   configKeys,
@@ -11,7 +12,7 @@ import {
   supersededBy,
   toRelease,
 } from '@conclave/config/internal';
-import { compareBytes } from '@conclave/protocol';
+import type { Member } from '@conclave/member';
 import { type DatedChange, type EventType, expiryGap, policyEvent, releaseEvent, type WebhookEvent } from './events.ts';
 
 /** The events that a webhook receives. */
@@ -40,6 +41,12 @@ export interface Backlog {
   readonly end: Position | null;
 }
 
+/** A client, and the member that it is connected to. */
+interface BacklogSource {
+  readonly client: Client;
+  readonly member: Pick<Member, 'changedKeys'>;
+}
+
 const maxPending = 100;
 /** Bounds the keys that the pending events name. Those of one release can have 120,000 characters. */
 const maxPendingCharacters = 262_144;
@@ -51,12 +58,13 @@ export function isExpired(time: Date, nowMs: number): boolean {
 
 /** Returns the events after `after`. One gap stands for all that have expired or whose history has been compacted. */
 export async function readBacklog(
-  client: Client,
+  source: BacklogSource,
   { events, prefix }: Subscription,
   after: Position,
   nowMs: number,
-  options: CallOptions,
+  options: CallOptions & { readonly signal: AbortSignal },
 ): Promise<Backlog> {
+  const { client } = source;
   const { revision } = await client.list({ key: configKeys.release }, { ...options, countOnly: true });
   const pending: (Pending & { readonly characters: number })[] = [];
   /** The oldest event that did not fit. No later one may pass it, however small it is. */
@@ -75,7 +83,7 @@ export async function readBacklog(
   let lostUpTo = 0;
   for (const kind of ['release', 'policy'] as const) {
     if (!events.some((type) => type.startsWith(kind))) continue;
-    for await (const key of listChanged(client, configKeys[kind] + prefix, after.revision, revision, options)) {
+    for await (const key of listChanged(source, configKeys[kind] + prefix, after.revision, options.signal)) {
       const document = key.slice(configKeys[kind].length);
       for await (const change of readChanges(client, key, { ...options, before: revision + 1 })) {
         const { entry, previous, time } = change;
@@ -113,34 +121,21 @@ export async function readBacklog(
   return { pending, end: cut !== null ? null : { revision: revision + 1, key: '' } };
 }
 
-/**
- * Yields the keys that were written or deleted from `from` to `to`, except those that existed only in between. It holds
- * only a page of each list, because every webhook would otherwise copy all keys several times.
- */
+/** Yields the keys that were written or deleted from `since` on. The member serves its clients between two pages. */
 async function* listChanged(
-  client: Client,
-  prefix: string,
-  from: Revision,
-  to: Revision,
-  options: CallOptions,
+  { client, member }: BacklogSource,
+  text: string,
+  since: Revision,
+  signal: AbortSignal,
 ): AsyncGenerator<string, void, void> {
-  const listAt = (revision: Revision): AsyncIterable<KeyEntry> =>
-    client.list(prefix, { ...options, keysOnly: true, revision });
-  let earlier = listAt(Math.max(1, from - 1))[Symbol.asyncIterator]();
-  let old = await earlier.next().catch(async (error: unknown) => {
-    if (!ConclaveError.is(error, 'COMPACTED')) throw error;
-    earlier = listAt(Number(error.details['oldest']))[Symbol.asyncIterator]();
-    return earlier.next();
-  });
-  for await (const { key, keyBytes, modRevision } of listAt(to)) {
-    for (; old.done !== true; old = await earlier.next()) {
-      const order = compareBytes(old.value.keyBytes, keyBytes);
-      if (order > 0) break;
-      if (order < 0) yield old.value.key;
-    }
-    if (modRevision >= from) yield key;
+  const prefix = new TextEncoder().encode(text);
+  for (let start: Uint8Array | null = prefix; start !== null; ) {
+    signal.throwIfAborted();
+    const { keys, next } = member.changedKeys({ prefix, start, since });
+    for (const key of keys) yield new TextDecoder().decode(key);
+    start = next;
+    if (next !== null) await sleep(unwrap(client).environment, 0, signal);
   }
-  for (; old.done !== true; old = await earlier.next()) yield old.value.key;
 }
 
 async function readPolicyEvent(

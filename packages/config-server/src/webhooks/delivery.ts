@@ -29,7 +29,7 @@ export interface Reply {
 
 export interface DeliveryHost extends Pick<Environment, 'clock' | 'timers' | 'random'> {
   readonly log: Logger;
-  readonly member: Pick<Member, 'connectClient' | 'isOutOfSpace' | 'status'> & {
+  readonly member: Pick<Member, 'changedKeys' | 'connectClient' | 'isOutOfSpace' | 'status'> & {
     readonly stats: Pick<Member['stats'], 'incidents' | 'meters'>;
   };
   readonly summarize: Summarize;
@@ -134,7 +134,8 @@ export class Delivery {
     // If the read fails, the next step repeats it.
     this.#backlog = emptyBacklog;
     this.#isWoken = false;
-    this.#backlog = await readBacklog(client, this.webhook, position, nowMs, { signal: this.#signal });
+    const source = { client, member: this.#host.member };
+    this.#backlog = await readBacklog(source, this.webhook, position, nowMs, { signal: this.#signal });
     return true;
   }
 

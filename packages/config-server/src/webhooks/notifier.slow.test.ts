@@ -215,6 +215,31 @@ test('a receiver that is down gets its backlog later, in order, and delays no ot
   assert.equal(notifiers.problem, null);
 });
 
+test('a receiver that is down gets the events of a policy that was created and removed meanwhile', async () => {
+  const receiver = new Receiver({ events: ['policy.changed'] });
+  await using cluster = await ConfigCluster.start({ members: 3 });
+  const client = await cluster.connect({ timeoutMs: 60_000, onError: () => {}, onWarning: () => {} });
+  // More keys than one page of the scan visits.
+  for (let start = 0; start < 1_100; start += 25) {
+    const then = Array.from({ length: 25 }, (_, i) => ({ put: `conclave/policy/config/a${start + i}`, value: '{}' }));
+    await client.txn({ then });
+  }
+  await cluster.sleep(1_000);
+  using notifiers = new Notifiers(cluster, client, receiver);
+  receiver.respond = () => 503;
+  await manage(client, 'limits', { schema: true });
+  await cluster.sleep(3_000);
+  await manage(client, 'zürich', { rollout });
+  await client.delete('conclave/policy/config/zürich');
+  await notifiers.replaceLeader();
+  receiver.respond = () => 200;
+  await cluster.sleep(30_000);
+  assert.deepEqual(
+    receiver.summaries.flatMap((summary) => /(\w+) the policy of config\/zürich/.exec(summary)?.[1] ?? []),
+    ['created', 'removed'],
+  );
+});
+
 test('a receiver that limits its rate gets the pause that it asks for, up to five minutes', async () => {
   const receiver = new Receiver();
   await using world = await start(1, receiver);
