@@ -163,7 +163,7 @@ class LeaderLoop {
       await this.#lead({
         ...context,
         // The limit of a term belongs to the leadership, which ends without waiting for the function.
-        extend: (...given) => leadership.extend(...given),
+        extend: (...given) => void leadership.extend(...given),
         proof: (...given) => leadership.proof(...given),
         proclaim: (...given) => leadership.proclaim(...given),
       });

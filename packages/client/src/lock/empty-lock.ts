@@ -50,10 +50,11 @@ export class EmptyLock implements Lock {
     this.signal.throwIfAborted();
   }
 
-  extend(maxHoldMs: number): void {
+  extend(maxHoldMs: number): this {
     checkArgumentCount('extend', arguments, 1);
     this.assertHeld();
     this.limit.restart(maxHoldMs);
+    return this;
   }
 
   guard(): Guard {

@@ -53,10 +53,10 @@ export interface Held extends AsyncDisposable {
   assertHeld(): void;
   /**
    * Replaces this handle's `maxHoldMs` with one that counts from now, or sets one. Call it whenever the work makes
-   * progress. It takes effect at once and sends no request.
+   * progress. It takes effect at once and sends no request. Returns this handle.
    * @throws `LOCK_LOST` if the lock was released or lost.
    */
-  extend(maxHoldMs: number): void;
+  extend(maxHoldMs: number): this;
   /**
    * Returns a condition for `txn` that is true only while the lock is held under the current fence.
    * @throws `LOCK_LOST` if the lock was released or lost.
@@ -215,11 +215,12 @@ export class LockHandle implements Lock {
     if (this.hold.hasEnded) throw this.hold.signal.reason;
   }
 
-  extend(maxHoldMs: number): void {
+  extend(maxHoldMs: number): this {
     checkArgumentCount('extend', arguments, 1);
     this.assertHeld();
     this.limit.restart(maxHoldMs);
     this.liftLimit ??= this.hold.addLimit(this.limit);
+    return this;
   }
 
   guard(): Guard {

@@ -218,7 +218,8 @@ test('extend() refuses a wrong limit and a released lock, and leaves no timer', 
   for (const wrong of [0, 1.5, Number.POSITIVE_INFINITY, undefined])
     assert.throws(() => lock.extend(wrong as number), { code: 'INVALID_ARGUMENT', message: /^maxHoldMs must be/ });
   lock.extend(maxHoldMs);
-  lock.extend(maxHoldMs);
+  // Code from Redlock assigns the result, and releases that.
+  assert.equal(await lock.extend(maxHoldMs), lock);
   await lock.release();
   assert.throws(() => lock.extend(maxHoldMs), { code: 'LOCK_LOST', message: /released/ });
   await once(client, 'a', ({ extend }) => extend(maxHoldMs));

@@ -36,3 +36,15 @@ test('dodged-revocation: a holder cannot escape --now by changing its fence with
   await Promise.all([run('role', 'set', 'dodger', 'locks hold other', '--now'), dodged]);
   assert.equal((await inspectLock(admin, 'target')).holding, 0);
 });
+
+test('crowded-queue: --now fails if it cannot see all holders of a lock', async () => {
+  await setAccessMode(admin, 'enforce');
+  const reader = await cluster.connect(await cluster.tokenFor('reader', 'locks hold *'));
+  await Promise.all(Array.from({ length: 1_001 }, async () => reader.lock('crowded', { ...ttl, mode: 'shared' })));
+  const narrow = ['role', 'set', 'reader', 'locks hold other', '--now'];
+  const { code, stderr } = await runConclave(narrow, { env: cluster.environment });
+  assert.match(stderr, /lock crowded has more holders or waiters than/);
+  assert.equal(code, 1);
+  await run(...narrow);
+  assert.equal((await inspectLock(admin, 'crowded')).holding, 0);
+});

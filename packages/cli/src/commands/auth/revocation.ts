@@ -77,9 +77,12 @@ async function reportRevocation(
   const ended = flags.now;
   if (!flags.json) printLine(revocation.line);
   let isEnforced = true;
+  const crowded: string[] = [];
   const find = async (): Promise<LockRequest[]> => {
     isEnforced = (await whoami(connection.client, connection.call)).mode === 'enforce';
-    return isEnforced || revocation.lost === 'credentials' ? findAffected(connection, revocation) : [];
+    return isEnforced || revocation.lost === 'credentials'
+      ? findAffected(connection, revocation, (lock) => crowded.push(lock))
+      : [];
   };
   const requests = await find().catch((error: unknown) => {
     if (ended || !isAccessError(error)) throw error;
@@ -102,6 +105,10 @@ async function reportRevocation(
     printTable([['KIND', 'NAME', 'PRINCIPAL', 'SESSION', 'STATE'], ...rows], { hasHeader: true });
   }
   if (!isEnforced) reportUnenforced(flags, revocation);
+  if (crowded.length === 0) return;
+  const message = `the ${crowded[0]} has more holders or waiters than can be listed, so some may have been missed`;
+  if (ended) throw new NegativeResult(`${message}. Repeat the command until it ends nothing more`);
+  warnOnce(message);
 }
 
 function reportUnenforced({ now }: RevocationFlags, { lost, needsEnforcement }: Revocation): void {
@@ -113,12 +120,19 @@ function reportUnenforced({ now }: RevocationFlags, { lost, needsEnforcement }: 
   warnOnce(message);
 }
 
-async function findAffected(connection: Connection, { concerns, lost }: Revocation): Promise<LockRequest[]> {
+/** Called with the kind and name of a lock that has more requests than `inspectLock` returns. */
+type OnCrowded = (lock: string) => void;
+
+async function findAffected(
+  connection: Connection,
+  { concerns, lost }: Revocation,
+  onCrowded: OnCrowded,
+): Promise<LockRequest[]> {
   const { call, client } = connection;
   const rules = await getAccessRules(client, call);
   const allowsByOwner = new Map<string, AccessInfo['allows']>();
   const affected: LockRequest[] = [];
-  for await (const request of listRequests(connection)) {
+  for await (const request of listRequests(connection, onCrowded)) {
     const { kind, nameBytes, owner } = request;
     const roles = possibleRoles(rules, owner);
     if (!concerns(owner, roles)) continue;
@@ -137,19 +151,25 @@ function possibleRoles({ issuers, principals }: AccessRules, owner: string): rea
   return issuer?.rules.flatMap(({ roles }) => roles) ?? principals.find(({ name }) => name === owner)?.roles ?? [];
 }
 
-async function* listRequests(connection: Connection): AsyncGenerator<LockRequest> {
+async function* listRequests(connection: Connection, onCrowded: OnCrowded): AsyncGenerator<LockRequest> {
   for (const kind of ['lock', 'semaphore', 'election'] as const) {
     for await (const lock of listLocks(connection.client, { ...connection.call, kind }))
-      yield* await requestsOf(connection, lock);
+      yield* await requestsOf(connection, lock, onCrowded);
   }
 }
 
-async function requestsOf({ call, client }: Connection, lock: LockListing): Promise<LockRequest[]> {
+async function requestsOf(
+  { call, client }: Connection,
+  lock: LockListing,
+  onCrowded: OnCrowded,
+): Promise<LockRequest[]> {
   const { holder, holding, kind, nameBytes, waiting } = lock;
   const isComplete = holder !== null && holding + waiting === 1;
-  const { holders, queue } = isComplete
-    ? { holders: [holder], queue: [] }
+  const info = isComplete
+    ? { holders: [holder], holding, queue: [], waiting }
     : await inspectLock(client, nameBytes, { ...call, kind });
+  const { holders, queue } = info;
+  if (holders.length + queue.length < info.holding + info.waiting) onCrowded(`${kind} ${formatKey(nameBytes)}`);
   return [...holders, ...queue.map((waiter) => ({ ...waiter, fence: null }))].flatMap(
     ({ fence, owner, sequence, session }) =>
       owner === null ? [] : [{ kind, nameBytes, owner, session, sequence, fence }],
