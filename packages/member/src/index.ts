@@ -3,6 +3,7 @@ export type { Backlog } from '@conclave/state-machine';
 export {
   DamagedStateError,
   FailedCommandError,
+  omitRemovedValues,
   UnknownFormatError,
   UnsupportedLevelError,
   ValueCache,
@@ -64,7 +65,7 @@ export {
   restoreState,
   type StateContents,
   verifySnapshot,
-  writeState,
+  writeSweptState,
 } from './replication/restore.ts';
 export type { Call, CallOf, Envelope, Notice, Reply } from './service/calls.ts';
 export { AsyncClient, type WatchNotice } from './service/promises/async-client.ts';

@@ -435,6 +435,12 @@ export class StateMachine {
     return sweeper.sweep(counters.compacted, retention.prefixes, maxVersions);
   }
 
+  /** Whether `sweep` has removed all compacted history. */
+  get isSwept(): boolean {
+    const { counters, retention, sweeper } = this.#state;
+    return counters.compacted === 0 || sweeper.isSweptTo(counters.compacted, retention.prefixes);
+  }
+
   /** Returns the digest of the whole state. This encodes all pending changes. */
   digest(): Digest {
     this.#flush();

@@ -33,6 +33,7 @@ export {
   type RecoveredLog,
   type RepairMarker,
   type RepairStore,
+  type RewriteRecord,
   type Roster,
   type RosterEntry,
   type SnapshotExport,

@@ -104,6 +104,9 @@ export interface StateStore {
   scan(): AsyncIterable<readonly StateRecord[]>;
 }
 
+/** Returns the value to export in place of a stored one. Records come in key order, and some come again. */
+export type RewriteRecord = (key: Uint8Array, value: Uint8Array) => Uint8Array;
+
 /** A consistent view of one checkpoint. Later writes do not affect it. */
 export interface SnapshotExport {
   readonly meta: SnapshotMeta;
@@ -159,7 +162,7 @@ export interface SnapshotStore {
   readonly exports: readonly SnapshotExport[];
 
   /** Exports the last durable checkpoint. Rejects with `misuse` if there is none or `maxSnapshotExports` are open. */
-  export(): Promise<SnapshotExport>;
+  export(rewrite?: RewriteRecord): Promise<SnapshotExport>;
 
   /** The incoming snapshot, finished or not, or `null`. */
   readonly staging: SnapshotStaging | null;

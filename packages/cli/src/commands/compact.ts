@@ -10,7 +10,7 @@ export const compact: Command = command({
   details: [
     'The cluster compacts automatically (see `conclave cluster inspect`). Use this command to free space sooner.',
     'It also applies to prefixes with extended retention. Current values are not affected.',
-    'Discarded values can remain on disk and in new backups, so change a password that was stored by mistake.',
+    'Later backups hold no discarded value. Disks and earlier backups can, so change a password stored by mistake.',
   ],
   json: '{compacted}',
   arguments: ['[REVISION]'],

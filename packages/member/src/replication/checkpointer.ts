@@ -32,6 +32,8 @@ export function decodeDigest(bytes: Uint8Array): Digest {
 
 interface Waiter {
   readonly index: Index;
+  /** Whether the checkpoint must also be free of compacted history. */
+  readonly needsSweep: boolean;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
@@ -52,6 +54,8 @@ export class Checkpointer {
   #timer: Cancel | null = null;
   #running: Promise<void> | null = null;
   #startedMs = 0;
+  /** Index of the last durable checkpoint that was taken with all compacted history swept. */
+  #sweptIndex = -1;
   #isSuspended = false;
   #isStopped = false;
   #waiting: Waiter[] = [];
@@ -60,10 +64,14 @@ export class Checkpointer {
     this.#context = context;
     this.#driver = driver;
     this.#disk = disk;
-    this.#sweeper = new HistorySweeper(context, (versions) => {
-      this.markDirty(versions * removalBytes);
-      this.schedule();
-    });
+    this.#sweeper = new HistorySweeper(
+      context,
+      (versions) => {
+        this.markDirty(versions * removalBytes);
+        this.schedule();
+      },
+      () => this.#serveWaiters(),
+    );
   }
 
   /** A small entry, such as a delete, can leave a checkpoint far more than its own size. */
@@ -108,8 +116,19 @@ export class Checkpointer {
 
   /** Resolves when a durable checkpoint contains the applied entry `index`. Rejects on `suspend` or `stop`. */
   async flushUpTo(index: Index): Promise<void> {
+    await this.#wait(index, false);
+  }
+
+  /** Like `flushUpTo`, but the checkpoint also has no version that was compacted up to `index`. */
+  async flushSwept(index: Index): Promise<void> {
+    // A member sweeps only after a checkpoint, and an idle one may have taken none since its start.
+    if (!this.#context.machine.isSwept) this.#sweeper.schedule();
+    await this.#wait(index, true);
+  }
+
+  async #wait(index: Index, needsSweep: boolean): Promise<void> {
     await new Promise<void>((resolve, reject) => {
-      this.#waiting.push({ index, resolve, reject });
+      this.#waiting.push({ index, needsSweep, resolve, reject });
       if (this.#isStopped || this.#isSuspended) this.#rejectWaiters();
       else this.#serveWaiters();
     });
@@ -118,10 +137,12 @@ export class Checkpointer {
   #serveWaiters(): void {
     const durableIndex = this.#context.store.state.checkpointed?.position.index ?? -1;
     const waiting = this.#waiting;
-    this.#waiting = waiting.filter(({ index }) => index > durableIndex);
-    for (const { index, resolve } of waiting) if (index <= durableIndex) resolve();
+    const isServed = ({ index, needsSweep }: Waiter): boolean =>
+      index <= (needsSweep ? this.#sweptIndex : durableIndex);
+    this.#waiting = waiting.filter((waiter) => !isServed(waiter));
+    for (const { resolve } of waiting.filter(isServed)) resolve();
     const canStart = this.#running === null && !this.#isSuspended && !this.#isStopped;
-    if (this.#waiting.length > 0 && canStart) this.#begin();
+    if (canStart && this.#waiting.some(({ needsSweep }) => !needsSweep || this.#context.machine.isSwept)) this.#begin();
   }
 
   #rejectWaiters(): void {
@@ -162,15 +183,17 @@ export class Checkpointer {
     const configuration = this.#context.raft.configurationAt(this.#context.machine.applied.index as Index);
     if (configuration === null) return;
     const checkpoint = this.#context.machine.takeCheckpoint();
+    const { isSwept } = this.#context.machine;
     this.#startedMs = this.#context.clock.nowMs();
     this.#running = this.#write(checkpoint, configuration).then(
-      () => this.#onWritten(checkpoint.token, checkpoint.applied.index as Index),
+      () => this.#onWritten(checkpoint.token, checkpoint.applied.index as Index, isSwept),
       (error: unknown) => this.#fail(error),
     );
   }
 
-  #onWritten(token: CheckpointToken, index: Index): void {
+  #onWritten(token: CheckpointToken, index: Index, isSwept: boolean): void {
     this.#running = null;
+    if (isSwept) this.#sweptIndex = index;
     this.#context.machine.checkpointDurable(token);
     this.#driver.push({ type: 'checkpointed', index, spareBytes: this.#disk.spareBytes });
     this.#sweeper.checkpointed();

@@ -17,7 +17,11 @@ test('sweeping keeps up with 10,000 changes per turn, even if checkpoints are sl
   const due: (() => void)[] = [];
   const context = stubContext({ machine });
   const timers = { ...context.timers, soon: (run: () => void) => void due.push(run) };
-  const sweeper = new HistorySweeper({ ...context, timers }, () => {});
+  const sweeper = new HistorySweeper(
+    { ...context, timers },
+    () => {},
+    () => {},
+  );
   for (let turn = 1; turn <= 200; turn++) {
     machine.versionsWritten += 10_000;
     due.shift()?.();
@@ -36,7 +40,11 @@ test('a large delete does not make the next turn of sweeping long', () => {
   const due: (() => void)[] = [];
   const context = stubContext({ machine });
   const timers = { ...context.timers, soon: (run: () => void) => void due.push(run) };
-  const sweeper = new HistorySweeper({ ...context, clock: { ...context.clock, nowMs: () => nowMs }, timers }, () => {});
+  const sweeper = new HistorySweeper(
+    { ...context, clock: { ...context.clock, nowMs: () => nowMs }, timers },
+    () => {},
+    () => {},
+  );
   sweeper.checkpointed();
   machine.versionsWritten += 100_000;
   due.shift()?.();

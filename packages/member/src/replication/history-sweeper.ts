@@ -14,6 +14,7 @@ export class HistorySweeper {
   readonly #timers: Timers;
   readonly #tuning: Tuning;
   readonly #onRemoved: (versions: number) => void;
+  readonly #onDone: () => void;
   #removedSinceCheckpoint = 0;
   #maxPerCheckpoint: number = bounds.sweptPerCheckpoint;
   /** `machine.versionsWritten` at the last checkpoint. */
@@ -21,12 +22,17 @@ export class HistorySweeper {
   #isScheduled = false;
   #isStopped = false;
 
-  constructor({ clock, machine, timers, tuning }: MemberContext, onRemoved: (versions: number) => void) {
+  constructor(
+    { clock, machine, timers, tuning }: MemberContext,
+    onRemoved: (versions: number) => void,
+    onDone: () => void,
+  ) {
     this.#machine = machine;
     this.#clock = clock;
     this.#timers = timers;
     this.#tuning = tuning;
     this.#onRemoved = onRemoved;
+    this.#onDone = onDone;
     this.#writtenAtCheckpoint = machine.versionsWritten;
   }
 
@@ -35,7 +41,7 @@ export class HistorySweeper {
     this.#removedSinceCheckpoint = 0;
     this.#maxPerCheckpoint = this.#budget(bounds.sweptPerCheckpoint, this.#writtenAtCheckpoint);
     this.#writtenAtCheckpoint = this.#machine.versionsWritten;
-    if (this.#machine.compacted > 0) this.#schedule();
+    if (this.#machine.compacted > 0) this.schedule();
   }
 
   stop(): void {
@@ -48,7 +54,8 @@ export class HistorySweeper {
     this.#writtenAtCheckpoint = this.#machine.versionsWritten;
   }
 
-  #schedule(): void {
+  /** Sweeps in the next turn, unless the removals so far must wait for a checkpoint. */
+  schedule(): void {
     if (this.#isScheduled || this.#isStopped || this.#removedSinceCheckpoint >= this.#maxPerCheckpoint) return;
     this.#isScheduled = true;
     const written = this.#machine.versionsWritten;
@@ -76,6 +83,7 @@ export class HistorySweeper {
       this.#removedSinceCheckpoint += removed;
       this.#onRemoved(removed);
     }
-    if (!isDone) this.#schedule();
+    if (isDone) this.#onDone();
+    else this.schedule();
   }
 }

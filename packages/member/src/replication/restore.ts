@@ -57,9 +57,18 @@ export async function restoreState(
   machine.reincarnate(head.savedAtMs, incarnation, { revokeTokens });
   await writeState(state, machine, configuration);
   // Only extended history can be read after a restore, so the rest is deleted now.
+  await writeSweptState(state, machine, configuration);
+  return machine;
+}
+
+/** Like `writeState`, but first removes all compacted history. */
+export async function writeSweptState(
+  state: StateStore,
+  machine: StateMachine,
+  configuration: Configuration,
+): Promise<void> {
   while (!machine.sweep(sweepBatchRecords).done) await writeState(state, machine, configuration);
   await writeState(state, machine, configuration);
-  return machine;
 }
 
 /** The state of a stopped member. */
@@ -111,11 +120,7 @@ export async function replayBefore(
 }
 
 /** Writes the changes of `machine` since its last checkpoint. */
-export async function writeState(
-  state: StateStore,
-  machine: StateMachine,
-  configuration: Configuration,
-): Promise<void> {
+async function writeState(state: StateStore, machine: StateMachine, configuration: Configuration): Promise<void> {
   const { applied, changes, digest, token } = machine.takeCheckpoint();
   await state.checkpoint({ position: applied as LogPosition, configuration, digest: encodeDigest(digest), changes });
   machine.checkpointDurable(token);

@@ -17,9 +17,9 @@ export function watchExports(exporter: StateExporter, onError: (error: unknown) 
     },
   });
   return {
-    async exportChecked() {
+    async exportChecked(rewrite) {
       try {
-        return watch(await exporter.exportChecked());
+        return watch(await exporter.exportChecked(rewrite));
       } catch (error) {
         onError(error);
         throw error;

@@ -101,7 +101,7 @@ function endlessBackups(nowMs: () => number, exportChecked = async () => endless
   const clock = { nowMs, wallMs: () => 0 };
   const machine = { applied: { index: 1 } } as StateMachine;
   const barrier = { wait: (done: (confirmed: boolean) => void) => done(true) };
-  return new Backups(stubContext({ clock, machine }), barrier, { flushUpTo: async () => {} }, { exportChecked });
+  return new Backups(stubContext({ clock, machine }), barrier, { flushSwept: async () => {} }, { exportChecked });
 }
 
 test('a very slow backup is preempted by the next one, and a fast one is not', async () => {

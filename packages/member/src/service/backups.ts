@@ -1,5 +1,6 @@
 import type { Index, Millis } from '@conclave/core';
 import { type Flow, ProtocolError, wireLimits } from '@conclave/protocol';
+import { omitRemovedValues } from '@conclave/state-machine';
 import type { SnapshotExport } from '@conclave/storage';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
@@ -28,14 +29,14 @@ interface Backup {
 
 /**
  * Streams online backups to clients, one at a time and chunk by chunk. A backup contains every write that was
- * acknowledged before it was requested.
+ * acknowledged before it was requested, and no version that was compacted by then.
  *
  * Principals take turns, so that none can keep the slot by starting over or by using many connections.
  */
 export class Backups {
   readonly #context: MemberContext;
   readonly #barrier: Pick<ReadBarrier, 'wait'>;
-  readonly #checkpointer: Pick<Checkpointer, 'flushUpTo'>;
+  readonly #checkpointer: Pick<Checkpointer, 'flushSwept'>;
   readonly #exporter: StateExporter;
   /** The last request of each principal that waits, in order of arrival. There is at most one for each connection. */
   readonly #waiting = new Map<string, { readonly reader: BackupReader; readonly atMs: Millis }>();
@@ -46,7 +47,7 @@ export class Backups {
   constructor(
     context: MemberContext,
     barrier: Pick<ReadBarrier, 'wait'>,
-    checkpointer: Pick<Checkpointer, 'flushUpTo'>,
+    checkpointer: Pick<Checkpointer, 'flushSwept'>,
     exporter: StateExporter,
   ) {
     this.#context = context;
@@ -142,7 +143,7 @@ export class Backups {
   async #export(backup: Backup): Promise<AsyncIterator<Uint8Array>> {
     const isConfirmed = await new Promise<boolean>((resolve) => this.#barrier.wait(resolve));
     if (!isConfirmed) throw new ProtocolError('UNAVAILABLE', 'leadership could not be confirmed');
-    await this.#checkpointer.flushUpTo(this.#context.machine.applied.index as Index);
+    await this.#checkpointer.flushSwept(this.#context.machine.applied.index as Index);
     // The store allows few exports, and snapshot transfers need the others.
     const exporting = this.#exporting.then(async () => this.#openExport(backup));
     this.#exporting = exporting.catch(() => undefined);
@@ -151,7 +152,7 @@ export class Backups {
 
   async #openExport(backup: Backup): Promise<AsyncIterator<Uint8Array>> {
     if (this.#backup !== backup) throw abortedError();
-    const exported = await this.#exporter.exportChecked();
+    const exported = await this.#exporter.exportChecked(omitRemovedValues());
     if (this.#backup !== backup) {
       await exported.release();
       throw abortedError();

@@ -1,5 +1,13 @@
 // Offline tools for the data directory of a stopped member. They work on a copy and never change the original.
-import { contentsOf, FailedCommandError, replay, replayBefore, type StateContents, writeState } from '@conclave/member';
+import {
+  contentsOf,
+  FailedCommandError,
+  omitRemovedValues,
+  replay,
+  replayBefore,
+  type StateContents,
+  writeSweptState,
+} from '@conclave/member';
 import { isRc3, migrate } from '@conclave/migration';
 import {
   createReadOnlyCopy,
@@ -107,8 +115,8 @@ export async function exportData(
       notes.push(`The export lacks the end of the log, because ${error.message}`);
       return replayBefore(storage, error, onApplied);
     });
-    await writeState(current.state, machine, configuration);
-    const exported = await current.snapshots.export();
+    await writeSweptState(current.state, machine, configuration);
+    const exported = await current.snapshots.export(omitRemovedValues());
     try {
       const summary = await writeSnapshotFile(file, exported.chunks(), (done, total) =>
         onProgress?.({ phase: 'writing', done, total, unit: 'bytes' }),

@@ -11,9 +11,9 @@ export function trackSnapshots(snapshots: SnapshotStore, track: Track, onExport:
     get staging() {
       return snapshots.staging;
     },
-    export: async () =>
+    export: async (rewrite) =>
       track(async () => {
-        const snapshot = await snapshots.export();
+        const snapshot = await snapshots.export(rewrite);
         onExport();
         return {
           meta: snapshot.meta,

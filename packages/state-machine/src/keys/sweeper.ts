@@ -62,12 +62,16 @@ export class Sweeper {
     });
   }
 
+  isSweptTo(floor: Revision, prefixes: ExtendedPrefixes): boolean {
+    return this.#pass === null && floor === this.#horizon.floor && prefixes === this.#horizon.prefixes;
+  }
+
   /** Continues sweeping until about `maxVersions` have been visited or removed. */
   sweep(floor: Revision, prefixes: ExtendedPrefixes, maxVersions: number): Sweep {
     const horizon = { floor, prefixes };
     let removed = 0;
     for (let visited = 0; visited < maxVersions && removed < maxVersions; visited++) {
-      if (this.#pass === null && isSameHorizon(horizon, this.#horizon)) return { removed, done: true };
+      if (this.isSweptTo(floor, prefixes)) return { removed, done: true };
       this.#pass ??= this.#sweepTo(horizon);
       const { done, value } = this.#pass.next();
       if (done === true) this.#pass = null;
@@ -159,10 +163,6 @@ export class Sweeper {
   #ownerOf(version: Version): string | null {
     return findExtendedPrefix(this.#horizon.prefixes, this.#keys.key(version))?.owner ?? null;
   }
-}
-
-function isSameHorizon(a: Horizon, b: Horizon): boolean {
-  return a.floor === b.floor && a.prefixes === b.prefixes;
 }
 
 function hasSameOwners(a: ExtendedPrefixes, b: ExtendedPrefixes): boolean {

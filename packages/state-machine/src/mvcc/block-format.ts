@@ -70,6 +70,15 @@ export class BlockWriter {
     return this.#writer.finish(this.#checksum);
   }
 
+  /** Verifies a record, and encodes it again with only some of its versions, which stay in their slots. */
+  rewrite(recordKey: Uint8Array, record: Uint8Array, isKept: (slot: number) => boolean): Uint8Array {
+    verifyBlock(recordKey, record);
+    const reader = new BlockReader(recordKey, withoutChecksum(record));
+    this.begin();
+    while (reader.next()) if (isKept(reader.slot)) this.add(reader.slot, reader.origin(), reader.fields());
+    return this.finish(recordKey);
+  }
+
   #addOrigin({ author, emergency, reason, revision, wallTimeMs }: Origin): void {
     const start = this.#beginItem();
     this.#writer.varint(revision).u64(wallTimeMs).nullableText(author).nullableText(reason);

@@ -222,14 +222,8 @@ export class BlockStore {
   #rewrite(block: Block): void {
     this.#close();
     const key = blockKey(block.number);
-    const record = this.#fetch(block, key);
-    verifyBlock(key, record);
-    const reader = new BlockReader(key, withoutChecksum(record));
-    this.#blockWriter.begin();
-    while (reader.next()) {
-      if (block.isLive(reader.slot)) this.#blockWriter.add(reader.slot, reader.origin(), reader.fields());
-    }
-    this.#replace(block, this.#blockWriter.finish(key));
+    const rewritten = this.#blockWriter.rewrite(key, this.#fetch(block, key), (slot) => block.isLive(slot));
+    this.#replace(block, rewritten);
   }
 
   /** Replaces the block's record with one that has no garbage, or deletes it. */

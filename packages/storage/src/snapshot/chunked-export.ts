@@ -1,6 +1,6 @@
 import { maxSnapshotChunkBytes } from '../bounds.ts';
 import { SerialQueue } from '../serial-queue.ts';
-import type { SnapshotExport, SnapshotExtent, StateRecord } from '../storage.ts';
+import type { RewriteRecord, SnapshotExport, SnapshotExtent, StateRecord } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
 import {
   ChunkKind,
@@ -54,6 +54,7 @@ export class ChunkedExport implements SnapshotExport {
   readonly #source: RecordSource;
   readonly #crc32: Crc32;
   readonly #onRelease: () => void;
+  readonly #rewrite: RewriteRecord | undefined;
   readonly #queue = new SerialQueue();
   /** Indexed by chunk number. Covers every chunk built so far and the next one. */
   readonly #cursors: Cursor[] = [{ crc: 0, from: emptyKey, sent: 0, totals: { records: 0, bytes: 0 } }];
@@ -63,12 +64,13 @@ export class ChunkedExport implements SnapshotExport {
   #readAhead: { readonly from: Uint8Array; readonly records: readonly StateRecord[] } | null = null;
   #open = true;
 
-  constructor(head: SnapshotHead, source: RecordSource, crc32: Crc32, onRelease: () => void) {
+  constructor(head: SnapshotHead, source: RecordSource, crc32: Crc32, onRelease: () => void, rewrite?: RewriteRecord) {
     this.meta = head.meta;
     this.#head = head;
     this.#source = source;
     this.#crc32 = crc32;
     this.#onRelease = onRelease;
+    this.#rewrite = rewrite;
   }
 
   async *chunks(from = 0): AsyncGenerator<Uint8Array, void, void> {
@@ -160,7 +162,9 @@ export class ChunkedExport implements SnapshotExport {
   async #read(from: Uint8Array): Promise<readonly StateRecord[]> {
     const readAhead = this.#readAhead;
     this.#readAhead = null;
-    return readAhead !== null && readAhead.from === from ? readAhead.records : this.#source.read(from);
+    if (readAhead !== null && readAhead.from === from) return readAhead.records;
+    const [records, rewrite] = [await this.#source.read(from), this.#rewrite];
+    return rewrite === undefined ? records : records.map(({ key, value }) => ({ key, value: rewrite(key, value) }));
   }
 }
 

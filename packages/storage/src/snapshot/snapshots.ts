@@ -3,7 +3,14 @@ import type { LogPosition, SnapshotMeta } from '@conclave/core';
 import { maxSnapshotExports } from '../bounds.ts';
 import type { StateSwitch } from '../log/changes.ts';
 import { SerialQueue } from '../serial-queue.ts';
-import type { Checkpoint, SnapshotExport, SnapshotStaging, SnapshotStore, StateStore } from '../storage.ts';
+import type {
+  Checkpoint,
+  RewriteRecord,
+  SnapshotExport,
+  SnapshotStaging,
+  SnapshotStore,
+  StateStore,
+} from '../storage.ts';
 import { assertUse } from '../storage-error.ts';
 import { assertSnapshotId, type Crc32, sameSnapshot } from './chunk.ts';
 import { ChunkDecoder } from './chunk-decoder.ts';
@@ -72,7 +79,7 @@ export class Snapshots<State extends StateGeneration> implements SnapshotStore, 
     return this.#staging?.aborted === false ? this.#staging : null;
   }
 
-  async export(): Promise<SnapshotExport> {
+  async export(rewrite?: RewriteRecord): Promise<SnapshotExport> {
     assertUse(
       this.#exports.size + this.#pendingExports < maxSnapshotExports,
       `cannot export more than ${maxSnapshotExports} snapshots at a time`,
@@ -84,7 +91,13 @@ export class Snapshots<State extends StateGeneration> implements SnapshotStore, 
       const { clusterId, crc32 } = this.#backend;
       const { id, savedAtMs } = this.#backend.stamp();
       const head = { clusterId, meta: { id, position, configuration }, digest, bytes, savedAtMs };
-      const exported: SnapshotExport = new ChunkedExport(head, source, crc32, () => this.#exports.delete(exported));
+      const exported: SnapshotExport = new ChunkedExport(
+        head,
+        source,
+        crc32,
+        () => this.#exports.delete(exported),
+        rewrite,
+      );
       this.#exports.add(exported);
       return exported;
     } finally {

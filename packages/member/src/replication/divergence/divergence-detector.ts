@@ -1,6 +1,6 @@
 import type { MemberId, Millis } from '@conclave/core';
 import { ProtocolError } from '@conclave/protocol';
-import type { SnapshotExport } from '@conclave/storage';
+import type { RewriteRecord, SnapshotExport } from '@conclave/storage';
 import type { MemberContext } from '../../component.ts';
 import type { Cancel } from '../../environment.ts';
 import type { Peers } from '../../peers/peers.ts';
@@ -103,8 +103,8 @@ export class DivergenceDetector {
    * Exports the last checkpoint once another voter has matched it, or none is able to. A copy of a diverged state could
    * otherwise outvote the intact one. Rejects with `ProtocolError` if the state is disputed or has diverged.
    */
-  async exportChecked(): Promise<SnapshotExport> {
-    const exported = await this.#context.store.snapshots.export();
+  async exportChecked(rewrite?: RewriteRecord): Promise<SnapshotExport> {
+    const exported = await this.#context.store.snapshots.export(rewrite);
     try {
       await this.#crossCheck(exported.meta.position.index);
       return exported;
