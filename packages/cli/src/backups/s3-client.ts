@@ -2,6 +2,7 @@
 // their settings with the command line, so this module follows it.
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { Agent } from 'node:http';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { ProxyAgent } from '@conclave/server/proxy-agent';
 import { trustOptions } from '@conclave/trust';
@@ -83,7 +84,8 @@ function configureConnections(profile: Profile, timeoutMs: number): NonNullable<
   return {
     connectionTimeout: timeoutMs,
     socketTimeout: timeoutMs,
-    httpAgent: { keepAlive: true, ...(proxy && { proxyEnv }) },
+    // Given mere options, the SDK would send a large body through an agent of its own, which has no proxy.
+    httpAgent: proxy ? new Agent({ keepAlive: true, ...{ proxyEnv } }) : { keepAlive: true },
     ...(needsAgent && { httpsAgent: new ProxyAgent({ ...trust, keepAlive: true, timeout: timeoutMs }) }),
   };
 }

@@ -73,7 +73,10 @@ export async function openBucket(
     },
     async delete(name) {
       // Deleting several objects in one request needs a checksum that some stores reject.
-      await client.send(new DeleteObjectCommand(object(name))).catch(fail('delete', name));
+      await client.send(new DeleteObjectCommand(object(name))).catch((error: SdkError) => {
+        // AWS accepts the deletion of a missing object, and Google Cloud Storage does not.
+        if (error.name !== 'NoSuchKey') fail('delete', name)(error);
+      });
     },
     [Symbol.dispose]: () => client.destroy(),
   };
