@@ -110,6 +110,7 @@ const sharedMeanings: Readonly<Record<string, string>> = {
   '--all': 'all keys',
   '--before': 'only what is older than this revision',
   '--clear': 'remove the stored setting',
+  '--cluster': 'the name of a cluster',
   '--data': 'data directory',
   '--from': 'first revision',
   '--identity': 'age key file to decrypt with',

@@ -3,11 +3,13 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { mock, test } from 'node:test';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
+import { backupName } from './names.ts';
 import { findExpired } from './retention.ts';
 import { TransientError } from './retry.ts';
-import { type BackupStore, backupName } from './store.ts';
+import type { BackupStore } from './store.ts';
 
 mock.method(console, 'error', () => {});
+const owner = 'c-1-01234567';
 const encrypter = new Encrypter();
 encrypter.addRecipient(await identityToRecipient(await generateIdentity()));
 const backups = async (length: number): Promise<Uint8Array[]> =>
@@ -17,14 +19,16 @@ type Content = Uint8Array | Error;
 
 /** Takes files from oldest to newest, and returns the indexes of those that the job of `newest` deletes. */
 async function expire(files: readonly Content[], keep: number, newest = files.length - 1): Promise<number[]> {
-  const names = files.map((_, index) => backupName(new Date(index), true));
+  const names = files.map((_, index) => backupName(new Date(index), owner, true));
   const read = (name: string): AsyncIterable<Uint8Array> => {
     const content = files[names.indexOf(name)];
     if (content instanceof Error) throw content;
     return Readable.from([content]);
   };
   const store = { list: async () => names, locate: (name) => name, read } as BackupStore;
-  return (await findExpired(store, { name: names[newest]!, clusterId: 'c' }, keep)).map((name) => names.indexOf(name));
+  return (await findExpired(store, { name: names[newest]!, owner, clusterId: 'c' }, keep)).map((name) =>
+    names.indexOf(name),
+  );
 }
 
 test('later backups, from an overlapping job or a clock that was ahead, are neither deleted nor counted', async () => {

@@ -13,9 +13,9 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { after, beforeEach, mock, test } from 'node:test';
 import { createAuthority, issueCertificate } from '@conclave/server';
+import { backupName } from './names.ts';
 import { findExpired } from './retention.ts';
 import { openBucket } from './s3-store.ts';
-import { backupName } from './store.ts';
 import { storeBackup, withBackup } from './transfer.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -146,6 +146,22 @@ test('a large upload, for which the SDK would use an agent of its own, goes thro
   );
 });
 
+test('a large upload to an http:// store goes through HTTP_PROXY', {
+  skip: !process.allowedNodeEnvironmentFlags.has('--use-env-proxy') && 'this Node.js has no proxy support',
+}, async () => {
+  // The store is its own proxy. Only a request to a proxy has a whole URL as its target.
+  await upload({ ...local, HTTP_PROXY: url }, '', Buffer.alloc(3_000_000));
+  assert.match(requests.at(-1)?.url ?? '', /^http:\/\/localhost:\d+\/acme\/a/);
+});
+
+test('deleting a missing object succeeds, although Google Cloud Storage answers with 404', async () => {
+  using store = await openBucket('acme', '', { timeoutMs });
+  fail('DELETE', 1, (response) => refuse(response, 404, 'NoSuchKey'));
+  await store.delete('a');
+  fail('DELETE', 1, (response) => refuse(response, 404, 'NoSuchBucket'));
+  await assert.rejects(store.delete('a'), /NoSuchBucket/);
+});
+
 test('each backup of a schedule uses the credentials that are in the file by then', async () => {
   for (const id of ['old', 'new'])
     assert.equal(await upload({ AWS_ENDPOINT_URL: url }, keyInProfile(id)), usual.replace('env', id));
@@ -240,7 +256,8 @@ test('a restore outlasts a cut download', async () => {
 });
 
 test('pruning skips an empty object, and reads only the header of a backup', async () => {
-  const nameOf = (timeMs: number): string => backupName(new Date(timeMs), true);
+  const owner = 'c-1-01234567';
+  const nameOf = (timeMs: number): string => backupName(new Date(timeMs), owner, true);
   const listing = [0, 1, 2].map((timeMs) => `<Contents><Key>${nameOf(timeMs)}</Key></Contents>`).join('');
   fault = ({ url: path = '' }, response) => {
     if (path.includes('list-type')) return response.end(`<ListBucketResult>${listing}</ListBucketResult>`);
@@ -250,5 +267,5 @@ test('pruning skips an empty object, and reads only the header of a backup', asy
     return true;
   };
   using store = await openBucket('acme', '', { timeoutMs });
-  assert.deepEqual(await findExpired(store, { name: nameOf(3), clusterId: 'c' }, 2), [nameOf(0)]);
+  assert.deepEqual(await findExpired(store, { name: nameOf(3), owner, clusterId: 'c' }, 2), [nameOf(0)]);
 });

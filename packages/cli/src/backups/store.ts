@@ -9,15 +9,3 @@ export interface BackupStore extends Disposable {
   write(name: string, bytes: AsyncIterable<Uint8Array>): Promise<void>;
   delete(name: string): Promise<void>;
 }
-
-/** Only files that match this pattern are ever pruned. */
-const backupNamePattern = /^backup-\d{8}T\d{9}Z\.snapshot(?:\.age)?$/;
-
-export function backupName(time: Date, isEncrypted: boolean): string {
-  return `backup-${time.toISOString().replaceAll(/[-:.]/g, '')}.snapshot${isEncrypted ? '.age' : ''}`;
-}
-
-/** Returns the names of the scheduled backups, oldest first. */
-export async function listBackups(store: BackupStore): Promise<string[]> {
-  return (await store.list()).filter((name) => backupNamePattern.test(name)).toSorted();
-}

@@ -77,6 +77,8 @@ const migrate = command({
   arguments: ['DIR…'],
   flags: { export: text('FILE', 'the export of the member with the newest log'), ...sourceFlags, json },
   async run(flags, directories) {
+    if (flags.export === undefined && (flags.identity ?? flags.sha256) !== undefined)
+      throw new UsageError('--identity and --sha256 apply only to the file of --export');
     const migrateFrom = async (file?: string): Promise<MigratedData> => migrateData(directories, file);
     const { contents, migrated, notes } = await (flags.export === undefined
       ? migrateFrom()

@@ -1,5 +1,4 @@
 import { createReadStream } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,12 +6,13 @@ import { saveSnapshot } from '@conclave/client/admin';
 import { testRestore } from '@conclave/server';
 import { formatDuration } from '@conclave/server/units';
 import { writeSnapshotFile } from '@conclave/storage';
-import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
+import { makeDirectory } from '@conclave/trust/files';
 import { type Cipher, encryptTo } from '../backups/encryption.ts';
 import { type Location, openStore, parseLocation } from '../backups/location.ts';
+import { metricsName, writeMetrics, writeMetricsInto } from '../backups/metrics.ts';
+import { backupName, ownerOf } from '../backups/names.ts';
 import { findExpired } from '../backups/retention.ts';
 import { retry } from '../backups/retry.ts';
-import { backupName } from '../backups/store.ts';
 import { createScratch, storeBackup } from '../backups/transfer.ts';
 import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
@@ -36,11 +36,9 @@ const defaultIntervalMs = 3_600_000;
 const defaultKeep = 24;
 const maxKeep = 10_000;
 
-const metricsName = 'conclave_backup.prom';
-const verifiedMetric = 'conclave_backup_verified_timestamp_seconds';
-
 interface Backup {
   readonly file: string;
+  readonly cluster: string;
   readonly sha256: string;
   readonly keys: number;
   readonly revision: number;
@@ -75,10 +73,10 @@ type ScheduleFlags = ValuesOf<typeof scheduleFlags>;
 export const schedule: Command = command({
   summary: 'Save backups periodically, verify each with a test restore, and delete the oldest.',
   details: [
-    'URL is s3://BUCKET/PATH, with the usual $AWS_… variables. Give each cluster its own DIR or URL.',
+    'URL is s3://BUCKET/PATH, with the usual $AWS_… variables. A job deletes only backups of its own cluster.',
     '$TMPDIR needs room for three copies of the data. After a fault, a step is repeated for as long as --timeout.',
   ],
-  json: '{file,sha256,keys,revision,removed} per backup',
+  json: '{file,cluster,sha256,keys,revision,removed} per backup',
   arguments: ['DIR|URL'],
   flags: scheduleFlags,
   run: runSchedule,
@@ -103,17 +101,19 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
   // The loop survives every error, so it would keep running with flags that can never work.
   if (!flags.once) await parseTarget(flags);
   if (isLocal) await makeDirectory(destination);
-  const metricsFile = flags.metricsFile ?? (isLocal ? join(destination, metricsName) : null);
   lowerCpuPriority();
   for (;;) {
     const startMs = performance.now();
     const outcome = await tryBackup(flags, location, encrypt);
     const { backup, failure } = outcome;
     // A full disk fails both the backup and its metrics, and must not end the schedule.
-    const metricsFailure = metricsFile === null ? null : await writeMetrics(metricsFile, outcome).catch(formatError);
+    const metricsFailure = await recordMetrics(flags, location, outcome).catch(formatError);
     if (backup !== null) printOrSkip(flags.json ? JSON.stringify(backup) : formatBackup(backup));
     if (failure !== null) printError(`conclave snapshot: ${failure}`);
-    if (metricsFailure) printError(`conclave snapshot: cannot update ${metricsFile}: ${metricsFailure}`);
+    if (metricsFailure)
+      printError(
+        `conclave snapshot: cannot update ${flags.metricsFile ?? `the metrics in ${destination}`}: ${metricsFailure}`,
+      );
     if (flags.once) return failure || metricsFailure ? exitCode.unavailable : exitCode.ok;
     await delay(Math.max(0, flags.intervalMs - (performance.now() - startMs)));
   }
@@ -122,7 +122,7 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
 /** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
 async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Cipher | null): Promise<Outcome> {
   const { keep, sse, sseKmsKeyId, timeoutMs = chunkTimeoutMs } = flags;
-  const name = backupName(new Date(), encrypt !== null);
+  const startedAt = new Date();
   let backup: Backup | null = null;
   try {
     // This loads the code for S3, whose file may be gone by the time that the cluster is up.
@@ -132,11 +132,14 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
     const { head } = await retry(timeoutMs, async () =>
       withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs }))),
     );
-    const { keys, revision } = (await testRestore(snapshot, scratch.path)).saved;
+    const { saved } = await testRestore(snapshot, scratch.path);
+    const { keys, revision } = saved.contents;
+    const owner = ownerOf(saved);
+    const name = backupName(startedAt, owner, encrypt !== null);
     const sha256 = await storeBackup(store, name, () => (encrypt ?? createReadStream)(snapshot), timeoutMs);
     const removed: string[] = [];
-    backup = { file: store.locate(name), sha256, keys, revision, removed };
-    const newest = { name, clusterId: head.clusterId };
+    backup = { file: store.locate(name), cluster: owner, sha256, keys, revision, removed };
+    const newest = { name, owner, clusterId: head.clusterId };
     const expired = flags.noPrune ? [] : await retry(timeoutMs, async () => findExpired(store, newest, keep));
     for (const old of expired) {
       await retry(timeoutMs, async () => store.delete(old));
@@ -153,24 +156,10 @@ function formatBackup({ file, keys, revision, sha256 }: Backup): string {
   return `${file}: ${keys} keys at revision ${revision}, verified by a test restore, SHA-256 ${sha256}`;
 }
 
-/** Writes metrics for the textfile collector of the Prometheus node exporter. */
-async function writeMetrics(path: string, { backup, failure }: Outcome): Promise<void> {
-  const verifiedAt = backup === null ? await readVerifiedAt(path) : Date.now() / 1_000;
-  const lines = [
-    '# HELP conclave_backup_failed Whether any step of the last backup failed.',
-    '# TYPE conclave_backup_failed gauge',
-    `conclave_backup_failed ${failure === null ? 0 : 1}`,
-    `# HELP ${verifiedMetric} Unix time of the last verified backup, or 0 if there was none.`,
-    `# TYPE ${verifiedMetric} gauge`,
-    `${verifiedMetric} ${verifiedAt}`,
-  ];
-  await writeOutputFile(path, `${lines.join('\n')}\n`, { mode: 0o644 });
-}
-
-/** Returns the time that an earlier run recorded. Without one, 0 makes the alert on old backups fire. */
-async function readVerifiedAt(path: string): Promise<number> {
-  // Reading a pipe or a terminal, such as /dev/stdout, would block.
-  if ((await stat(path).catch(() => null))?.isFile() !== true) return 0;
-  const metrics = await readFile(path, 'utf8').catch(() => '');
-  return Number(new RegExp(`^${verifiedMetric} ([\\d.]+)$`, 'm').exec(metrics)?.[1] ?? 0);
+async function recordMetrics(flags: ScheduleFlags, { bucket, path }: Location, outcome: Outcome): Promise<void> {
+  // With --once, the backup has already reported a mistake in the flags.
+  const { endpoints } = await parseTarget(flags).catch(() => ({ endpoints: [] }));
+  const run = { endpoints, owner: outcome.backup?.cluster ?? null, hasFailed: outcome.failure !== null };
+  if (flags.metricsFile !== undefined) await writeMetrics(flags.metricsFile, run);
+  else if (bucket === null) await writeMetricsInto(path, run);
 }

@@ -1,12 +1,12 @@
 import { saveSnapshot } from '@conclave/client/admin';
-import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclave/server';
+import { type InspectedSnapshot, inspectSnapshot, type RestoredMember, restoreMember } from '@conclave/server';
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
 import { openStore, parseLocation } from '../backups/location.ts';
-import { listBackups } from '../backups/store.ts';
+import { isOfCluster, isOneHistory, listBackups } from '../backups/names.ts';
 import { sourceFlags, withBackup, withSpool } from '../backups/transfer.ts';
 import { withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { given, integer, toggle } from '../command-line/flag.ts';
+import { given, integer, text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { json, type OutputFlags, printError, printJson, printLine, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
@@ -53,15 +53,31 @@ const save = command({
 
 const list = command({
   summary: 'List the backups that `schedule` has saved, oldest first.',
+  details: ['If several clusters share the folder, choose one with --cluster, so that the last line is its newest.'],
   json: '{backups}',
   arguments: ['DIR|URL'],
-  flags: { json },
+  flags: { cluster: text('NAME', 'list only the backups of the cluster with this name or ID'), json },
   async run(flags, folder) {
-    using store = await openStore(parseLocation(folder));
-    const backups = (await listBackups(store)).map((name) => store.locate(name));
+    const { cluster } = flags;
+    const location = parseLocation(folder);
+    using store = await openStore(location);
+    const listed = (await listBackups(store)).filter((backup) => cluster === undefined || isOfCluster(backup, cluster));
+    if (!isOneHistory(listed)) {
+      const newest = new Map(listed.map(({ name, owner }) => [owner, store.locate(name)]));
+      for (const [owner, file] of newest)
+        printError(
+          `conclave snapshot: newest of ${owner === null ? 'an unknown cluster' : `--cluster ${owner}`}: ${file}`,
+        );
+      throw new UsageError(`${folder} has backups of several clusters: choose one with --cluster`);
+    }
+    const backups = listed.map(({ name }) => store.locate(name));
     if (flags.json) printJson({ backups });
     else for (const backup of backups) printLine(backup);
-    if (backups.length === 0) throw new NegativeResult(`there are no backups in ${folder}`);
+    if (backups.length > 0) return;
+    const advice = location.bucket === null ? '' : '. In a bucket with versioning, delete markers can hide them';
+    throw new NegativeResult(
+      `there are no backups ${cluster === undefined ? '' : `of ${cluster} `}in ${folder}${advice}`,
+    );
   },
 });
 
@@ -89,6 +105,8 @@ const restore = command({
   details: [
     'Restore the same file for every member, with the --config file or the --data, --id, --cluster and --member flags',
     'that `conclave server` will use. Keep the old cluster name to let existing clients reconnect.',
+    'A backup cannot tell what happened after it. So every member needs the same --incarnation, and if the backup has',
+    'access tokens, the same one of --keep-tokens and --revoke-tokens. Without them, the command explains the choices.',
     sourceDetails,
   ],
   arguments: ['FILE|URL'],
@@ -96,12 +114,13 @@ const restore = command({
     ...sourceFlags,
     config: configFlag,
     ...settingFlags(['data', 'id', 'advertise', 'cluster', 'members']),
-    incarnation: {
-      ...integer('N', 'new incarnation; raise it if you reuse a backup', 1, maxIncarnation),
-      defaultHelp: "the backup's + 1",
-    },
+    incarnation: integer('N', 'a number above that of the backup and of every earlier restore', 1, maxIncarnation),
     replace: toggle('if DIR holds a stopped member, rename it to DIR.TIME instead of failing'),
-    revokeTokens: toggle('revoke all access tokens; use it for every member or none'),
+    keepTokens: {
+      ...toggle('keep the access tokens, even those revoked after the backup'),
+      conflicts: ['revokeTokens'],
+    },
+    revokeTokens: toggle('revoke all access tokens'),
     json,
   },
   async run(flags, source) {
@@ -111,23 +130,25 @@ const restore = command({
         'a restore founds a new cluster, so it needs --id, --cluster and --member, not a join token',
       );
     }
-    const options = { directory, id, cluster, members, replace: flags.replace, revokeTokens: flags.revokeTokens };
+    const { incarnation, keepTokens, replace, revokeTokens } = flags;
+    const choices = given({ incarnation, revokeTokens: keepTokens || revokeTokens ? revokeTokens : undefined });
+    const options = { directory, id, cluster, members, replace, ...choices };
     const restored = await withProgress(flags, async (onProgress) =>
-      withBackup(source, flags, onProgress, async (file) =>
-        restoreMember({ ...options, ...given({ incarnation: flags.incarnation }), file, onProgress }),
-      ),
+      withBackup(source, flags, onProgress, async (file) => restoreMember({ ...options, file, onProgress })),
     );
-    const { clusterId, incarnation, keys, notes, previousData, previousName, revision } = restored;
+    const { clusterId, keptTokens, keys, notes, previousData, previousName, revision, revokedTokens } = restored;
     for (const note of notes) printError(`conclave snapshot: note: ${note}`);
     if (previousData !== null) printError(`conclave snapshot: the previous data is now in ${previousData}`);
     if (previousName !== cluster) {
       printError(`conclave snapshot: the backup is of the cluster ${previousName}, so its clients must be restarted`);
     }
-    const state = `incarnation ${incarnation}: ${keys} keys at revision ${revision}`;
+    const state = `incarnation ${restored.incarnation}: ${keys} keys at revision ${revision}`;
     const line = `restored ${directory} as member ${id} of ${clusterId}, ${state}`;
-    report(flags, { clusterId, id, data: directory, incarnation, revision, keys }, line);
-    if (!flags.json)
-      printError('Restore the same file for each of the other members, then start them with the same settings.');
+    const result = { clusterId, id, data: directory, incarnation, revision, keys, keptTokens, revokedTokens };
+    report(flags, result, line);
+    if (flags.json) return;
+    for (const choice of describeChoices(restored)) printLine(choice);
+    printError('Restore the same file with the same choices for each of the other members, then start them.');
   },
 });
 
@@ -136,6 +157,19 @@ export const snapshot: Command = {
   details: ['See docs/operations/disaster.md.'],
   subcommands: { save, schedule, list, inspect, restore },
 };
+
+function describeChoices({ incarnation, keptTokens, revision, revokedTokens, savedAtMs }: RestoredMember): string[] {
+  const savedAt = new Date(savedAtMs).toISOString();
+  let tokens = 'the backup has none';
+  if (keptTokens > 0)
+    tokens = `kept ${keptTokens}. Any that were revoked after ${savedAt} work again, so revoke them again`;
+  if (revokedTokens > 0) tokens = `revoked ${revokedTokens}. Create an admin token with \`conclave auth recover\``;
+  return [
+    `fences: above ${revision}, and so above those of every incarnation before ${incarnation}. Note that number for the next restore`,
+    `tokens: ${tokens}`,
+    `access rules: as of ${savedAt}. Repeat later blocks, and changes to roles, issuers and the mode`,
+  ];
+}
 
 function reportContents(flags: OutputFlags, file: string, inspected: InspectedSnapshot): void {
   const { chunks, contents, fileBytes, head, records } = inspected;

@@ -280,10 +280,10 @@ const operations: readonly Step[] = [
   },
   { script: 'conclave snapshot save backup', renews: /^file backup / },
   { script: 'conclave snapshot schedule backups --once', adds: /^file backups/, renews: /^file backups\/.*\.prom/ },
-  { script: `conclave snapshot restore backup ${restored}`, refusal: 3 },
+  { script: `conclave snapshot restore backup --incarnation 2 --keep-tokens ${restored}`, refusal: 3 },
   // The previous directory stays under another name.
   {
-    script: `conclave snapshot restore backup --replace ${restored}`,
+    script: `conclave snapshot restore backup --incarnation 2 --keep-tokens --replace ${restored}`,
     adds: /^file restored\./,
     renews: /^file restored\//,
   },

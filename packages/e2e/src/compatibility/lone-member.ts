@@ -33,6 +33,8 @@ export class LoneMember implements AsyncDisposable {
       'snapshot',
       'restore',
       encryptedBackup,
+      '--incarnation=2',
+      '--keep-tokens',
       '--identity',
       identityFile,
       '--data',

@@ -113,7 +113,7 @@ test('backups and new members keep to the level', { timeout: 180_000 }, async (c
     ] as const) {
       const { urls } = await cluster.allocateAddress();
       const flags = ['--data', path(`${file}-restored`), '--id', '1', '--cluster', 'test', '--member', `1=${urls}`];
-      await deployment.succeed(newer, 'snapshot', 'restore', path(file), ...flags);
+      await deployment.succeed(newer, 'snapshot', 'restore', path(file), '--incarnation=2', '--keep-tokens', ...flags);
       {
         await using member = new Child([...newer, 'server', ...flags]);
         await member.line(/saved the member table/, waitTimeoutMs);

@@ -56,7 +56,7 @@ test('a restore ends a rolling release, and keeps policies, instances, namespace
   assert.equal((await cluster.member(1).waitForExit(waitTimeoutMs)).code, 0);
   rmSync(data, { recursive: true });
   const member = ['--id', '1', '--cluster', cluster.name, '--member', `1=${cluster.urlsOf(1).join(',')}`];
-  await succeed('snapshot', 'restore', file, '--data', data, ...member);
+  await succeed('snapshot', 'restore', file, '--incarnation=2', '--keep-tokens', '--data', data, ...member);
   cluster.run(1);
   await shows(1);
 

@@ -162,14 +162,15 @@ test('the Kubernetes page leads from an empty cluster through every task', {
     }
   });
 
+  const choose = (incarnation: number): string => `CHOICES='--incarnation ${incarnation} --keep-tokens'`;
   const [listFiles = '', fetchFile = '', restoreFile = ''] = blocks('Restore from a file');
   await step('the volumes are restored from S3, and then from an export of the survivor', async () => {
     await reader.follow('Stop the members');
     await reader.follow('Restore from a surviving member');
     const [listUrls = '', restoreUrl = ''] = blocks('Restore from S3');
-    const restored = await reader.run(`URL=$(${listUrls.trim()} | tail -n 1)`, restoreUrl);
+    const restored = await reader.run(`URL=$(${listUrls.trim()} | tail -n 1)`, choose(2), restoreUrl);
     assert.equal(restored.match(/^restored \/data\/member as member \d/gm)?.length, 3, restored);
-    await reader.run(restoreFile);
+    await reader.run(choose(2), restoreFile);
     await reader.follow('Start the members');
     orders.push(...(await shop.ordersOfCurrentLeader()));
     await assertStored(reader, orders);
@@ -180,7 +181,7 @@ test('the Kubernetes page leads from an empty cluster through every task', {
     await reader.run(`${kubectl} delete job first-backup`, blocks('Back up to S3').at(-1) ?? '');
     await reader.follow('Uninstall');
     await reader.follow('Stop the members');
-    await reader.run(`FILE=$(${listFiles.trim()} | tail -n 1)`, fetchFile, restoreFile);
+    await reader.run(`FILE=$(${listFiles.trim()} | tail -n 1)`, fetchFile, choose(3), restoreFile);
     await reader.follow('Start the members');
     await assertStored(reader, [...orders, ...(await shop.ordersOfCurrentLeader())]);
   });

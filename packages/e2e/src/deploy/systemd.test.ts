@@ -24,6 +24,7 @@ const webhookReceiver = `
 const [loadVariables = ''] = shellBlocks('disaster.md');
 const [fetchBackup = '', restoreBackup = '', startRestored = ''] = shellBlocks('disaster.md', 'Restore a backup');
 const exportDirectory = shellBlocks('disaster.md', 'Recover from a lost majority');
+const choose = (incarnation: number): string => `CHOICES='--incarnation ${incarnation} --keep-tokens'`;
 
 test('the guides lead from empty servers through failures, an upgrade, a replacement and two restores', {
   skip: requires(...sandboxFacilities, 'systemd-nspawn', 'ssh', 'iptables', 'chromium'),
@@ -197,13 +198,13 @@ test('the guides lead from empty servers through failures, an upgrade, a replace
     await billing.waitFor({ limit: 2, restores: 0 });
     for (const server of [first, second, spare]) await loseDisk(server);
     await operate('head --bytes -1 restore.snapshot >truncated.snapshot');
-    await workstation.paste(loadVariables, 'BACKUP=truncated.snapshot', restoreBackup);
+    await workstation.paste(loadVariables, 'BACKUP=truncated.snapshot', choose(2), restoreBackup);
     await assert.rejects(first.run('systemctl start conclave'));
     await waitForJournal(first, /cannot found a cluster/, '--priority err');
   });
 
   await step('disaster.md restores a backup after all disks are lost', async () => {
-    await operate('BACKUP=restore.snapshot', restoreBackup, startRestored);
+    await operate('BACKUP=restore.snapshot', choose(2), restoreBackup, startRestored);
     await billing.waitFor({ limit: 1, restores: 1 });
     assert.equal(await spare.run('find /var/lib/conclave ! -user conclave', 'find /etc -name founding.secret'), '');
     assert.match(await first.run(`cat ${configuration}`), /auditLog/);
@@ -216,7 +217,7 @@ test('the guides lead from empty servers through failures, an upgrade, a replace
     await loseDisk(second);
     await workstation.paste(loadVariables, 'S1=$S2', ...exportDirectory);
     await operate('conclave snapshot inspect production.snapshot', 'conclave snapshot inspect restore.snapshot');
-    await operate(...exportDirectory, restoreBackup, startRestored);
+    await operate(...exportDirectory, choose(3), restoreBackup, startRestored);
     await billing.waitFor({ limit: 3, restores: 2 });
   });
 

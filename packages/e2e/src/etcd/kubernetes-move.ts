@@ -54,6 +54,8 @@ export async function advanceRevision(cluster: ProcessCluster): Promise<void> {
       'snapshot',
       'restore',
       backup,
+      '--incarnation=2',
+      '--keep-tokens',
       '--data',
       data,
       '--id',

@@ -67,7 +67,7 @@ test('after a restore from an old backup, every store accepts the new holder and
     await server.kill();
   }
 
-  await command('snapshot', 'restore', backup, '--data', restored, ...identity);
+  await command('snapshot', 'restore', backup, '--incarnation=2', '--keep-tokens', '--data', restored, ...identity);
   await using again = conclave(serverOf(restored));
   const afterRestore = await writeUnderLock(endpoint, accounts, 'after the restore');
   assert.ok(afterRestore > afterBackup, `${afterRestore} after ${afterBackup}`);

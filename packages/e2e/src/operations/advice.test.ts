@@ -427,7 +427,7 @@ test('the runbook for lost writes brings them back', { timeout: 180_000 }, async
   const members = cluster.ids.flatMap((id) => ['--member', `${id}=${cluster.urlsOf(id).join(',')}`]);
   for (const id of cluster.ids) {
     const place = ['--data', cluster.directoryOf(id), '--id', `${id}`, '--cluster', cluster.name, ...members];
-    await run('snapshot', 'restore', lost, '--replace', ...place);
+    await run('snapshot', 'restore', lost, '--replace', '--incarnation=2', '--keep-tokens', ...place);
     cluster.run(id);
   }
   await using client = await connect({ ...sessionless, endpoints: cluster.endpoints });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { compact, saveSnapshot } from '@conclave/client/admin';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { exportData, inspectSnapshot, testRestore } from '@conclave/server';
+import { exportData, testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
 import { LoneMember } from '../compatibility/lone-member.ts';
 
@@ -31,7 +31,6 @@ test('a backup or an export right after a compaction holds none of the values th
     const text = readFileSync(path(name), 'latin1');
     assert.equal(text.includes('password'), false, name);
     assert.equal(text.match(/setting-/g)?.length, 0.9 * keys, name);
-    assert.equal((await inspectSnapshot(path(name))).contents.keys, 0.95 * keys, name);
     assert.equal((await testRestore(path(name), temporary.path)).restored.keys, 0.95 * keys, name);
   }
 });

@@ -56,7 +56,11 @@ class RestoredCluster implements AsyncDisposable {
 
   async restoreAndStart(env: Readonly<Record<string, string>> = {}): Promise<void> {
     for (const id of this.ids) {
-      assert.match(await succeed('snapshot', 'restore', this.file, ...this.flags(id)), /~[0-9a-f]{8}, incarnation 2/);
+      const choices = ['--incarnation=2', '--keep-tokens'];
+      assert.match(
+        await succeed('snapshot', 'restore', this.file, ...choices, ...this.flags(id)),
+        /~[0-9a-f]{8}, incarnation 2/,
+      );
       this.#running.push(conclave(['server', ...this.flags(id), ...logFlags], { env }));
     }
   }
@@ -198,15 +202,17 @@ test('after two of three members are lost, data and clients move from the surviv
   await started.line(/has a different key than before|belongs to another cluster/, waitTimeoutMs);
 });
 
-test('a new backup can contain a deleted password, and the help of compact says so', { timeout }, async () => {
+test('a deleted password stays in new backups as history, until compact removes it', { timeout }, async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
   const file = join(cluster.directory.path, 'test.snapshot');
   const endpoints = ['--endpoints', cluster.endpoint(1)];
   await succeed('put', 'password', 'hunter2', ...endpoints);
   await succeed('delete', 'password', ...endpoints);
   await succeed('snapshot', 'save', file, ...endpoints);
-  assert.ok(readFileSync(file).includes('hunter2'), 'the warning in docs/operations/disaster.md is out of date');
-  assert.match(await succeed('compact', '--help'), /can remain on disk and in new backups/);
+  assert.ok(readFileSync(file).includes('hunter2'), 'the history is missing');
+  await succeed('compact', '--keep=0', ...endpoints);
+  await succeed('snapshot', 'save', file, ...endpoints);
+  assert.equal(readFileSync(file).includes('hunter2'), false);
 });
 
 test('check reports only the split while a cluster runs beside its restored successor', { timeout }, async () => {
@@ -245,8 +251,9 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   assert.deepEqual(JSON.parse(await run(0, /^$/, 'snapshot', 'inspect', target.file, '--json')), saved);
   const memberFlags = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
   const data = cluster.directoryOf(1);
-  await run(3, /already belongs to a member/, 'snapshot', 'restore', target.file, '--data', data, ...memberFlags);
-  await run(3, /is in use/, 'snapshot', 'restore', target.file, '--replace', '--data', data, ...memberFlags);
+  const restore = ['snapshot', 'restore', target.file, '--incarnation=2'];
+  await run(3, /already belongs to a member/, ...restore, '--data', data, ...memberFlags);
+  await run(3, /is in use/, ...restore, '--replace', '--data', data, ...memberFlags);
   await run(
     2,
     /incarnation must be an integer from 2 to/,

@@ -59,7 +59,8 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
     assert.doesNotMatch(shell.output(), /warning/i);
     return readOutput(shell, 'stdout');
   };
-  const list = async (): Promise<string[]> => (await store.list(folder)).filter((url) => url.endsWith('.age'));
+  const list = async (): Promise<string[]> =>
+    (await store.list(folder)).filter((url) => url.endsWith('.age') && !others.includes(url));
   const download = async (url: string): Promise<Buffer> => Buffer.from(await (await store.fetch(url)).arrayBuffer());
   const upload = async (url: string, body: Buffer | string): Promise<void> =>
     assert.ok((await store.fetch(url, { method: 'PUT', body })).ok, url);
@@ -78,11 +79,18 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
     ...flags,
   ];
   const old = 'backup-20200101T000000000Z.snapshot.age';
-  const others = [`${folder}-2/${old}`, `${folder}/staging/${old}`, `${folder}/${old}.keep`, `s3://acme/${old}`];
-  for (const url of [`${folder}/${old}`, ...others]) await upload(url, 'old');
+  const others = [
+    `${folder}/${old}`,
+    `${folder}/${old.replace('Z', 'Z-staging-0123456789ab-1-01234567')}`,
+    `${folder}-2/${old}`,
+    `${folder}/staging/${old}`,
+    `${folder}/${old}.keep`,
+    `s3://acme/${old}`,
+  ];
+  for (const url of others) await upload(url, 'old');
   assert.match(
     await follow('Schedule backups'),
-    /^s3:\/\/acme\/conclave\/backup-\w+\.snapshot\.age: .*SHA-256 \w{64}$/,
+    /^s3:\/\/acme\/conclave\/backup-[\w-]+\.snapshot\.age: .*SHA-256 \w{64}$/,
   );
 
   await context.test('a schedule outlasts a failed backup, and a signal leaves no plaintext', async () => {
@@ -174,9 +182,17 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
     const sha256 = createHash('sha256')
       .update(await download(file))
       .digest('hex');
+    assert.match((await run(2, ['list', folder])).stderr, /has backups of several clusters/);
+    await store.fetch(others[1]!, { method: 'DELETE' });
     assert.match(await follow('Choose a backup'), new RegExp(`${keys} keys`));
     const args = cluster.commandOf(1);
-    const restore = ['restore', file, '--identity=backup.key', ...args.slice(1, args.indexOf('--heartbeat-interval'))];
+    const restore = [
+      'restore',
+      file,
+      '--identity=backup.key',
+      '--incarnation=2',
+      ...args.slice(1, args.indexOf('--heartbeat-interval')),
+    ];
     const { stderr } = await run(3, [...restore, `--sha256=${'0'.repeat(64)}`]);
     assert.match(stderr, /has the SHA-256 \w+, but --sha256 is/);
     assert.equal(existsSync(cluster.directoryOf(1)), false);

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
+import { connect } from '@conclave/client';
+import { createToken } from '@conclave/client/admin';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import {
+  adminSocketPath,
   exportData,
   inspectSnapshot,
   type RestoreOptions,
@@ -43,7 +47,7 @@ function createFixture(temporary: string): RestoreFixture {
   const file = join(temporary, 'backup');
   writeFileSync(file, backup);
   const directory = (name: string): string => join(temporary, name);
-  const common = { file, cluster: 'orders', members, reserveBytes: 0 };
+  const common = { file, cluster: 'orders', members, reserveBytes: 0, incarnation: 2 };
   return {
     file,
     directory,
@@ -130,6 +134,35 @@ test('a restore can be repeated until its cluster has run, and then needs a high
   }
   await assert.rejects(restore('member', options), /has already run as incarnation 2, .* pass --incarnation 3 /);
   assert.equal((await restore('member', { ...options, incarnation: 3 })).incarnation, 3);
+});
+
+test('a restore asks about fences and tokens before it changes anything, and says what it did about both', async () => {
+  using temporary = temporaryDirectory();
+  const { directory, file } = createFixture(temporary.path);
+  const withToken = directory('with-token');
+  {
+    await using member = await LoneMember.start(directory('old'));
+    await using admin = await connect({ endpoints: [`unix:${adminSocketPath(directory('old'))}`] });
+    await createToken(admin, 'carla', { roles: ['admin'] });
+    await runJson(['snapshot', 'save', withToken], { CONCLAVE_ENDPOINTS: member.endpoint });
+  }
+  const founder = ['--id=1', '--cluster=orders', '--member=1=ws://127.0.0.1:1,ws://127.0.0.1:2', '--replace'];
+  const restore = async (code: number, source: string, name: string, ...flags: string[]): Promise<string> => {
+    const result = await runConclave(['snapshot', 'restore', source, '--data', directory(name), ...founder, ...flags]);
+    assert.equal(result.code, code, result.stderr);
+    return code === 0 ? result.stdout : result.stderr;
+  };
+  assert.match(await restore(2, withToken, 'old'), /Fences: .* --incarnation 2\..* Tokens: the backup has 1\./);
+  assert.match(await restore(2, withToken, 'new', '--keep-tokens'), /Fences: /);
+  assert.match(await restore(2, withToken, 'new', '--incarnation=2'), /Tokens: /);
+  await restore(2, withToken, 'new', '--incarnation=2', '--keep-tokens', '--revoke-tokens');
+  assert.equal(existsSync(directory('new')), false);
+  assert.equal((await verifyData(directory('old'))).contents.incarnation, 1);
+
+  const kept = await restore(0, withToken, 'new', '--incarnation=2', '--keep-tokens');
+  assert.match(kept, /^fences: above \d{13}, .*\ntokens: kept 1\. .* work again/m);
+  assert.match(await restore(0, withToken, 'new', '--incarnation=2', '--revoke-tokens'), /^tokens: revoked 1\./m);
+  assert.match(await restore(0, file, 'new', '--incarnation=2'), /^tokens: the backup has none$/m);
 });
 
 test('restoring a corrupt backup fails without initializing the directory', async () => {

@@ -6,8 +6,8 @@ import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openDirectory } from '@conclave/cli/src/backups/directory-store.ts';
+import { backupName, ownerOf } from '@conclave/cli/src/backups/names.ts';
 import { findExpired } from '@conclave/cli/src/backups/retention.ts';
-import { backupName } from '@conclave/cli/src/backups/store.ts';
 import { connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
@@ -98,17 +98,18 @@ test('scheduled backups outlast a lost connection, are verified and rotated, and
   // An empty file, a cut one, a pipe, a copy and a backup of another cluster do not count.
   context.mock.method(console, 'error', () => {});
   const [older = '', newer = ''] = listBackups().toSorted();
-  const { head } = await inspectSnapshot(join(backups, newer));
+  const inspected = await inspectSnapshot(join(backups, newer));
+  const [{ head }, owner] = [inspected, ownerOf(inspected)];
   const bytes = readFileSync(join(backups, newer));
-  const later = (days: number): string => backupName(new Date(head.savedAtMs + days * 86_400_000), false);
+  const later = (days: number): string => backupName(new Date(head.savedAtMs + days * 86_400_000), owner, false);
   const expire = async (keep: number, clusterId: string = head.clusterId): Promise<string[]> =>
-    findExpired(openDirectory(backups), { name: later(5), clusterId }, keep);
+    findExpired(openDirectory(backups), { name: later(5), owner, clusterId }, keep);
   writeFileSync(join(backups, later(1)), '');
   writeFileSync(join(backups, later(2)), bytes.subarray(0, -1));
   execFileSync('mkfifo', [join(backups, later(3))]);
   assert.deepEqual([await expire(2), await expire(2, 'other')], [[older], []]);
   writeFileSync(join(backups, later(4)), bytes);
-  const oldest = backupName(new Date(0), false);
+  const oldest = backupName(new Date(0), owner, false);
   writeFileSync(join(backups, oldest), '');
   assert.deepEqual(await expire(3), [oldest]);
 });

@@ -111,7 +111,7 @@ describe('on Windows', { skip: requires('wine', 'npm') }, () => {
     await conclave('snapshot schedule backups --once');
     const [clients, peers] = (await stablePorts(2)).map((port) => `ws://127.0.0.1:${port}`);
     const member = `--data restored --id 1 --cluster dev --member 1=${clients},${peers}`;
-    await conclave(`snapshot restore backup.snapshot ${member}`);
+    await conclave(`snapshot restore backup.snapshot --incarnation 2 --keep-tokens ${member}`);
     await using server = windows.start(command(`server ${member}`));
     await server.line(/must run on Linux\. On Windows, a power loss/, timeoutMs);
     assert.equal(await conclave(`get saved --endpoints ${clients} --timeout 60s`), 'yes');

@@ -92,9 +92,10 @@ test('a restore with --revoke-tokens keeps the roles, and does not mix with a re
   const founding = { id: 1, cluster: 'restored', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
   const directory = join(cwd, 'without');
   const output = await run(
-    `snapshot restore backup --revoke-tokens --json --data ${directory} --id 1 --cluster restored --member 1=${url},${url}`,
+    `snapshot restore backup --incarnation 2 --revoke-tokens --json --data ${directory} --id 1 --cluster restored --member 1=${url},${url}`,
   );
-  const plain = await restoreMember({ ...founding, file: join(cwd, 'backup'), directory: join(cwd, 'with') });
+  const options = { ...founding, file: join(cwd, 'backup'), directory: join(cwd, 'with'), incarnation: 2 };
+  const plain = await restoreMember({ ...options, revokeTokens: false });
   assert.match(output, /its clients must be restarted/);
   assert.notEqual(JSON.parse(output.split('\n')[0] ?? '').clusterId, plain.clusterId);
   await using _member = await startMember({

@@ -95,7 +95,7 @@ test('spoiled-backup: a key that is attached to a session does not make the chec
   const file = join(cluster.directory.path, 'backup');
   await writeFile(file, saveSnapshot(admin));
   const { restored, saved } = await testRestore(file, cluster.directory.path);
-  assert.equal(restored.keys, saved.keys - 1);
+  assert.equal(restored.keys, saved.contents.keys - 1);
 });
 
 test('wrong-audience: a JWT that the trusted issuer signed for another service is refused', async () => {

@@ -12,6 +12,7 @@ import { foundingIdentity, initialConfiguration } from '../config/identity.ts';
 import { type MemberUrls, OptionError } from '../config/options.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { type OnProgress, readRecordsWithProgress } from './progress.ts';
+import { checkChoices } from './restore-choices.ts';
 import { explainStateError } from './state-errors.ts';
 import { findUsedIncarnation } from './stopped-member.ts';
 
@@ -30,11 +31,14 @@ export interface RestoreOptions {
   readonly cluster: string;
   readonly members: readonly MemberUrls[];
   /**
-   * Incarnation of the new cluster, the same on all founding members. Defaults to the snapshot's plus one. If this
-   * snapshot was restored and used before, pass a higher value than last time, or fences will be issued twice.
+   * Incarnation of the new cluster, the same on all founding members. It must exceed that of every earlier restore, or
+   * fences are issued twice. Without it, the restore fails with advice.
    */
   readonly incarnation?: number;
-  /** Drops all access tokens, because some may have been revoked after the backup. The same on all founding members. */
+  /**
+   * Whether to drop all access tokens, of which some may have been revoked after the backup. The same on all founding
+   * members. Without it, the restore of a backup with tokens fails with advice.
+   */
   readonly revokeTokens?: boolean;
   /** See the storage's `InitOptions`. */
   readonly reserveBytes?: number;
@@ -48,6 +52,10 @@ export interface RestoredMember extends StateContents {
   readonly previousName: string;
   /** The new path of the directory that `replace` has renamed, or `null`. */
   readonly previousData: string | null;
+  readonly keptTokens: number;
+  readonly revokedTokens: number;
+  /** Time of the backup, in Unix milliseconds. */
+  readonly savedAtMs: number;
   /** What the migration of an older format has changed. */
   readonly notes: readonly string[];
 }
@@ -60,18 +68,14 @@ export interface RestoredMember extends StateContents {
  * restore must be run again. Rejects with OptionError or StorageError.
  */
 export async function restoreMember(options: RestoreOptions): Promise<RestoredMember> {
-  const { cluster, directory, file, id, members, onProgress, reserveBytes, revokeTokens = false } = options;
+  const { cluster, directory, file, id, members, onProgress, reserveBytes } = options;
   const identity = foundingIdentity({ directory, cluster, id, members });
   if (!(await stat(file)).isFile()) throw new OptionError(`${file} must be a plain file: a restore reads it twice`);
   // Verify the whole file before creating anything.
-  const { contents: saved, head: savedHead, notes } = await inspectSnapshot(file, onProgress);
-  const incarnation = options.incarnation ?? saved.incarnation + 1;
-  if (!Number.isInteger(incarnation) || incarnation <= saved.incarnation || incarnation > maxIncarnation) {
-    throw new OptionError(
-      `incarnation must be an integer from ${saved.incarnation + 1} to ${maxIncarnation}, got ${incarnation} (the snapshot has ${saved.incarnation})`,
-    );
-  }
-  if (options.replace === true) await assertUnusedIncarnation(directory, incarnation);
+  const inspected = await inspectSnapshot(file, onProgress);
+  const { contents: saved, head: savedHead, notes, tokens } = inspected;
+  const usedIncarnation = options.replace === true ? await findUsedIncarnation(directory) : null;
+  const { incarnation, revokeTokens } = checkChoices(options, inspected, usedIncarnation);
   const previousName = clusterName(savedHead.clusterId);
   // Keeping the original ID lets running clients reconnect.
   const baseId = previousName === cluster ? originalClusterId(savedHead.clusterId) : identity.clusterId;
@@ -100,20 +104,12 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     },
   });
   if (contents === null) throw new Error('nothing was restored');
-  return { clusterId, id: identity.id, notes, previousData, previousName, ...(contents as StateContents) };
-}
-
-/** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */
-const maxIncarnation = 4_096;
-
-/** Catches a restore that is repeated after its cluster has run, with the same backup or another one of that time. */
-async function assertUnusedIncarnation(directory: string, incarnation: number): Promise<void> {
-  const used = await findUsedIncarnation(directory);
-  if (used === null || used < incarnation) return;
-  throw new OptionError(
-    `${directory} has already run as incarnation ${used}, so incarnation ${incarnation} would issue its fences again. ` +
-      `To give up its writes, pass --incarnation ${used + 1} on every member`,
-  );
+  const outcome = {
+    keptTokens: revokeTokens ? 0 : tokens,
+    revokedTokens: revokeTokens ? tokens : 0,
+    savedAtMs: head.savedAtMs,
+  };
+  return { clusterId, id: identity.id, notes, previousData, previousName, ...outcome, ...(contents as StateContents) };
 }
 
 /** Returns the cluster ID suffix, which keeps members apart if they restored different states. */
@@ -123,6 +119,10 @@ function restoreSuffix(...inputs: readonly unknown[]): string {
 
 export interface InspectedSnapshot extends SnapshotSummary, Pick<Backup, 'notes'> {
   readonly contents: StateContents;
+  /** When the cluster was founded or restored, in Unix milliseconds. `null` if that is not recorded. */
+  readonly foundedAtMs: number | null;
+  /** Number of access tokens. */
+  readonly tokens: number;
 }
 
 /**
@@ -133,15 +133,21 @@ export async function inspectSnapshot(file: string, onProgress?: OnProgress): Pr
   try {
     await using source = await openBackup(file);
     const machine = await verifySnapshot(source.head, readRecordsWithProgress(source, 'verifying', onProgress));
-    return { ...source.summary, contents: contentsOf(machine), notes: source.notes };
+    const { foundedAtMs, rules } = machine;
+    return {
+      ...source.summary,
+      contents: contentsOf(machine),
+      foundedAtMs,
+      notes: source.notes,
+      tokens: rules.tokens.size,
+    };
   } catch (error) {
     throw explainStateError(error, file, 'bad-snapshot');
   }
 }
 
 export interface TestRestoreResult {
-  /** Contents of the file and of the restored cluster. */
-  readonly saved: StateContents;
+  readonly saved: InspectedSnapshot;
   readonly restored: StateContents;
 }
 
@@ -158,9 +164,15 @@ export async function testRestore(file: string, scratch: string): Promise<TestRe
   const directory = trial.path;
   const url = 'ws://127.0.0.1:1';
   const memberOptions = { directory, id: 1, cluster: 'trial', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
-  const { contents: saved } = await inspectSnapshot(file);
+  const inspected = await inspectSnapshot(file);
+  const saved = inspected.contents;
   // A restore deletes the keys of sessions and leases, so it can leave fewer keys than the file has.
-  const { keys } = await restoreMember({ ...memberOptions, file });
+  const { keys } = await restoreMember({
+    ...memberOptions,
+    file,
+    incarnation: saved.incarnation + 1,
+    revokeTokens: true,
+  });
   const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' } as const;
   const running = await startMember({
     ...memberOptions,
@@ -180,7 +192,7 @@ export async function testRestore(file: string, scratch: string): Promise<TestRe
       const actual = `${restored.keys} keys at revision ${restored.revision}`;
       throw new Error(`${file} has ${saved.keys} keys at revision ${saved.revision}, but restoring it gave ${actual}`);
     }
-    return { saved, restored };
+    return { saved: inspected, restored };
   } finally {
     await running.stop();
   }
