@@ -81,11 +81,12 @@ function configureConnections(profile: Profile, timeoutMs: number): NonNullable<
     HTTP_PROXY: proxy?.replace(/^(?!\w+:\/\/)/, 'http://'),
     NO_PROXY: env['no_proxy'] || env['NO_PROXY'],
   };
+  const proxied = { keepAlive: true, proxyEnv };
   return {
     connectionTimeout: timeoutMs,
     socketTimeout: timeoutMs,
     // Given mere options, the SDK would send a large body through an agent of its own, which has no proxy.
-    httpAgent: proxy ? new Agent({ keepAlive: true, ...{ proxyEnv } }) : { keepAlive: true },
+    httpAgent: proxy ? new Agent(proxied) : { keepAlive: true },
     ...(needsAgent && { httpsAgent: new ProxyAgent({ ...trust, keepAlive: true, timeout: timeoutMs }) }),
   };
 }

@@ -78,7 +78,7 @@ test('clusters with the same name and ID share a folder, and each job touches on
 
   const failures = readdirSync(path('backups'))
     .filter((name) => name.endsWith('.prom'))
-    .map((name) => /^conclave_backup_failed.*$/m.exec(readFileSync(path('backups', name), 'utf8'))?.[0]);
+    .map((name) => /^conclave_backup_failed.*$/m.exec(readFileSync(path('backups', name), 'utf8'))?.[0] ?? '');
   assert.deepEqual(failures.toSorted(), [
     'conclave_backup_failed 1',
     `conclave_backup_failed{backup_of="${second.cluster}"} 0`,
