@@ -20,6 +20,8 @@ export const bounds = {
   outageReportMs: 15_000,
   /** A client also reports after this many rejected watches in a row. One watch gets there in about 15 seconds. */
   reportedWatchRejections: 20,
+  /** Average pause before a configuration asks again for a watch that a member has refused. */
+  refusedWatchRetryMs: 4_000,
   /** A connection that lasts this long resets the reconnect backoff. */
   stableConnectionMs: 1_000,
   /** How long a member may be silent while a request is pending. Shorter if a session has a short TTL. */

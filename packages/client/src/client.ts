@@ -135,7 +135,7 @@ export interface Client extends AsyncDisposable {
    * ArkType) and keeps it up to date. With `waitForReady: false`, starts from the cache or the default if no member can
    * be reached.
    * @throws `NOT_FOUND` if the document is missing and there is no default or cached value.
-   * @throws `INVALID_ARGUMENT` if the document is invalid and there is no default or cached value.
+   * @throws `INVALID_ARGUMENT` if the document is invalid, unless the cache has its last valid value.
    */
   config<Input, Output>(
     name: string,

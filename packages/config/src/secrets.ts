@@ -24,7 +24,7 @@ export interface SecretConfigOptions<T> extends ConfigOptions<T> {
  *
  * Error messages can quote a secret. Issues therefore have only their paths, and the instance of this client passes
  * the errors of listeners and health checks only to `onError`, and not to the cluster.
- * @throws `INVALID_ARGUMENT` if `identity` is malformed, or if the document is invalid and there is no `default`.
+ * @throws `INVALID_ARGUMENT` if `identity` is malformed, or if the document is invalid.
  */
 export async function secretConfig<T>(
   client: Client,

@@ -27,7 +27,7 @@ import { changedFlags, flagsSchema, loadFlags, withoutDates } from './flags.ts';
 
 /** Options for `ConclaveProvider`. It passes them to `client.config`. */
 export interface ProviderOptions extends Omit<ConfigSetOptions, 'signal'> {
-  /** A flags document to use until a valid one exists. Without a default, initialization fails until then. */
+  /** The flags to use while the document does not exist. Without a default, initialization fails until it does. */
   readonly default?: object;
 }
 
@@ -105,7 +105,7 @@ export abstract class BaseProvider {
     return this.#client.config(this.#name, flagsSchema, { ...this.#options, signal });
   }
 
-  /** Opens the document again whenever that fails or its updates end, as they do when a permission is revoked. */
+  /** Opens the document again whenever that fails or its updates end. */
   async #follow(opening: Promise<Config<FlagdCore>>, signal: AbortSignal): Promise<void> {
     // OpenFeature itself reports the outcome of the first attempt.
     let lastCode: string | null = null;

@@ -127,18 +127,31 @@ test('a valid document in the cluster overrides the cache, and an invalid one do
   assert.equal(limits.fromCache, false);
 });
 
-for (const stored of [null, 'broken']) {
-  test(`the cache takes precedence over the default if the document is ${stored ?? 'missing'}`, async (context) => {
-    const harness = await Harness.start(context);
-    const { client } = await harness.client();
-    const { revision } = await client.put(stored === null ? 'other' : 'config/limits', 'broken');
-    const cache = new MemoryCache();
-    cache.text = saved('{"perSecond":5}', 0, revision);
-    await using limits = await client.config('limits', limitsSchema, { cache, default: { perSecond: 1 } });
-    await new Promise((resolve) => limits.on('invalid', resolve));
-    assert.deepEqual([limits.value.perSecond, limits.fromCache, cache.saves], [5, true, 0]);
-  });
-}
+test('the default takes precedence over the cache if the document is missing, but not if invalid', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const options = { cache: new MemoryCache(), cacheAfterMs: 30_000, default: { perSecond: 1 } };
+  const start = async (): Promise<unknown> => {
+    await using limits = await client.config('limits', limitsSchema, options);
+    return [limits.value.perSecond, limits.fromCache];
+  };
+  await client.put('config/limits', '{"perSecond":5}');
+  assert.deepEqual(await start(), [5, false]);
+  for (const text of ['broken', '{}']) await client.put('config/limits', text);
+  assert.deepEqual(await start(), [5, true]);
+  await client.delete('config/limits');
+  assert.deepEqual(await start(), [1, false]);
+});
+
+test('after an invalid write, an instance refuses a cache that has missed the last valid value', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const cache = new MemoryCache();
+  cache.text = saved('{"perSecond":5}', 0, (await client.put('config/limits', '{"perSecond":5}')).revision);
+  for (const text of ['{"perSecond":6}', 'broken', '{}']) await client.put('config/limits', text);
+  const opening = client.config('limits', limitsSchema, { cache, cacheAfterMs: 30_000 });
+  await assert.rejects(opening, { code: 'INVALID_ARGUMENT' });
+});
 
 for (const [problem, text] of [
   ['truncated', saved('{"perSecond":5}').slice(0, -3)],

@@ -14,72 +14,18 @@ import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError, timeoutError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
-import type { Entry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { list } from '../keys/list.ts';
 import type { MirrorChange } from '../mirror/change.ts';
 import { MirrorHandle } from '../mirror/mirror.ts';
 import type { View } from '../mirror/view.ts';
-import {
-  type CacheContents,
-  CacheWriter,
-  type ConfigCache,
-  decodeCache,
-  encodeCache,
-  type ValidDocument,
-  type Versions,
-} from './cache.ts';
+import { type CacheContents, CacheWriter, type ConfigCache, decodeCache, encodeCache, type Versions } from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents } from './config.ts';
-import { type DocumentSpec, formatIssues, readDocument, type Shape } from './document.ts';
+import { formatIssues, readDocument, type Shape } from './document.ts';
 import { freezeValue } from './freeze.ts';
 import type { Cause, Rollout, RolloutGuest } from './rollout.ts';
 import type { SchemaIssue } from './standard-schema.ts';
-
-/** The validation state of one document. */
-class TrackedDocument {
-  readonly spec: DocumentSpec;
-  /** The last valid version, or `null` if there has been none. */
-  valid: ValidDocument | null = null;
-  /** Issues of the stored version, or `null` if it is valid. */
-  issues: readonly SchemaIssue[] | null = null;
-  /** Whether the cache had this document at startup. A cached document takes precedence over the default. */
-  isCached = false;
-  #entry: Entry | null | undefined;
-
-  constructor(spec: DocumentSpec) {
-    this.spec = spec;
-  }
-
-  /** Whether the stored version is valid, or the default still applies. */
-  get isUsable(): boolean {
-    return this.issues === null || (!this.#wasValid && this.spec.fallback !== null);
-  }
-
-  /** Whether to emit `invalid`. A document that is missing and was never valid is not reported. */
-  get isInvalid(): boolean {
-    return this.issues !== null && (this.#entry !== null || this.#wasValid);
-  }
-
-  get #wasValid(): boolean {
-    return this.valid !== null || this.isCached;
-  }
-
-  /** Validates a new version. Returns false if nothing changed. */
-  async update(entry: Entry | null): Promise<boolean> {
-    if (entry === this.#entry) return false;
-    this.#entry = entry;
-    const wasInvalid = this.issues !== null;
-    const document = await readDocument(entry?.value ?? null, this.spec);
-    this.issues = document.issues;
-    if (document.issues !== null) return true;
-    const { text, value } = document;
-    const revision = entry?.modRevision ?? 0;
-    // The first version from the cluster is usually the one that the cache provided.
-    const isSame = !wasInvalid && this.valid?.revision === revision && this.valid.text === text;
-    this.valid = { text, revision, value };
-    return !isSame;
-  }
-}
+import { TrackedDocument } from './tracked-document.ts';
 
 /** Validates documents on top of a mirror of their keys. The mirror waits for each validation before it advances. */
 export class ConfigHandle<T> implements Config<T> {
@@ -139,17 +85,18 @@ export class ConfigHandle<T> implements Config<T> {
     const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
     if (cached !== null) {
       await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
-      if (this.#current === null) this.#useCached(cached);
+      if (this.#isRejecting && (await this.#hasMissedValue(cached, deadline))) await this.#waitForCluster(deadline);
+      else if (this.#current === null) this.#useCached(cached);
     } else if (this.#canStartFromDefaults) {
       await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
       // A connected member is probably only slow, and a default may be far from the stored value.
       if (this.#current === null && this.#core.link.isReady) await this.#waitForCluster(deadline);
-      if (this.#current === null) this.#useDefaults();
+      if (this.#current === null && !this.#isRejecting) this.#useDefaults();
     } else {
       await this.#waitForCluster(deadline);
     }
     if (this.#current === null) throw this.#startError();
-    this.#mirror.isUnattended = true;
+    this.#mirror.persist(this.#label);
     // Give the caller a chance to add listeners first.
     this.#core.environment.timers.soon(() => {
       const deferred = this.#deferredEvents ?? [];
@@ -198,6 +145,29 @@ export class ConfigHandle<T> implements Config<T> {
     return !this.#core.waitForReady && this.#documents.every(({ spec }) => spec.fallback !== null);
   }
 
+  /** Whether there is no value yet, and the cluster has a version that the application rejects. */
+  get #isRejecting(): boolean {
+    return this.#current === null && this.#documents.some(({ isRejected }) => isRejected);
+  }
+
+  /** Returns whether the last valid state, which running instances have, differs from the cache or is unknown. */
+  async #hasMissedValue({ documents }: CacheContents, deadline: Deadline): Promise<boolean> {
+    for (let { revision } = this.#mirror; revision > revisionOf(documents); ) {
+      const options = { ...toCallOptions(this.#core.environment, deadline), revision };
+      let isSame = true;
+      for (const [index, { spec }] of this.#documents.entries()) {
+        const stored = await list(this.#core, this.#space, { key: spec.key }, options).catch(() => null);
+        if (stored === null) return true;
+        const [entry] = stored.entries;
+        isSame &&= entry?.modRevision === documents[index]?.revision;
+        if (entry !== undefined && (await readDocument(entry.value, spec)).issues !== null)
+          revision = Math.min(revision, entry.modRevision - 1);
+      }
+      if (revision === options.revision) return !isSame;
+    }
+    return false;
+  }
+
   #useDefaults(): void {
     const { environment, link } = this.#core;
     this.#publish(this.#lastValid, null);
@@ -236,7 +206,8 @@ export class ConfigHandle<T> implements Config<T> {
       const text = await waitFor(this.#core.environment, Promise.resolve(cache.load()), options);
       if (text === null) return null;
       const contents = await decodeCache(text, this.#shape.documents);
-      for (const [index, document] of this.#documents.entries()) document.isCached = contents.documents[index] !== null;
+      for (const [index, document] of this.#documents.entries())
+        document.wasValid ||= contents.documents[index] !== null;
       return contents;
     } catch (error) {
       this.#cacheFailed(error);
@@ -246,7 +217,8 @@ export class ConfigHandle<T> implements Config<T> {
 
   /** Uses the cached value until the cluster has valid documents. */
   #useCached({ documents, savedMs }: CacheContents): void {
-    for (const [index, document] of this.#documents.entries()) document.valid ??= documents[index] ?? null;
+    for (const [index, document] of this.#documents.entries())
+      if (!document.usesDefault) document.valid ??= documents[index] ?? null;
     this.#publish(documents, null);
     this.#savedMs = savedMs;
   }
@@ -321,11 +293,13 @@ export class ConfigHandle<T> implements Config<T> {
     const cachedRevision = this.#current === null || this.fromCache ? this.#cachedRevision : null;
     if (cachedRevision !== null && view.revision < (await cachedRevision) && (await this.#isSuperseded(view))) return;
     let isNew = this.#current === null;
+    let hasDeletion = false;
     for (const document of this.#documents) {
       if (!(await document.update(view.get(document.spec.key)))) continue;
       const { isInvalid, issues, spec } = document;
       // An invalid version leaves the value unchanged.
-      isNew ||= issues === null;
+      isNew ||= document.isUsable;
+      hasDeletion ||= isInvalid && document.usesDefault;
       if (isInvalid && issues !== null) {
         this.#emitOrDefer(() => this.#warnIfUnobserved(document, issues));
         this.#emitOrDefer(() => this.#events.emit('invalid', issues, change?.revision ?? view.revision, spec.name));
@@ -335,12 +309,14 @@ export class ConfigHandle<T> implements Config<T> {
     if (unusable === undefined) {
       const wasCached = this.#savedMs !== null;
       this.#savedMs = null;
-      if (isNew) this.#publish(this.#lastValid, change);
+      // A deletion leaves no version that has its revision.
+      if (isNew) this.#publish(this.#lastValid, change, hasDeletion ? view.revision : 0);
       if (isNew || wasCached) this.#save();
     } else {
-      const code = view.get(unusable.spec.key) === null ? 'NOT_FOUND' : 'INVALID_ARGUMENT';
-      const issues = formatIssues(unusable.issues ?? []);
-      this.#unusableError = new ConclaveError(code, `config ${unusable.spec.name}: ${issues}, and there is no default`);
+      const problem = `config ${unusable.spec.name}: ${formatIssues(unusable.issues ?? [])}`;
+      this.#unusableError = unusable.isRejected
+        ? new ConclaveError('INVALID_ARGUMENT', problem)
+        : new ConclaveError('NOT_FOUND', `${problem}, and there is no default`);
     }
     this.#rollout?.validated();
     this.#changed.notify();

@@ -30,15 +30,32 @@ test('a document is typed and live, and an invalid one leaves the last valid val
   assert.ok(limits.stalenessMs >= 0);
 });
 
-test('an instance that starts with an invalid document warns that it uses the default', async (context) => {
+test('an instance refuses to start with an invalid document, even if it has a default', async (context) => {
+  const harness = await Harness.start(context);
+  const { client: writer } = await harness.client();
+  await writer.put('config/l', '{"perSceond":5}');
+  await harness.settled();
+  for (const waitForReady of [true, false]) {
+    const { client } = await harness.client({ waitForReady });
+    const options = { default: { perSecond: 1 }, cacheAfterMs: 30_000 };
+    await assert.rejects(client.config('l', schema, options), { code: 'INVALID_ARGUMENT' });
+  }
+});
+
+test('running and new instances agree on the default after a deletion', async (context) => {
   const harness = await Harness.start(context);
   const warnings: string[] = [];
   const { client } = await harness.client({ onWarning: (message) => void warnings.push(message) });
-  await client.put('config/l', '{"perSceond":5}');
-  await using limits = await client.config('l', schema, { default: { perSecond: 1 } });
+  const options = { default: { perSecond: 1 } };
+  await client.put('config/l', '{"perSecond":5}');
+  await using running = await client.config('l', schema, options);
+  const seen: number[] = [];
+  running.on('change', ({ value }) => seen.push(value.perSecond));
+  const { revision } = await client.delete('config/l');
   await until(() => warnings.length > 0);
-  assert.match(warnings.join(), /^config l is invalid, so the default applies/);
-  assert.equal(limits.value.perSecond, 1);
+  assert.match(warnings.join(), /so the default applies \(there is no document\)/);
+  await using started = await client.config('l', schema, options);
+  assert.deepEqual([running.value, seen, running.revision], [started.value, [1], revision]);
 });
 
 test('a slow consumer of changes skips to the latest value, across a reconnect', async (context) => {

@@ -10,7 +10,7 @@ export interface ConfigDocument<T> {
   /** The document is stored at the key `config/NAME`. */
   readonly name: string;
   readonly schema: Validates<T>;
-  /** The value to use until a valid document exists. */
+  /** The value to use while the document does not exist. */
   readonly default?: NoInfer<T>;
 }
 
@@ -20,8 +20,8 @@ export type ConfigDocuments<T> = { readonly [Field in keyof T]: ConfigDocument<T
 /** Options for `Client.config` with several documents. */
 export interface ConfigSetOptions extends CallOptions {
   /**
-   * Saves valid documents, and provides them at startup if the cluster is unreachable or has no valid ones. Default: no
-   * cache.
+   * Saves valid documents, and provides them at startup if the cluster is unreachable, or an invalid write has
+   * replaced them. Default: no cache.
    */
   readonly cache?: ConfigCache;
   /**
@@ -38,7 +38,7 @@ export interface ConfigSetOptions extends CallOptions {
 
 /** Options for `Client.config` with one document. */
 export interface ConfigOptions<T> extends ConfigSetOptions {
-  /** The value to use until a valid document exists. Without a default, the document is required. */
+  /** The value to use while the document does not exist, but not if it is invalid. Default: it is required. */
   readonly default?: T;
 }
 
@@ -57,7 +57,10 @@ export interface ConfigChange<T> {
 export type ConfigEvents<T> = {
   /** `value` changed. */
   readonly change: readonly [ConfigChange<T>];
-  /** A document became invalid or was deleted, and `value` is unchanged. Receives the issues, revision and name. */
+  /**
+   * A document became invalid or was deleted. `value` is unchanged, unless a deleted document has a `default`. Receives
+   * the issues, revision and name.
+   */
   readonly invalid: readonly [readonly SchemaIssue[], Revision, string];
   /** Reading or writing the cache failed. Without a listener, the error goes to the client's `onError`. */
   readonly cacheFailed: readonly [unknown];
@@ -71,7 +74,7 @@ export interface Config<T> extends AsyncDisposable {
    * instance of a class other than `Map`, `Set` and `Date` stays as the schema returned it.
    */
   readonly value: T;
-  /** The revision of the last write that `value` reflects, or 0 for the default. */
+  /** The revision of the last write or deletion that `value` reflects, or 0 if there is none. */
   readonly revision: Revision;
   /**
    * Milliseconds since a member with a quorum last reported on the value, or `Infinity` if none has. For a cached
@@ -80,7 +83,10 @@ export interface Config<T> extends AsyncDisposable {
   readonly stalenessMs: number;
   /** Whether `value` comes from the cache, because the cluster has not provided a valid one yet. */
   readonly fromCache: boolean;
-  /** Aborts when updates stop, because this object or its client was closed. */
+  /**
+   * Aborts when updates stop for good: this object or its client was closed, or the client's fixed token was revoked.
+   * A missing permission only pauses them.
+   */
   readonly signal: AbortSignal;
   /** Yields future changes. A slow consumer skips to the latest value. */
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<ConfigChange<T>>;

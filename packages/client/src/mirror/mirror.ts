@@ -108,7 +108,7 @@ export class MirrorHandle implements Mirror {
   /** Number of restores from backup that this mirror has seen. */
   #restores = 0;
   /** Set if no call waits for the first snapshot any more, because a config has started without it. */
-  isUnattended = false;
+  #isUnattended = false;
 
   constructor(
     core: ClientCore,
@@ -134,6 +134,12 @@ export class MirrorHandle implements Mirror {
   /** Resolves once the mirror is complete and at least as new as anything the client had seen before opening it. */
   async ready(deadline: Deadline): Promise<void> {
     await this.#changed.until(() => this.#appliedRevision !== null, deadline);
+  }
+
+  /** Keeps following after a member's refusal, for a reader that cannot be told by an exception. */
+  persist(label: string): void {
+    this.#isUnattended = true;
+    this.#watcher.persist((error) => this.#core.environment.report(error, `${label} is not updated, and keeps trying`));
   }
 
   view(): View {
@@ -242,7 +248,7 @@ export class MirrorHandle implements Mirror {
     } catch (error) {
       this.#ended.abort(asConclaveError(error));
       // No call is waiting for this error, and a configuration would otherwise go stale without notice.
-      if ((this.#view !== null || this.isUnattended) && !this.#core.isClosed)
+      if ((this.#view !== null || this.#isUnattended) && !this.#core.isClosed)
         this.#core.environment.report(error, 'a mirror or config stopped updating');
     }
     this.#view = null;

@@ -189,11 +189,10 @@ test('a config always has the last jointly valid documents, in order, despite sl
     let invalid = 0;
     config.on('invalid', () => invalid++);
 
-    // The model tracks each document's stored text, its last valid value, and the jointly valid states.
+    // The model tracks each document's stored text, whether it was ever valid, and the jointly valid states.
     const text0 = hasDefault ? null : JSON.stringify(fallback);
     const now: Record<string, string | null> = { one: text0, two: text0 };
-    const valid0 = hasDefault ? null : fallback;
-    const valid: Record<string, Limits | null> = { one: valid0, two: valid0 };
+    const wasValid: Record<string, boolean> = { one: !hasDefault, two: !hasDefault };
     const expected: string[] = [];
     let expectedInvalid = 0;
     const isValid = (written: string | null): boolean => /^\{"perSecond":-?\d\}$/.test(written ?? '');
@@ -218,13 +217,11 @@ test('a config always has the last jointly valid documents, in order, despite sl
       ({ revision } = await writer.txn({ then: [first, ...others] }));
       for (const { field, next } of written) {
         now[field] = next;
-        if (isValid(next)) valid[field] = JSON.parse(next ?? '') as Limits;
-        else if (next !== null || valid[field] !== null) expectedInvalid++;
+        if (isValid(next)) wasValid[field] = true;
+        else if (next !== null || wasValid[field]) expectedInvalid++;
       }
-      const isNew = written.some(({ next }) => isValid(next));
-      if (isNew && fields.every((field) => isValid(now[field] ?? null) || valid[field] === null)) {
-        expected.push(JSON.stringify({ one: valid['one'] ?? fallback, two: valid['two'] ?? fallback }));
-      }
+      const texts = fields.map((field) => now[field] ?? (hasDefault ? JSON.stringify(fallback) : null));
+      if (texts.every(isValid)) expected.push(`{"one":${texts[0]},"two":${texts[1]}}`);
     }
     faults.heal();
     const last = { one: { perSecond: 1_000 }, two: { perSecond: 1_001 } };

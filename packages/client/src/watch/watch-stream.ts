@@ -11,7 +11,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { createDeferred } from '../call/call.ts';
-import { ConclaveError, fromBody } from '../call/error.ts';
+import { ConclaveError } from '../call/error.ts';
 import { concatBytes } from '../call/text.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { toEntry } from '../keys/entry.ts';
@@ -60,6 +60,11 @@ export class WatchStream {
   wireId: number | null = null;
   /** Called when the watch is closed or fails. */
   onEnded: (() => void) | null = null;
+  /** If set, the watch is retried after a member's refusal. This gets the first refusal of each series. */
+  onRefused: ((error: ConclaveError) => void) | null = null;
+  /** Cancels the pending attempt to recreate the watch. */
+  cancelRetry: (() => void) | null = null;
+  #isRefused = false;
   readonly #started = createDeferred<ConclaveError | null>();
   /** The last delivered revision, or `null` if there is none yet. */
   #position: Revision | null = null;
@@ -190,6 +195,7 @@ export class WatchStream {
 
   created(revision: Revision): void {
     this.#wasCreated = true;
+    this.#isRefused = false;
     // Pin "now" to this revision, so that a reconnect resumes from here.
     if (this.#snapshot === null && this.#position === null && this.options.start.at === 'now') this.#advance(revision);
     this.#markUpdated();
@@ -279,9 +285,15 @@ export class WatchStream {
     this.disconnected();
     if (error === null || error.code === 'UNAVAILABLE' || error.code === 'OVERLOADED') return true;
     // A failover must not end a watch just because the next member has no room in the principal's quota.
-    if (error.code === 'LIMIT_EXCEEDED' && this.#wasCreated) return true;
-    this.fail(fromBody(error));
-    return false;
+    return error.code === 'LIMIT_EXCEEDED' && this.#wasCreated;
+  }
+
+  /** Returns true if the watch should be recreated anyway. */
+  refused(error: ConclaveError): boolean {
+    if (this.onRefused === null) this.fail(error);
+    else if (!this.#isRefused) this.onRefused(error);
+    this.#isRefused = true;
+    return !this.#isEnded;
   }
 
   close(): void {

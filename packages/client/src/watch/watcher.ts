@@ -154,6 +154,11 @@ export class WatchHandle implements Watcher {
     if (error !== null) throw error;
   }
 
+  /** From now on, the watch outlasts a refusal, such as a missing permission, and then resumes where it stopped. */
+  persist(onRefused: (error: ConclaveError) => void): void {
+    this.#stream.onRefused = onRefused;
+  }
+
   get bufferedBytes(): number {
     return this.#stream.buffer.bytes;
   }

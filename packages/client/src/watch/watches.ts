@@ -72,6 +72,7 @@ export class Watches implements LinkListener, StreamWire {
 
   cancel(stream: WatchStream): void {
     this.#streams.delete(stream);
+    stream.cancelRetry?.();
     if (stream.wireId === null) return;
     this.#byWireId.delete(stream.wireId);
     this.#link.send({ type: 'watchCancel', watch: stream.wireId });
@@ -134,9 +135,18 @@ export class Watches implements LinkListener, StreamWire {
   #ended(watch: number, error: ErrorBody | null): void {
     const stream = this.#byWireId.get(watch);
     this.#byWireId.delete(watch);
-    if (stream?.endedByMember(error) !== true) return;
-    const waitMs = backoffMs(this.#rejections++, this.#environment.random);
-    this.#environment.timers.after(waitMs, () => this.create(stream));
+    if (stream === undefined) return;
+    const { random, timers } = this.#environment;
+    const retry = (waitMs: number): void => {
+      stream.cancelRetry?.();
+      stream.cancelRetry = timers.after(waitMs, () => this.create(stream));
+    };
+    if (!stream.endedByMember(error)) {
+      // A missing permission takes a person to fix.
+      if (stream.refused(fromBody(error as ErrorBody))) retry(bounds.refusedWatchRetryMs * (0.5 + random.fraction()));
+      return;
+    }
+    retry(backoffMs(this.#rejections++, random));
     // The iterator sees none of these retries, so the application would not learn why its watch is silent.
     if (error !== null && this.#rejections === bounds.reportedWatchRejections) {
       this.#environment.report(fromBody(error), 'reconnecting a watch');
