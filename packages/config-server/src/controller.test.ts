@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Client } from '@conclave/client';
+import type { Client, Entry } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
 import {
   approveRelease,
@@ -29,6 +29,8 @@ async function fleet(cluster: ConfigCluster, count: number, health?: (app: App) 
 
 const propose = async (client: Client, text: string): Promise<unknown> =>
   setConfigs(client, [{ name: 'limits', text }], { reason: 'sale' });
+
+const hasPassed = (report: Entry): boolean => report.text().includes('"passed"');
 
 test('a healthy release reaches 1, 5 and 20 instances, and each gets one event', async () => {
   await using cluster = await ConfigCluster.start();
@@ -218,4 +220,45 @@ test('a delete that has taken effect succeeds, even if deleting the reports is c
   await using mirror = await reports.mirror({ prefix: 'web-' });
   mirror.on('change', () => interrupted.abort());
   assert.equal((await deleteConfig(client, 'limits', { signal: interrupted.signal })).deleted, true);
+});
+
+test('a canary that dies just after it has passed stops the release, even within its TTL', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster, ['tier=canary', '100%']);
+  const canary = await cluster.app({ id: 'canary', labels: { tier: 'canary' }, ttlMs: 60_000 });
+  const others = await fleet(cluster, 99);
+  await propose(client, '2');
+  await cluster.until(async () => (await client.list('conclave/instances/')).entries.some(hasPassed));
+  canary.process.kill();
+  assert.match((await cluster.ended(client)).release.outcome ?? '', /such as canary: it crashed/);
+  assert.deepEqual(
+    others.flatMap(({ seen }) => seen),
+    [],
+  );
+});
+
+test('a new leader does not take the TTL that it has granted for a sign of life', async () => {
+  await using cluster = await ConfigCluster.start({ members: 3 });
+  const client = await manage(cluster, ['100%']);
+  const app = await cluster.app({ id: 'web', ttlMs: 60_000 });
+  await propose(client, '2');
+  await cluster.until(async () => (await client.list('conclave/instances/')).entries.some(hasPassed));
+  app.process.kill();
+  await cluster.hosts.kill(cluster.hosts.leader as number);
+  assert.match((await cluster.ended(client)).release.outcome ?? '', /crashed/);
+});
+
+test('a hundred instances that stay alive complete a release, although one has crashed', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster, ['100%']);
+  const crashing = await cluster.app({ id: 'unlucky', ttlMs: 15_000 });
+  await fleet(cluster, 100);
+  await propose(client, '2');
+  const passed = async (): Promise<number> =>
+    (await client.list('conclave/instances/')).entries.filter(hasPassed).length;
+  await cluster.until(async () => (await passed()) === 101);
+  crashing.process.kill();
+  const { documents, release } = await cluster.ended(client);
+  const { failed, passed: count } = documents[0]?.progress ?? {};
+  assert.deepEqual([release.state, count, failed?.length], ['completed', 100, 1]);
 });

@@ -21,7 +21,7 @@ import type { ReleaseCensus } from './release-census.ts';
 
 export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' | 'random'> {
   readonly log: Logger;
-  readonly member: () => Pick<Member, 'connectClient' | 'isOutOfSpace'>;
+  readonly member: () => Pick<Member, 'connectClient' | 'isOutOfSpace' | 'isRenewedSince'>;
   /** If omitted, the member has no metrics of releases. */
   readonly createCensus?: () => ReleaseCensus;
   readonly onFailure?: () => void;
@@ -54,6 +54,8 @@ export class Controller implements LeaderDuty {
   #idle = new Set<string>();
   /** When each document of a rolling release was first read with its current departures. */
   readonly #departures = new Map<string, { readonly tally: number; readonly atMs: number; readonly round: number }>();
+  /** When each release was first read with its current step passed. */
+  readonly #passes = new Map<string, { readonly atMs: number; readonly round: number }>();
   #rounds = 0;
   #running: AbortController | null = null;
   #census: ReleaseCensus | undefined;
@@ -76,6 +78,7 @@ export class Controller implements LeaderDuty {
   stop(): void {
     this.#census?.close();
     this.#census = undefined;
+    this.#passes.clear();
     this.#running?.abort();
     this.#running = null;
   }
@@ -125,12 +128,15 @@ export class Controller implements LeaderDuty {
       }
     }
     this.#idle = idle;
-    for (const [id, known] of this.#departures) if (known.round < round) this.#departures.delete(id);
+    for (const times of [this.#departures, this.#passes])
+      for (const [id, known] of times) if (known.round < round) times.delete(id);
     return active.size > 0;
   }
 
   async #advance(client: Client, documents: readonly StoredDocument[], options: CallOptions): Promise<void> {
-    const [{ policy, release, revision, revisions }] = documents as [StoredDocument & { readonly release: Release }];
+    const [{ key: first, policy, release, revision, revisions }] = documents as [
+      StoredDocument & { readonly release: Release },
+    ];
     const id = release.id ?? revisions.release;
     try {
       const observed: Observed[] = [];
@@ -147,11 +153,30 @@ export class Controller implements LeaderDuty {
         observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });
       }
       const change = decide(policy?.rollout, observed);
-      if (change !== null) await this.#commit(client, documents, release, { ...change, id }, options);
+      if (change === null) return;
+      if (endsStep(release, change) && !this.#areAlive(recordId(revisions.release, first), observed)) return;
+      await this.#commit(client, documents, release, { ...change, id }, options);
     } catch (error) {
       if (!ConclaveError.is(error) || !refusals.has(error.code)) throw error;
       await this.#commit(client, documents, release, rolledBack(error.message), options);
     }
+  }
+
+  /**
+   * Returns whether every instance that has passed has renewed its session since the whole step passed. A live key
+   * proves less, because it outlasts a crash by up to a TTL. A dead instance holds the step up until it counts as
+   * failed.
+   */
+  #areAlive(id: string, documents: readonly Observed[]): boolean {
+    const atMs = this.#passes.get(id)?.atMs ?? this.#options.clock.nowMs();
+    this.#passes.set(id, { atMs, round: this.#rounds });
+    const member = this.#options.member();
+    return documents.every(({ fleet: { live, reports } }) =>
+      [...reports].every(
+        ([instance, { result, session }]) =>
+          result !== 'passed' || live.get(instance)?.session !== session || member.isRenewedSince(session, atMs),
+      ),
+    );
   }
 
   /** A new leader or a failed read starts from zero, which only prolongs the wait for a replacement. */
@@ -200,6 +225,10 @@ export class Controller implements LeaderDuty {
       'cannot advance configuration releases, and will try again',
     );
   }
+}
+
+function endsStep({ step }: Release, { state, steps }: ReleaseChange): boolean {
+  return step !== undefined && (state === 'completed' || (steps?.[0]?.index ?? 0) > step.index);
 }
 
 function tooManyInstances(): ConclaveError {

@@ -376,6 +376,11 @@ export class Member {
     return this.#leaderRole.current?.space.isFull ?? false;
   }
 
+  /** Returns whether this member leads, and has heard from the lease's client after `sinceMs` on its own clock. */
+  isRenewedSince(lease: LeaseId, sinceMs: number): boolean {
+    return this.#leaderRole.current?.lessor.isRenewedSince(lease, sinceMs) ?? false;
+  }
+
   /** Returns when this member would expire a lease, or `undefined` if it is not the leader or has no such lease. */
   leaseTime(lease: LeaseId): LeaseTime | undefined {
     return this.#leaderRole.current?.lessor.timeOf(lease);

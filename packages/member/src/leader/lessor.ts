@@ -38,6 +38,8 @@ export class Lessor {
   readonly #proposer: InternalProposer;
   readonly #tickMs: number;
   readonly #ttlsMs = new Map<LeaseId, number>();
+  /** When each lease's client last renewed it. A deadline does not tell, because an outage moves it too. */
+  readonly #renewedMs = new Map<LeaseId, number>();
   readonly #deadlines = new DeadlineHeap<LeaseId>();
   /** Leases that have left `#deadlines` and wait for their turn to expire. A renewal still saves them. */
   readonly #overdue = new OverdueLeases();
@@ -172,6 +174,7 @@ export class Lessor {
   #renewOne(lease: LeaseId, arrivedMs: number): number | null {
     const ttlMs = this.#ttlsMs.get(lease);
     if (ttlMs === undefined) return null;
+    this.#renewedMs.set(lease, Math.max(arrivedMs, this.#renewedMs.get(lease) ?? arrivedMs));
     const deadlineMs = arrivedMs + ttlMs;
     if (deadlineMs > (this.#deadlines.deadlineOf(lease) ?? 0)) this.#setDeadline(lease, deadlineMs);
     return ttlMs;
@@ -192,7 +195,12 @@ export class Lessor {
     return ttlMs === undefined ? undefined : { ttlMs, deadlineMs: this.#deadlines.deadlineOf(lease) ?? null };
   }
 
+  isRenewedSince(lease: LeaseId, sinceMs: number): boolean {
+    return (this.#renewedMs.get(lease) ?? sinceMs) > sinceMs;
+  }
+
   #forget(lease: LeaseId): void {
+    this.#renewedMs.delete(lease);
     this.#ttlsMs.delete(lease);
     this.#deadlines.delete(lease);
     this.#overdue.delete(lease);
