@@ -74,7 +74,7 @@ test('a completed release has the people and the reason of its proposal, althoug
   assert.deepEqual(completed, { ...completed, credits });
 });
 
-test('undoing a deletion brings the policy back, and restores nothing for a caller who may not write it', async () => {
+test('a policy outlives its document, and only an owner can bring back a document that needs approval', async () => {
   await using cluster = await ConfigCluster.start();
   const connectAs = await cluster.secure();
   const ann = await connectAs('ann', 'editor', ['keys read *', 'keys write config/', 'keys write conclave/release/']);
@@ -84,6 +84,12 @@ test('undoing a deletion brings the policy back, and restores nothing for a call
   const to = (await inspectConfig(admin, 'limits')).revisions.text;
   for (const options of [{}, { to }, { to, force: true }]) {
     await deleteConfig(admin, 'limits');
+    assert.equal((await deleteConfig(admin, 'limits')).deleted, false);
+    const deleted = await inspectConfig(ann, 'limits');
+    assert.deepEqual([deleted.text, deleted.policy, deleted.release], [null, policy, null]);
+    await refused(setConfigs(ann, [{ name: 'limits', text: '2' }]), 'transition', /config set --force/);
+    await refused(ann.put('config/limits', '2'), 'release-required');
+    await refused(setConfigs(admin, [{ name: 'limits', text: '"many"' }], { force: true }), 'schema');
     await assert.rejects(rollbackConfig(ann, 'limits', options), { code: 'PERMISSION_DENIED' });
     await rollbackConfig(admin, 'limits', options);
     const restored = await inspectConfig(ann, 'limits');
@@ -91,8 +97,9 @@ test('undoing a deletion brings the policy back, and restores nothing for a call
   }
   await refused(setConfigs(ann, [{ name: 'limits', text: '"many"' }]), 'schema');
 
-  await updatePolicy(admin, 'limits', () => null);
   await deleteConfig(admin, 'limits');
+  await updatePolicy(admin, 'limits', () => ({ approval: 'editor' }));
+  await updatePolicy(admin, 'limits', () => null);
   await rollbackConfig(ann, 'limits');
-  assert.equal((await inspectConfig(ann, 'limits')).policy, null, 'a policy that was removed earlier stays removed');
+  assert.equal((await inspectConfig(ann, 'limits')).policy, null, 'a policy that was removed stays removed');
 });

@@ -61,20 +61,21 @@ test('each way in which an application can refuse a candidate rolls back, and th
   const cases = [
     ['schema', () => 'too high', /the schema failed: limits is invalid: too high$/],
     ['schema', boom, /the schema failed: .*boom$/],
-    ['schema', never, /the schema failed: .*10000 ms/],
+    ['schema', never, /the schema failed: .*20000 ms/],
     ['listener', boom, /a listener failed: boom$/],
     ['listener', async () => cluster.sleep(2_000).then(boom), /a listener failed: boom$/],
-    ['listener', never, /a listener failed: .*60000 ms/],
+    ['listener', never, /a listener failed: .*20000 ms/],
     ['health', () => false, /the health check failed: it returned false$/],
     ['health', async () => Promise.reject(new Error('\ud800'.repeat(9_000))), /the health check failed: \ufffd+$/],
-    ['health', never, /the health check failed: .*10000 ms/],
+    ['health', never, /the health check failed: .*20000 ms/],
   ] as const;
   const run = (part: string, value: unknown): unknown => {
     const [where, fail] = cases[(value as number) - 10] ?? [];
     return where === part ? fail?.() : undefined;
   };
   const schema = schemaOf((value) => run('schema', value));
-  const app = await cluster.app({ id: 'web', schema, health: (): unknown => run('health', app.config.value) });
+  const health = (): unknown => run('health', app.config.value);
+  const app = await cluster.app({ id: 'web', schema, health, workTimeoutMs: 20_000 });
   app.config.on('change', ({ value }) => run('listener', value) as undefined);
   for (const [index, [where, , reason]] of cases.entries()) {
     await propose(`${10 + index}`);
@@ -83,6 +84,17 @@ test('each way in which an application can refuse a candidate rolls back, and th
   }
   await propose('2');
   assert.deepEqual([await outcome(), app.seen], ['completed', [2]]);
+});
+
+test('a schema and a listener may take minutes, and a health check as long as workTimeoutMs allows', async () => {
+  await using fixture = await setUp();
+  const { cluster, outcome, propose } = fixture;
+  const schema = schemaOf(async (value) => value === 2 && cluster.sleep(30_000));
+  const { config } = await cluster.app({ id: 'slow-start', schema });
+  config.on('change', async () => cluster.sleep(120_000));
+  await cluster.app({ id: 'slow-check', health: async () => cluster.sleep(15_000), workTimeoutMs: Infinity });
+  await propose('2');
+  assert.equal(await outcome(), 'completed');
 });
 
 test('the bake time and the health checks start once the application has applied the candidate', async () => {
@@ -380,7 +392,7 @@ test('without its permissions, an instance serves the stable value, says so once
   await cluster.until(async () => (await listInstances(cluster.admin, 'limits')).length === 1);
 });
 
-test('a Config that loses its permission during a trial does not keep the candidate', async () => {
+test('a Config that loses its permission during a trial ends on the stable value once it is back', async () => {
   await using cluster = await ConfigCluster.start();
   const connect = await cluster.secure();
   await manage(cluster.admin, 'limits', { rollout });
@@ -389,7 +401,10 @@ test('a Config that loses its permission during a trial does not keep the candid
   await cluster.until(() => config.value === 2);
   await setRole(cluster.admin, 'web', ['keys read,write conclave/*']);
   await cluster.ended(cluster.admin);
-  assert.deepEqual([config.signal.aborted, config.value], [true, 1]);
+  await setConfigs(cluster.admin, [{ name: 'limits', text: '3' }], { force: true });
+  await cluster.until(() => config.value === 1);
+  await setRole(cluster.admin, 'web', ['keys read,write con*']);
+  await cluster.until(() => config.value === 3);
 });
 
 test('closing the last Config or the client during a trial leaves no key, session or timer', async () => {

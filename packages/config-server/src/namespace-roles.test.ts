@@ -157,6 +157,7 @@ test('a namespace that is created again inherits nothing', async () => {
   await cluster.sleep(2_000);
   await rollbackConfig(old, 'sale');
   await deleteConfig(old, 'sale');
+  await updatePolicy(old, 'sale', () => null);
   await old.delete('key');
 
   const findTraces = async (): Promise<string[]> => {

@@ -88,7 +88,10 @@ test('R2: nothing that is managed expires or is deleted by accident', async () =
   for (const range of [{ from: 'd', to: key }, { from: `${key}\0` }, { prefix: 'conclave/instances/' }])
     await client.delete(range);
 
-  await write({ delete: key }, { delete: policyKey(key) });
+  await refused(write({ delete: key }, { delete: policyKey(key) }), 'delete', /policy outlives/);
+  await deleteConfig(client.namespace('shop/'), 'a');
+  await refused(client.put(key, '"many"'), 'schema');
+  await write({ delete: policyKey(key) });
   await client.put(key, 'anything');
   assert.equal((await client.delete({ all: true })).deleted, 2);
 });
@@ -307,7 +310,7 @@ test('a malformed record that never had a review blocks only its own document, a
   await manage(client, 'b', {});
   await client.txn({ then: [putRelease('config/b')] });
   assert.equal((await cluster.ended(client, 'b')).release.state, 'completed');
-  await deleteConfig(client, 'a');
   await client.delete(policyKey('plain'));
+  await client.txn({ then: [{ delete: policyKey('config/a') }, { delete: releaseKey('config/a') }] });
   await client.put('config/a', 'anything');
 });

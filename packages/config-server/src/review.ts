@@ -98,7 +98,15 @@ function checkLifetime({ document, key, policy, release }: DocumentChanges): voi
     throw violation('lease', key, `the managed document ${key} and its records must not have a lease or a session`);
   const deletesRelease = release.isWritten && release.after === null;
   if (deletesRelease && isOpen(release.before)) throw openRelease(key);
-  if (isManaged && (deletesRelease || (document.isWritten && document.after === null)))
+  const deletesDocument = document.isWritten && document.after === null;
+  if (deletesDocument && document.before !== null && policy.before !== null && !isManaged)
+    throw violation(
+      'delete',
+      key,
+      `a policy outlives its document, so remove the policy of ${key} in a separate write`,
+    );
+  // Writing the policy as it is proves that the sender is an owner.
+  if (isManaged && (deletesRelease || deletesDocument) && !(deletesDocument && policy.isWritten))
     throw violation(
       'delete',
       key,
@@ -117,7 +125,7 @@ function checkSize({ document, key, policy, release }: DocumentChanges): void {
 function checkPath({ document, key, policy, release }: DocumentChanges, transition: Transition | null): void {
   if ((document.isWritten || policy.isWritten) && isOpen(release.after)) throw openRelease(key);
   if (!requiresRelease(policy.after)) return;
-  if (policy.isWritten && document.after === null)
+  if (document.after === null && !requiresRelease(policy.before))
     throw violation('record', key, `${key} must exist before it can require approval or a rollout`);
   if (document.isWritten && !policy.isWritten && transition !== 'complete' && transition !== 'undo')
     throw violation(

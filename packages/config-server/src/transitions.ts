@@ -115,8 +115,11 @@ function checkProposal(
   siblings: readonly DocumentChanges[],
   sender: Sender,
 ): void {
-  if (policy.after === null || document.after === null)
-    throw refusal(key, 'needs a document that exists and has a policy');
+  if (policy.after === null) throw refusal(key, 'needs a document that exists and has a policy');
+  if (document.after === null) {
+    const advice = 'An owner can restore it with `conclave config rollback`, or `conclave config set --force`';
+    throw refusal(key, `needs a document that exists. ${advice}`);
+  }
   if (after.author !== sender.author)
     throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
   const problem = whyNotAuthor(policy.after, sender);

@@ -82,15 +82,6 @@ export async function listDocumentHistory(
   return revisions.length < all.length ? { revisions, next: last, compacted: null } : { ...written, revisions };
 }
 
-/** Returns the policy that was deleted with a document, or `null` if there is none that the caller may read. */
-export async function findDeletedPolicy(root: Client, key: string, options: CallOptions): Promise<Entry | null> {
-  if (!(await whoami(root, options)).allows('keys read', policyKey(key))) return null;
-  const [removal, last] = (await listKeyHistory(root, policyKey(key), { ...options, limit: 2 })).revisions;
-  if (removal?.entry !== null) return null;
-  const [deletion] = (await listKeyHistory(root, key, { ...options, limit: 1 })).revisions;
-  return deletion?.revision === removal.revision ? (last?.entry ?? null) : null;
-}
-
 function creditsOf({ approver, author, comment, reason }: Release): Credits {
   return { author, reason, ...(approver !== undefined && { approver }), ...(comment !== undefined && { comment }) };
 }

@@ -1,6 +1,13 @@
 // Writing documents and their policies.
 
-import { type Client, ConclaveError, type Entry, type Revision, type WriteOptions } from '@conclave/client';
+import {
+  type Client,
+  ConclaveError,
+  type Entry,
+  type Revision,
+  type TxnStep,
+  type WriteOptions,
+} from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import {
   beginCall,
@@ -27,7 +34,6 @@ import {
 } from '@conclave/client/internal';
 import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
-import { findDeletedPolicy } from './document-history.ts';
 import { deleteReports } from './fleet.ts';
 import {
   instancesPrefix,
@@ -180,10 +186,7 @@ async function writeConfigs(
   });
 }
 
-/**
- * Like `setConfigs` for one document that must still be `base`, but keeps its lease and accepts any bytes. A rollback
- * of a deleted document also restores the policy that was deleted with it.
- */
+/** Like `setConfigs` for one document that must still be `base`, but keeps its lease and accepts any bytes. */
 export async function replaceDocument(
   client: Client,
   name: string,
@@ -192,10 +195,10 @@ export async function replaceDocument(
   options: SetOptions,
 ): Promise<SetResult> {
   const [text, ifRevision, lease] = [toExactText(value), base?.modRevision ?? 0, base?.lease ?? null];
-  const { force: _force, ...write } = options;
-  const undeleted = base === null && write.emergency === 'rollback' ? await undelete(client, name, value, write) : null;
-  if (undeleted !== null) return undeleted;
-  if (text !== null && lease === null) return setConfigs(client, [{ name, text, ifRevision }], options);
+  const { force: isForced, ...write } = options;
+  // A release needs a document that exists, so only an owner can undo a deletion that the policy guards.
+  const force = isForced === true || (base === null && write.emergency === 'rollback');
+  if (text !== null && lease === null) return setConfigs(client, [{ name, text, ifRevision }], { ...write, force });
   // A managed document is always text and has no lease, so this write cannot become a release.
   const result = await client.put(documentKey(name), value, {
     ...write,
@@ -203,24 +206,6 @@ export async function replaceDocument(
     ...(lease !== null && { lease }),
   });
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : { ok: false };
-}
-
-/** Creates a deleted document together with its policy. Returns `null` if the history shows no such policy. */
-async function undelete(
-  client: Client,
-  name: string,
-  value: Uint8Array,
-  write: WriteOptions,
-): Promise<SetResult | null> {
-  const [{ root }, key] = [unwrap(client), keyOf(client, name)];
-  const policy = await findDeletedPolicy(root, key, pickCallOptions(write));
-  if (policy === null) return null;
-  const then = [
-    { put: policyKey(key), value: policy.value },
-    { put: key, value },
-  ];
-  const { ok, revision } = await root.txn({ if: [isAt(key, 0), isAt(policyKey(key), 0)], then }, write);
-  return ok ? { ok, revision, proposed: [] } : { ok };
 }
 
 /** Writes or proposes an older value of a managed document, in the place of any open release. */
@@ -333,9 +318,9 @@ export interface DeleteResult {
 }
 
 /**
- * Deletes a document with its policy, its release and the reports of its instances. `deleted` is false if none of the
- * first three existed.
- * @throws `POLICY_VIOLATION` if a release is open.
+ * Deletes a document with its release and the reports of its instances. Its policy stays, and applies to the next
+ * document with this name. `deleted` is false if the document did not exist.
+ * @throws `POLICY_VIOLATION` if a release is open, or the document is managed and the caller may not write its policy.
  */
 export async function deleteConfig(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
   checkArgumentCount('deleteConfig', arguments, 3);
@@ -344,12 +329,27 @@ export async function deleteConfig(client: Client, name: string, options: WriteO
   const key = keyOf(client, name);
   const { allows } = await whoami(root, pickCallOptions(call));
   // Without the permission for the records, only a document that is not managed can be deleted.
-  const records = [policyKey(key), releaseKey(key)];
-  const keys = records.every((record) => allows('keys write', record)) ? [key, ...records] : [key];
-  const { results, revision } = await root.txn({ then: keys.map((item) => ({ delete: item })) }, call);
-  // Reports that stay are deleted by the next release of a document with this name.
-  const mayCleanUp = allows('keys read', instancesPrefix(key)) && allows('keys write', instancesPrefix(key));
-  // An error would tell the caller that nothing was deleted.
-  if (results[2]?.deleted === 1 && mayCleanUp) await deleteReports(root, key, call).catch(() => {});
-  return { revision, deleted: results.some(({ deleted }) => deleted > 0) };
+  const isOwner = [policyKey(key), releaseKey(key)].every((record) => allows('keys write', record));
+  const readsPolicy = isOwner && allows('keys read', policyKey(key));
+  return untilCommitted(client, call, async (attempt) => {
+    const policy = readsPolicy ? await root.get(policyKey(key), pickCallOptions(attempt)) : null;
+    const then: TxnStep[] = (isOwner ? [key, releaseKey(key)] : [key]).map((item) => ({ delete: item }));
+    if (policy !== null) {
+      const { count, revision } = await root.list({ key }, { ...pickCallOptions(attempt), countOnly: true });
+      if (count === 0) return { revision, deleted: false };
+      // A transaction that also writes the policy may change the document directly.
+      then.push({ put: policyKey(key), value: policy.value });
+    }
+    const unchanged = readsPolicy ? [isAt(policyKey(key), policy?.modRevision ?? 0)] : [];
+    const result = await root.txn({ if: unchanged, then }, attempt);
+    if (!result.ok) return null;
+    const [deleted = false, hadRelease] = result.results.map(
+      (step) => step !== null && 'deleted' in step && step.deleted > 0,
+    );
+    // Reports that stay are deleted by the next release of a document with this name.
+    const mayCleanUp = allows('keys read', instancesPrefix(key)) && allows('keys write', instancesPrefix(key));
+    // An error would tell the caller that nothing was deleted.
+    if (hadRelease === true && mayCleanUp) await deleteReports(root, key, attempt).catch(() => {});
+    return { revision: result.revision, deleted };
+  });
 }

@@ -73,8 +73,8 @@ const rollbackRules: Rules<RollbackOptions> = {
  * Undoes the latest change of a document. A release is withdrawn or undone in all its documents, without approval or
  * steps. Any other value is restored as `setConfigs` would write it. This works when disks or quotas are full.
  *
- * A deleted document gets its policy back too, which needs the permission to write that. A caller who may not read
- * the policy restores only the value. No other rollback changes the policy.
+ * A rollback never changes the policy. If that requires releases, restoring a deleted document needs the permission to
+ * write the policy, as deleting it did.
  *
  * If `to` has the value before the release that is live, that release is undone at once too, even if others were
  * proposed since. With `to`, any open release that is in the way ends.
@@ -142,9 +142,9 @@ async function tryRollback(client: Client, name: string, options: RollbackOption
     return { ok: true, revision: stored.revisions.release, changed: false, proposed: true, ...restoration };
   const reason = call.reason ?? `rollback to revision ${old.modRevision}`;
   const write = { ...call, reason, emergency: 'rollback' } as const;
-  const result = await (force || text === null || !stored?.policy
+  const result = await (force || current === null || text === null || !stored?.policy
     ? replaceDocument(client, name, current, value, { ...write, force })
-    : restoreDocument(client, { name, text, ifRevision: current?.modRevision ?? 0 }, write));
+    : restoreDocument(client, { name, text, ifRevision: current.modRevision }, write));
   return result.ok ? { ...restoration, ...result, changed: true, proposed: result.proposed.length > 0 } : result;
 }
 

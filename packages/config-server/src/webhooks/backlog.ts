@@ -146,7 +146,7 @@ async function readPolicyEvent(
 ): Promise<WebhookEvent> {
   const [latest] = (await listKeyHistory(client, document, { ...options, limit: 1, before: change.revision + 1 }))
     .revisions;
-  return policyEvent(document, change, latest?.revision === change.revision && latest.entry !== null);
+  return policyEvent(document, change, latest?.revision !== change.revision ? null : latest.entry ? 'put' : 'delete');
 }
 
 /** A release has a record for each of its documents. The first one that `prefix` selects stands for all. */

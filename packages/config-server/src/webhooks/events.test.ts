@@ -27,7 +27,7 @@ test('the data of each type of event has its documented fields', () => {
   assert.equal(ofRelease({ state: 'proposed', approver: 'bo' }), `${common} comment`);
   assert.equal(ofRelease({ state: 'completed' }), common);
   assert.equal(ofRelease({ state: 'rolled-back', outcome: 'rejected' }), `${common} cause step by comment`);
-  const policy = policyEvent('a', change, false);
+  const policy = policyEvent('a', change, null);
   assert.equal(fieldsOf(policy), 'revision documents author reason fields forced removed');
   const alarm = { kind: 'diskLow', member: 1, severity: 'warning' } as const;
   assert.equal(fieldsOf(alarmEvent(alarm, 'low', 1, time)), 'kind member severity detail');

@@ -73,19 +73,21 @@ export function releaseEvent(
 }
 
 /**
- * The writer chooses the emergency. So a change counts as forced also if it `writesDocument` without the release that
- * was required, and a forced change also names the fields of the policy that differ.
+ * The writer chooses the emergency. So a change counts as forced also if it writes the document without the release
+ * that was required, and a forced change also names the fields of the policy that differ.
  */
-export function policyEvent(key: string, change: DatedChange, writesDocument: boolean): WebhookEvent {
+export function policyEvent(key: string, change: DatedChange, document: 'put' | 'delete' | null): WebhookEvent {
   const { author, entry, previous, revision, time } = change;
   const [before, after] = [previous, entry].map((item) => (item?.json() ?? {}) as Policy) as [Policy, Policy];
   const fields = (Object.keys({ ...before, ...after }) as (keyof Policy)[]).filter(
     (field) => JSON.stringify(before[field]) !== JSON.stringify(after[field]),
   );
-  const forced = change.emergency === 'forced' || (writesDocument && requiresRelease(before));
+  // A deletion writes the policy as it is.
+  const isDeletion = document === 'delete' && entry !== null;
+  const forced = change.emergency === 'forced' || ((document === 'put' || isDeletion) && requiresRelease(before));
   const reason = change.reason || null;
   const verb = entry === null ? 'removed' : entry.version === 1 ? 'created' : 'changed';
-  const action = forced ? 'forced a change to' : `${verb} the policy of`;
+  const action = isDeletion ? 'deleted' : forced ? 'forced a change to' : `${verb} the policy of`;
   const settings = fields.length === 0 ? '' : ` Changed settings: ${fields.join(', ')}.`;
   return {
     type: 'policy.changed',

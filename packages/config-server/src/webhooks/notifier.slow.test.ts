@@ -89,10 +89,12 @@ test('every way around a policy is announced, including its removal', async () =
   await updatePolicy(client, 'limits', () => ({ schema: true }), { emergency: 'forced', reason: 'nothing to see' });
   await cluster.sleep(5_000);
   await deleteConfig(client, 'limits');
+  await updatePolicy(client, 'limits', () => null);
   await cluster.sleep(5_000);
   assert.deepEqual(receiver.summaries, [
     'ann forced a change to config/limits (“outage”).',
     'ann forced a change to config/limits (“nothing to see”). Changed settings: rollout, schema.',
+    'ann deleted config/limits.',
     'ann removed the policy of config/limits. Changed settings: schema.',
   ]);
 });
@@ -111,7 +113,7 @@ test('a change that skips its release counts as forced, whatever its reason says
   assert.equal(receiver.summaries[0], 'ann forced a change to config/limits (“tidy up”).');
   assert.deepEqual(
     receiver.accepted.map(({ data }) => data['forced']),
-    [true, false, false, false],
+    [true, false, false, true],
   );
 });
 

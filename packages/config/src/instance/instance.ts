@@ -5,6 +5,7 @@ import {
   checkArgumentCount,
   checkPart,
   type Environment,
+  milliseconds,
   object,
   type Rule,
   type Rules,
@@ -25,7 +26,7 @@ export interface InstanceOptions {
   readonly labels?: Readonly<Record<string, string>>;
   /**
    * Called every second once the `change` listeners have finished with a candidate. The candidate fails if it throws,
-   * rejects, returns `false` or takes more than 10 seconds. Default: only crashes, hangs and errors of the schema or a
+   * rejects, returns `false` or exceeds `workTimeoutMs`. Default: only crashes, hangs and errors of the schema or a
    * listener count.
    *
    * It is also called before the instance applies a candidate, and on a clean exit. An instance that is unhealthy with
@@ -37,6 +38,11 @@ export interface InstanceOptions {
    * Default: 15,000, or 60,000 in a large fleet.
    */
   readonly ttlMs?: number;
+  /**
+   * Milliseconds, 0 to `Infinity`, that the schema, the `change` listeners or one call of `health` may take before the
+   * candidate fails. Default: 10 seconds for `health`, and 10 minutes for the others.
+   */
+  readonly workTimeoutMs?: number;
 }
 
 const idRule = shortText(configLimits.maxInstanceIdBytes, 1);
@@ -47,7 +53,13 @@ const labelsRule: Rule = {
     Object.values(labels as object).every((value) => typeof value === 'string') &&
     shortText(configLimits.maxLabelsBytes).accepts(JSON.stringify(labels)),
 };
-const instanceRules: Rules<InstanceOptions> = { id: idRule, labels: labelsRule, health: callback, ttlMs: ttlRule };
+const instanceRules: Rules<InstanceOptions> = {
+  id: idRule,
+  labels: labelsRule,
+  health: callback,
+  ttlMs: ttlRule,
+  workTimeoutMs: milliseconds,
+};
 
 /**
  * Makes this process an instance, which tries the candidates of releases and reports on them. Pass the result as the
@@ -62,9 +74,9 @@ export function instance(options: InstanceOptions): Rollout {
   checkArgumentCount('instance', arguments, 1);
   checkPart('options', options, instanceRules);
   check('id', options.id, idRule);
-  const { health = () => {}, id, labels = {}, ttlMs = null } = options;
+  const { health = () => {}, id, labels = {}, ttlMs = null, workTimeoutMs = null } = options;
   const bucket = new DataView(sha256(new TextEncoder().encode(id)).slice().buffer).getUint32(0);
-  const identity = { id, bucket, labels: { ...labels }, health, ttlMs };
+  const identity = { id, bucket, labels: { ...labels }, health, ttlMs, workTimeoutMs };
   const participants = new WeakMap<Environment, Participant>();
   return {
     attach: (host) => {

@@ -20,6 +20,8 @@ export interface Identity extends Presence {
   readonly health: () => unknown;
   /** `null` lets the cluster choose. */
   readonly ttlMs: number | null;
+  /** `null` stands for the defaults. */
+  readonly workTimeoutMs: number | null;
 }
 
 /** A release that selects this instance. */
@@ -52,10 +54,10 @@ interface TrialContext {
 const schemaFailed = 'the schema failed';
 const healthFailed = 'the health check failed';
 const healthIntervalMs = 1_000;
-/** Time limit for a call to the application's schema or health check. */
+/** Time limit for the cluster to confirm the end of a trial. */
 const callTimeoutMs = 10_000;
-/** Time limit for the application's listeners to apply a candidate. */
-const applyTimeoutMs = 60_000;
+/** The defaults of `workTimeoutMs`. A health check that hangs is the usual sign of harm, so it gets less time. */
+export const workDefaults: Readonly<Record<'applyMs' | 'healthMs', number>> = { applyMs: 600_000, healthMs: 10_000 };
 /** The bake time is counted in timers of this length, so a pause of the process adds no more than this to it. */
 const bakeTickMs = 250;
 
@@ -241,7 +243,7 @@ export class Trial {
         throw error;
       }
     };
-    const checked = this.#checked.then(async () => this.#limit(callTimeoutMs, check)).catch(messageOf);
+    const checked = this.#checked.then(async () => this.#limit(workDefaults.healthMs, check)).catch(messageOf);
     this.#checked = checked;
     const problem = await checked;
     this.#over.signal.throwIfAborted();
@@ -271,7 +273,7 @@ export class Trial {
     this.#reporting = this.#reportTrying([...texts.keys()], releaseRevision);
     if (!(await this.#reporting)) return;
     const revision = this.#startRevision;
-    const validated = await this.#call(schemaFailed, callTimeoutMs, async () =>
+    const validated = await this.#call(schemaFailed, async () =>
       Promise.all(joining.map(async (config) => [config, await config.validate(texts, revision, signal)] as const)),
     );
     signal.throwIfAborted();
@@ -280,9 +282,7 @@ export class Trial {
       this.#adopted.add(config);
       config.show(name, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
     }
-    await this.#call('a listener failed', applyTimeoutMs, async () =>
-      Promise.all(joining.map(async ({ host }) => host.applied())),
-    );
+    await this.#call('a listener failed', async () => Promise.all(joining.map(async ({ host }) => host.applied())));
   }
 
   /**
@@ -316,9 +316,9 @@ export class Trial {
   }
 
   /** Runs application code. If it fails, so does the trial. */
-  async #call<Result>(problem: string, timeoutMs: number, run: () => Promise<Result>): Promise<Result> {
+  async #call<Result>(problem: string, run: () => Promise<Result>): Promise<Result> {
     try {
-      return await this.#limit(timeoutMs, run);
+      return await this.#limit(workDefaults.applyMs, run);
     } catch (error) {
       this.#fail(this.#explain(problem, error));
       throw error;
@@ -331,12 +331,13 @@ export class Trial {
     return isPrivate ? problem : `${problem}: ${messageOf(error)}`;
   }
 
-  async #limit<Result>(timeoutMs: number, run: () => Promise<Result>): Promise<Result> {
-    const { environment } = this.#context;
+  async #limit<Result>(defaultMs: number, run: () => Promise<Result>): Promise<Result> {
+    const { environment, identity } = this.#context;
+    const timeoutMs = identity.workTimeoutMs ?? defaultMs;
     const { signal } = this.#over;
     signal.throwIfAborted();
     const deadline = { atMs: environment.clock.nowMs() + timeoutMs, signal };
-    const label = `limit of ${timeoutMs} ms`;
+    const label = `limit of ${timeoutMs} ms (workTimeoutMs)`;
     const result = await waitFor(environment, run(), { label, deadline, lastError: () => null });
     // Code that blocks the event loop returns before the timer can fire.
     if (environment.clock.nowMs() > deadline.atMs) throw new Error(`${label}: timed out`);

@@ -178,8 +178,26 @@ test('rollback --to proposes, and --force needs an owner and ends the open relea
   const { release, text } = await inspectConfig(shop, 'urgent');
   assert.deepEqual([text, release?.state], ['{"n":1}', 'rolled-back']);
   assert.match((await run('list')).stdout, /^urgent +\d+ +approval +rolled-back$/m);
-  await run('delete urgent');
+  assert.match((await run('delete urgent')).stdout, /Its policy stays/);
+  await run('delete urgent', 1);
+  assert.match((await run('list')).stdout, /^urgent .*approval/m);
+  assert.match((await run('set urgent {"n":3}', 1, asReviewer)).stderr, /An owner can restore it/);
+  await run('export deleted');
+  await run('apply deleted');
+  writeFileSync(join(cwd, 'deleted/documents/urgent.json'), '{"n":3}');
+  assert.match((await run('apply deleted', 1)).stderr, /^urgent: it was deleted/m);
+  await run('policy urgent --clear');
   assert.deepEqual((await inspectConfig(shop, 'urgent')).revisions, { text: 0, policy: 0, release: 0 });
+});
+
+test('a command that cannot have its effect says so', async () => {
+  await manage('lonely', { approval: 'reviewer', rollout: { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 } });
+  const warning = /no running instance takes part in the rollouts of lonely/;
+  assert.match((await run('set lonely {"n":2}')).stderr, warning);
+  const { revisions } = await inspectConfig(shop, 'lonely');
+  assert.match((await run(`approve lonely --if-revision ${revisions.release}`, 0, asReviewer)).stderr, warning);
+  await run('rollback lonely');
+  assert.equal((await run('schema lonely --clear')).stdout, 'lonely has no schema');
 });
 
 test('a principal without grants under conclave/ can use documents that require no release', async () => {
@@ -210,10 +228,8 @@ test('status escapes what instances report, and lists those that reject the stab
   const rollout = instance({ id: `id${attack}` });
   // The SDK warns of the invalid document.
   context.mock.method(console, 'warn', () => {});
-  await using _config = await shop.config('hostile', z.object({ n: z.literal(0, attack) }), {
-    rollout,
-    default: { n: 0 },
-  });
+  await using _config = await shop.config('hostile', z.object({ n: z.literal(1, attack) }), { rollout });
+  await setConfigs(shop, [{ name: 'hostile', text: '{"n":0}' }], { force: true });
   await waitFor(
     async () => (await listInstances(shop, 'hostile'))[0]?.error,
     waitTimeoutMs,
@@ -253,13 +269,13 @@ test('on a terminal, edit reopens a refused change, and removes the file after s
   assert.equal(existsSync(/editing retried in (\S+)/.exec(output)?.[1] ?? cwd), false);
 });
 
-test('the history shows the policy, and a rollback says whether it restores the policy or leaves it', async () => {
+test('the history shows the policy, and a rollback says if it leaves a changed policy', async () => {
   await manage('whole', { schema });
   await run('set whole {"n":5}');
   await run('policy whole --approval reviewer');
   assert.match((await run('history whole')).stdout, /\(policy\) \+ \/approval +"reviewer"/);
   await run('delete whole');
-  assert.match((await run('rollback whole')).stdout, /^restored the policy of whole$/m);
+  assert.equal((await run('rollback whole')).stderr, '');
   assert.deepEqual((await inspectConfig(shop, 'whole')).policy, { schema, approval: 'reviewer' });
   await run('set whole {"n":6} --force');
   const { revision } = await shop.put('marker', '');

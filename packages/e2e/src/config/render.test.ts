@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { deletePrincipal } from '@conclave/client/admin';
+import { createToken, deletePrincipal, setRole } from '@conclave/client/admin';
 import {
   inspectRelease,
   listInstances,
@@ -351,14 +351,25 @@ test('a reload that hangs fails the candidate without a health check of it, and 
     `${logReload}; grep -q a app.conf || sleep 600`,
     '--health',
     'cat app.conf >> probed',
+    '--command-timeout',
+    '4s',
   );
   await host.until('loaded', 'a');
   await set('hung', 'b');
   assert.equal((await ended('hung')).state, 'rolled-back');
   await host.until('loaded', 'aba');
-  await render.line(/--reload took more than 10000 ms/, waitTimeoutMs);
+  await render.line(/--reload took more than 4000 ms \(see --command-timeout\)/, waitTimeoutMs);
   await until(() => render.runningPids.length === 1);
   assert.deepEqual([host.read(), host.read('probed')], ['a', 'a']);
+});
+
+test('a reload that takes more than ten seconds runs once, to its end', async () => {
+  const host = new Host('slow');
+  await manage('slow', 'a', 0);
+  await using _render = host.start('--reload', `${logReload}; grep -q a app.conf || sleep 11; printf . >> loaded`);
+  await host.until('loaded', 'a.');
+  await set('slow', 'b');
+  assert.deepEqual([(await ended('slow')).state, host.read('loaded')], ['completed', 'a.b.']);
 });
 
 test('SIGTERM withdraws a candidate, and so does a start without the cluster after SIGKILL', async () => {
@@ -410,6 +421,24 @@ test('on a full disk, a rollback still works and only a larger value waits for s
   assert.equal(host.read(), 'small');
   disk.free();
   await host.until('app.conf', large);
+});
+
+test('the file catches up after a grant was missing for a while', async () => {
+  await using secure = await SecureCluster.start();
+  const host = new Host('paused');
+  const records = ['keys read conclave/release/config/paused', 'keys read,write conclave/instances/config/paused@*'];
+  await setRole(secure.admin, 'web', ['keys read config/paused', ...records]);
+  const { token } = await createToken(secure.admin, 'web', { roles: ['web'] });
+  fs.writeFileSync(host.path('token'), token, { mode: 0o600 });
+  await secure.admin.put('config/paused', '"a"');
+  const { CONCLAVE_CA: ca, CONCLAVE_ENDPOINTS: endpoints } = secure.environment;
+  await using render = host.start('--endpoints', endpoints, '--ca', ca, '--token-file', 'token');
+  await host.until('app.conf', 'a');
+  await setRole(secure.admin, 'web', records);
+  await render.line(/config paused is not updated/, waitTimeoutMs);
+  await secure.admin.put('config/paused', '"b"');
+  await setRole(secure.admin, 'web', ['keys read config/paused', ...records]);
+  await host.until('app.conf', 'b');
 });
 
 test('the grants of an instance are enough, and losing them withdraws the candidate', async () => {

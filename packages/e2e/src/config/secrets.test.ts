@@ -1,7 +1,7 @@
 // Secret fields with real members and the CLI. The tests share one cluster, and depend on running in order.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { inspectConfig, listInstances } from '@conclave/config';
@@ -75,6 +75,20 @@ test('a secret is set, shown only as changed, and rendered for the holder of the
   assert.match(await sh('conclave config render db no.json --once', 1), /--identity is required/);
   assert.match(await sh('conclave config render db no.json --once --identity new.key', 2), /not encrypted for this/);
   assert.equal(existsSync(join(cwd, 'no.json')), false);
+});
+
+test('render puts no secret into a file that everybody can read', async () => {
+  await sh(
+    'mkdir open; cd open; echo old | tee plain linked; chmod 644 plain linked; ln linked twin; ln -s plain link',
+  );
+  for (const file of ['plain', 'linked', 'link'])
+    for (const flags of ['--once', '--once --check true', ''])
+      assert.match(await sh(`conclave config render db open/${file} --identity old.key ${flags}`, 2), /chmod o-r/);
+  assert.deepEqual(readdirSync(join(cwd, 'open')).toSorted(), ['link', 'linked', 'plain', 'twin']);
+  assert.deepEqual([read('open/plain'), read('open/twin')], ['old\n', 'old\n']);
+  await sh('chmod 640 open/plain; conclave config render db open/link --identity old.key --once');
+  assert.equal(read('open/plain'), rendered(secrets.STORED));
+  await sh('rm -r open');
 });
 
 test("Debian's age decrypts a stored secret", { skip: requires('age') }, async () => {

@@ -130,7 +130,7 @@ test('whatever goes around an approval is in the timeline and the audit trail, a
   await updatePolicy(admin, 'limits', () => ({ approval: 'reviewer' }));
   await deleteConfig(admin, 'limits');
   const expected = [
-    'remove the approval of config/limits, delete config/limits without approval',
+    'delete config/limits without approval',
     'remove the approval of config/limits. Reason: in a hurry',
     'change approval in the policy of config/limits',
     'write config/limits without approval',

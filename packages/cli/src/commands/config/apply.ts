@@ -27,7 +27,7 @@ import {
 } from './document.ts';
 import { documentsPrefix } from './listing.ts';
 import type { Action, Change, Plan } from './plan.ts';
-import { followRelease, jsonRelease, printNextSteps, printRelease } from './release-status.ts';
+import { followRelease, jsonRelease, printNextSteps, printRelease, warnIfUnattended } from './release-status.ts';
 import { reapply } from './values.ts';
 
 const headings: Readonly<Record<Exclude<Action, 'keep'>, string>> = {
@@ -129,6 +129,7 @@ async function showReleases(
 ): Promise<ReleaseStatus[]> {
   const open = new Map<string, Proposal & { readonly status: ReleaseStatus }>();
   for (const { name, revision } of proposals) {
+    await warnIfUnattended(connection, name);
     const status = await inspectRelease(connection.client, name, { ...connection.call, revision });
     if (status === null || open.has(status.release.documents.join())) continue;
     open.set(status.release.documents.join(), { name, revision, status });

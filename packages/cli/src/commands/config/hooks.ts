@@ -1,15 +1,15 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import { workDefaults } from '@conclave/config/internal';
 import { NegativeResult } from '../../exit.ts';
 import { type NamespaceFlags, namespaceEnvironment } from '../../namespace.ts';
 import { isWindows } from '../../platform.ts';
 
-/** The shell commands of `config render`, and its key file. */
-export type Hooks = Readonly<Record<'check' | 'reload' | 'health' | 'identity', string | undefined>> & NamespaceFlags;
+/** The shell commands of `config render`, their time limit, and its key file. */
+export type Hooks = Readonly<Record<'check' | 'reload' | 'health' | 'identity', string | undefined>> &
+  NamespaceFlags & { readonly commandTimeoutMs: number | undefined };
 
-/** As long as an instance waits for its health check. */
-const timeoutMs = 10_000;
 /** A failure quotes the end of the output, which has to fit into the reason of a report. */
 const maxOutputLength = 400;
 /** A daemon that the command has started keeps the pipes open, so the wait for their end is short. */
@@ -28,12 +28,13 @@ export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health',
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-maxOutputLength)));
   const closed = once(child, 'close');
+  const timeoutMs = hooks.commandTimeoutMs ?? workDefaults[name === 'health' ? 'healthMs' : 'applyMs'];
   const signal = AbortSignal.timeout(timeoutMs);
   const problem = await once(child, 'exit', { signal }).then(
     ([code, killedBy]) => (code === 0 ? null : `exited with ${code ?? killedBy}`),
     () => {
       killTree(child.pid as number);
-      return `took more than ${timeoutMs} ms`;
+      return `took more than ${timeoutMs} ms (see --command-timeout)`;
     },
   );
   if (problem === null) return;

@@ -114,7 +114,13 @@ async function planDocument(wanted: Wanted): Promise<Change> {
   const isProposed = hasRelease && stored.release?.text === text;
   if (hasRelease && (changesPolicy || (changesValue && !isProposed)))
     throw new Error('another release is open: wait for its end, or roll it back');
-  if (text === null && requiresRelease(policy)) throw new Error('its policy requires releases, so it needs a document');
+  const wasGuarded = requiresRelease(stored.policy);
+  if (text === null && requiresRelease(policy) && !wasGuarded)
+    throw new Error('its policy requires releases, so it needs a document');
+  if (changesValue && stored.text === null && requiresRelease(policy) && wasGuarded)
+    throw new Error(
+      'it was deleted, and its policy requires releases: remove the file, or use `config rollback` first',
+    );
   const copied = policy === null && changesValue ? findCopiedSecret(stored.key, secretsIn(text)) : null;
   if (copied !== null) throw new Error(`the value ${copied.message}`);
   const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text, stored) : null;

@@ -37,12 +37,21 @@ export const schema: Command = command({
     if (file === undefined && flags.encrypt) throw new UsageError('--encrypt requires FILE');
     const wanted = file === undefined ? undefined : await readSchema(file);
     if (wanted === undefined && !flags.clear) return printSchema(flags, name);
+    let hadSchema = true;
+    const change = (stored: Policy): Policy => {
+      hadSchema = stored.schema !== undefined;
+      return given({ ...stored, schema: wanted });
+    };
     const { revision } =
       flags.encrypt && wanted !== undefined
         ? await storeSchemaAndEncrypt(flags, name, wanted)
-        : await changePolicy(flags, name, (stored) => given({ ...stored, schema: wanted }));
+        : await changePolicy(flags, name, change);
     const line = `${flags.clear ? 'removed' : 'stored'} the schema of ${name} at revision ${revision}`;
-    report(flags, { name, schema: wanted ?? null, revision }, line);
+    report(
+      flags,
+      { name, schema: wanted ?? null, revision },
+      flags.clear && !hadSchema ? `${name} has no schema` : line,
+    );
   },
 });
 

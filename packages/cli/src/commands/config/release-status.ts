@@ -1,11 +1,13 @@
 // Showing and following a release. Instances choose their IDs and reasons, so all text goes through `output.ts`.
 import { unwrap } from '@conclave/client/internal';
-import { inspectRelease, type ReleaseStatus } from '@conclave/config';
+import { inspectRelease, type Policy, type ReleaseStatus } from '@conclave/config';
 import {
   describeApprover,
   differences,
   isOpen,
   keyOf,
+  livePrefix,
+  policyKey,
   readChanges,
   releaseKey,
   reveal,
@@ -14,9 +16,9 @@ import {
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
-import { printError, printLine, printTable } from '../../output.ts';
+import { printError, printLine, printTable, warnOnce } from '../../output.ts';
 import { jsonDifference, printChanges } from './differences.ts';
-import { formatCommand } from './document.ts';
+import { formatCommand, mayRead } from './document.ts';
 
 const progressMs = 500;
 /** A pause is this many times as long as the read before it, so that following a large fleet costs a member little. */
@@ -67,6 +69,22 @@ export async function followRelease({ client }: Connection, name: string, revisi
 
 export function awaitsApproval({ policy, release }: ReleaseStatus): boolean {
   return isOpen(release) && policy?.approval !== undefined && release.approver === undefined;
+}
+
+/** Warns if a rollout cannot begin, because no process would try its candidate. */
+export async function warnIfUnattended(connection: Connection, name: string): Promise<void> {
+  const { call, client } = connection;
+  const [{ root }, key] = [unwrap(client), keyOf(client, name)];
+  const prefix = livePrefix(key);
+  try {
+    if (!(await mayRead(connection, [{ prefix }, policyKey(key)]))) return;
+    const policy = (await root.get(policyKey(key), call))?.json() as Policy | undefined;
+    if (policy?.rollout === undefined || (await root.list(prefix, { ...call, countOnly: true })).count > 0) return;
+  } catch {
+    // The release has been written, so the command must not fail.
+    return;
+  }
+  warnOnce(`no running instance takes part in the rollouts of ${name}, so the release waits until one starts`);
 }
 
 export function printNextSteps(flags: NamespaceFlags, name: string, status: ReleaseStatus): void {

@@ -6,7 +6,14 @@ import { confirm } from '../../confirm.ts';
 import { exitCode, NegativeResult, UsageError } from '../../exit.ts';
 import { formatCount, printJson, printLine, report } from '../../output.ts';
 import { type DocumentFlags, documentFlags, formatCommand, notFound, withDocument } from './document.ts';
-import { awaitsApproval, followRelease, jsonRelease, printInstances, printRelease } from './release-status.ts';
+import {
+  awaitsApproval,
+  followRelease,
+  jsonRelease,
+  printInstances,
+  printRelease,
+  warnIfUnattended,
+} from './release-status.ts';
 
 export const status: Command = command({
   summary: 'Show the latest release of the document, and how its instances are doing.',
@@ -60,7 +67,9 @@ export const approve: Command = command({
   async run(flags, name) {
     const result = await withDocument(flags, name, async (connection) => {
       const ifRevision = flags.ifRevision ?? (await askApprover(flags, connection, name));
-      return approveRelease(connection.client, name, { ...connection.write, ifRevision });
+      const approval = await approveRelease(connection.client, name, { ...connection.write, ifRevision });
+      if (approval.ok) await warnIfUnattended(connection, name);
+      return approval;
     });
     if (!result.ok) {
       const review = formatCommand(flags, 'status', name);

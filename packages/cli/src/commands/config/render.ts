@@ -4,7 +4,7 @@ import { ConclaveError, type StandardSchema } from '@conclave/client';
 import { documentKey, formatIssues, parseDocument, parseJson } from '@conclave/client/internal';
 import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
-import { given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
+import { duration, given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { formatError, printError, printOrSkip } from '../../output.ts';
 import { sessionTtl } from '../../session-ttl.ts';
@@ -27,17 +27,24 @@ export const render: Command = command({
   summary: 'Write each version of the document to a file, and take part in rollouts.',
   details: [
     'A document that is a JSON string is written as its text, and any other as it is stored.',
-    'Each CMD runs in a shell, gets the path of the file in $CONCLAVE_FILE, and must exit with 0 within 10 seconds.',
+    'Each CMD runs in a shell, gets the path of the file in $CONCLAVE_FILE, and must exit with 0.',
     'If one fails, FILE keeps or gets back its old content, unless that fails too.',
   ],
   json: '{name,file,revision,candidate,changed}, one line for each value',
   arguments: ['NAME', 'FILE'],
   keepsUmask: true,
   flags: {
-    identity: text('FILE', 'age key file that decrypts the secret fields'),
+    identity: text(
+      'FILE',
+      'age key file that decrypts the secret fields; the target must not be readable by everybody',
+    ),
     check: text('CMD', 'test a temporary file before it replaces FILE'),
     reload: text('CMD', 'make the program read FILE again'),
     health: text('CMD', 'test the program every second while it runs a candidate'),
+    commandTimeoutMs: {
+      ...duration('kill a CMD that takes longer', 1),
+      defaultHelp: '10m, but 10s for --health',
+    },
     instance: { ...text('NAME', 'unique name of this instance'), defaultHelp: 'the host name' },
     label: repeatable(parsed('NAME=VALUE', 'label that a rollout step can select', parseLabel)),
     ttlMs: sessionTtl('time after which a crash of this process is noticed'),

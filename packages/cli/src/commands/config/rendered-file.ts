@@ -1,8 +1,10 @@
-import type { Stats } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { link, lstat, lutimes, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { moveOver, resolveDestination } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
+import { quoteForShell } from '../../output.ts';
+import { isWindows } from '../../platform.ts';
 import { type Hooks, runHook } from './hooks.ts';
 import { hasCode, isReplaceable, overwrite, replaceFile, siblingOf } from './replace-file.ts';
 
@@ -124,10 +126,18 @@ export class RenderedFile {
     await rm(markerOf(path), { force: true });
   }
 
-  /** Follows symbolic links every time, because a deployment may point them elsewhere. */
+  /**
+   * Follows symbolic links every time, because a deployment may point them elsewhere. Every write starts here, and
+   * temporary files and backups have the mode of this file or 0600.
+   */
   async #locate(): Promise<{ readonly path: string; readonly stats: Stats | null }> {
     const { descriptor, path, stats } = await resolveDestination(this.#name);
     if (descriptor !== null || stats?.isFile() === false) throw new UsageError(`${this.#name} is not a regular file`);
+    // Changing the mode instead could lock the program out. The modes of Windows say nothing about other users.
+    if (this.#hooks.identity !== undefined && !isWindows && ((stats?.mode ?? 0) & constants.S_IROTH) !== 0) {
+      const advice = `Give the program access as its owner or group, and run \`chmod o-r ${quoteForShell(path)}\``;
+      throw new UsageError(`everybody can read ${this.#name}, so it gets no decrypted secrets. ${advice}`);
+    }
     return { path, stats };
   }
 }

@@ -40,7 +40,8 @@ export class Renderer implements Rollout {
       if (error !== null) throw error;
       return options.health();
     };
-    this.#instance = instance({ ...options, health });
+    // Each command has its own time limit, and an installation can run several.
+    this.#instance = instance({ ...options, health, workTimeoutMs: Number.POSITIVE_INFINITY });
   }
 
   attach(host: RolloutHost): RolloutGuest {

@@ -18,7 +18,7 @@ export const rollback: Command = command({
     '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a',
     'forced change.',
     '--to ends an open release. If it has the value before the release that is live, that one is undone at once.',
-    'A deleted document gets its policy back too. No other rollback changes the policy.',
+    'A rollback never changes the policy.',
   ],
   json: [
     '{name,revision,changed,proposed,documents,restored,ended,previous}',
@@ -66,7 +66,7 @@ export const rollback: Command = command({
   },
 });
 
-/** Says whether the rollback at `revision` has restored the policy, or left it different from what it was. */
+/** Warns if the policy differs from the one that the value of the rollback at `revision` had. */
 async function reportPolicy(
   flags: DocumentFlags & { readonly to: number | undefined },
   connection: Connection,
@@ -77,17 +77,11 @@ async function reportPolicy(
   const [{ root }, key] = [unwrap(client), keyOf(client, name)];
   const latestChange = async (part: string, upTo: number): Promise<KeyRevision | undefined> =>
     (await listKeyHistory(root, part, { ...call, before: upTo + 1, limit: 1 })).revisions[0];
+  if (!(await mayRead(connection, [policyKey(key)]))) return;
   const undone = await latestChange(key, revision - 1);
-  if (!(await mayRead(connection, [policyKey(key)]))) {
-    if (undone?.entry === null) warnOnce(`only the value is restored, because you may not read the policy of ${name}`);
-    return;
-  }
   const current = await latestChange(policyKey(key), revision);
-  if (undone?.entry === null && current?.revision === revision) {
-    if (!flags.json) printLine(`restored the policy of ${name}`);
-    return;
-  }
-  const since = flags.to ?? undone?.revision ?? revision;
+  // Earlier releases deleted the policy together with the document.
+  const since = flags.to ?? (undone?.entry === null ? undone.revision - 1 : (undone?.revision ?? revision));
   const earlier = await latestChange(policyKey(key), since);
   if (differences(earlier?.entry?.text() ?? null, current?.entry?.text() ?? null).length === 0) return;
   const history = formatCommand(flags, 'history', name);

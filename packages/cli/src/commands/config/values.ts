@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { documentKey, toExactText, unwrap } from '@conclave/client/internal';
 import { type DocumentChange, deleteConfig, inspectRelease, setConfigs } from '@conclave/config';
-import { differences, isOpen, keyOf, readVersions, releaseKey, toRelease } from '@conclave/config/internal';
+import { differences, isOpen, keyOf, policyKey, readVersions, releaseKey, toRelease } from '@conclave/config/internal';
 import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
@@ -19,7 +19,7 @@ import {
   withCurrentDocument,
   withDocument,
 } from './document.ts';
-import { printNextSteps } from './release-status.ts';
+import { printNextSteps, warnIfUnattended } from './release-status.ts';
 
 export const force: Flag<boolean> = toggle('skip approval and rollout, and roll back any open release');
 export const reapply: Flag<boolean> = toggle('apply values even if that undoes a rollback or a forced change');
@@ -72,16 +72,24 @@ export const set: Command = command({
 });
 
 export const remove: Command = command({
-  summary: 'Delete the document with its policy and its release.',
+  summary: 'Delete the document and its release, but not its policy.',
+  details: [
+    'The policy applies to the next document with this name. If it requires releases, only an owner can create that,',
+    'with `config rollback` or `config set --force`. `config policy --clear` and `config schema --clear` remove it.',
+  ],
   json: '{name,revision}',
   arguments: ['NAME'],
   flags: { reason, ...documentFlags },
   async run(flags, name) {
-    const { deleted, revision } = await withDocument(flags, name, async ({ client, write }) =>
-      deleteConfig(client, name, write),
-    );
-    if (!deleted) throw notFound(flags, name);
-    report(flags, { name, revision }, `deleted ${name} at revision ${revision}`);
+    await withDocument(flags, name, async (connection) => {
+      const { call, client, write } = connection;
+      const record = policyKey(keyOf(client, name));
+      const isManaged = (await mayRead(connection, [record])) && (await unwrap(client).root.get(record, call)) !== null;
+      const { deleted, revision } = await deleteConfig(client, name, write);
+      if (!deleted) throw notFound(flags, name);
+      const rest = isManaged ? `. Its policy stays (see \`${formatCommand(flags, 'policy', name)}\`)` : '';
+      report(flags, { name, revision }, `deleted ${name} at revision ${revision}${rest}`);
+    });
   },
 });
 
@@ -128,11 +136,13 @@ async function findValue(
 /** Prints what a write has changed, and what to do next. */
 export async function reportWrite(
   flags: DocumentFlags,
-  { call, client }: Connection,
+  connection: Connection,
   name: string,
   written: Written,
 ): Promise<void> {
+  const { call, client } = connection;
   const { proposed, revision } = written;
+  if (proposed) await warnIfUnattended(connection, name);
   if (revision === null)
     return report(flags, written, proposed ? 'no changes: the value is already proposed' : 'no changes');
   report(flags, written, `${proposed ? 'proposed' : 'wrote'} ${name} at revision ${revision}`);

@@ -107,13 +107,7 @@ export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): J
           onClose={() => setRestoring(null)}
         >
           <p>This writes a new revision. The current value stays in the history.</p>
-          {documentAt(name) === null ? null : (
-            <p>
-              {entry === null
-                ? 'A policy that was deleted with the document is restored too, if you may read it.'
-                : 'The policy stays as it is.'}
-            </p>
-          )}
+          {documentAt(name) === null ? null : <p>The policy stays as it is.</p>}
         </RestoreDialog>
       )}
     </div>

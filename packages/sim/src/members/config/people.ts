@@ -163,7 +163,7 @@ export class People implements MemberObserver {
     return true;
   }
 
-  /** Removes the policy, or the document with its records. */
+  /** Removes the policy, or the document with its release. */
   async #remove({ name, options, sdk }: Call): Promise<boolean> {
     if (this.#world.random.chance(0.5)) return (await deleteConfig(sdk, name, options)).deleted;
     return (await sdk.delete(policyKey(name), options)).deleted > 0;
