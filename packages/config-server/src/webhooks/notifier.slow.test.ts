@@ -222,8 +222,8 @@ test('a receiver that is down gets the events of a policy that was created and r
   await using cluster = await ConfigCluster.start({ members: 3 });
   const client = await cluster.connect({ timeoutMs: 60_000, onError: () => {}, onWarning: () => {} });
   // More keys than one page of the scan visits.
-  for (let start = 0; start < 1_100; start += 25) {
-    const then = Array.from({ length: 25 }, (_, i) => ({ put: `conclave/policy/config/a${start + i}`, value: '{}' }));
+  for (let first = 0; first < 1_100; first += 25) {
+    const then = Array.from({ length: 25 }, (_, i) => ({ put: `conclave/policy/config/a${first + i}`, value: '{}' }));
     await client.txn({ then });
   }
   await cluster.sleep(1_000);

@@ -55,8 +55,8 @@ export function translateForChat({ pathname }: URL, body: string): string {
 }
 
 /**
- * Returns whether `Retry-After` is in seconds, as HTTP defines it. Discord used milliseconds before version 8 of its API
- * (discord-api-docs#2360), and the URLs that it hands out name no version.
+ * Returns whether `Retry-After` is in seconds, as HTTP defines it. Discord used milliseconds before version 8 of its
+ * API (discord-api-docs#2360), and the URLs that it hands out name no version.
  */
 export function hasStandardRetryAfter({ pathname }: URL): boolean {
   return !/\/api(?:\/v[1-7])?\/webhooks\/\d+\//.test(pathname);

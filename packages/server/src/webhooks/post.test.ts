@@ -40,7 +40,7 @@ test('a failure names its status and a short error code, but never repeats other
 
 test("Discord's Retry-After counts only where the version of its API says that it is in seconds", async (context) => {
   const { urlFile } = await serve(context, (_request, response) =>
-    response.writeHead(429, { 'retry-after': 1_500 }).end(),
+    response.writeHead(429, { 'retry-after': '1500' }).end(),
   );
   const { origin } = new URL(readFileSync(urlFile, 'utf8').trim());
   for (const [api, retryAfterMs] of [
