@@ -13,8 +13,8 @@ const stuckMs = 60_000;
 /** @param isWaiting Reports only notes, because a stuck lock is no reason to hold up the restart of a member. */
 export async function checkLocks(connection: Connection, isWaiting: boolean): Promise<Finding[]> {
   const { call, client } = connection;
-  const { ranges } = await whoami(client, call);
-  if (ranges('locks read').length + ranges('semaphores read').length === 0)
+  const access = await whoami(client, call);
+  if (access.ranges('locks read').length + access.ranges('semaphores read').length === 0)
     return [
       { severity: 'note', message: 'The locks were not checked.', remedy: 'That needs the permission locks read.' },
     ];

@@ -43,8 +43,8 @@ export const top: Command = command({
     const { limit, namespace: prefix = '', span } = flags;
     const { locks, patterns, since } = await withClient(flags, async ({ call, client }) => {
       // The cluster leaves out what the caller may not read, which would look like a quiet hour.
-      const { ranges } = await whoami(client, call);
-      if (ranges('locks read').length + ranges('semaphores read').length === 0)
+      const access = await whoami(client, call);
+      if (access.ranges('locks read').length + access.ranges('semaphores read').length === 0)
         throw new AccessDenied(`you lack the permission locks read${prefix === '' ? '' : ` in ${prefix}`}`);
       const ranking = await topLocks(client, { span, prefix, limit, ...call });
       if (ranking.locks.length === 0) await checkNamespace(flags, { call, client });

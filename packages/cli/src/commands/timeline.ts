@@ -25,9 +25,9 @@ export const timeline: Command = command({
   async run(flags) {
     const since = new Date(Date.now() - flags.sinceMs);
     const { entries, more } = await withClient(flags, async ({ call, client }) => {
-      const timeline = await readTimeline(client, { since, namespace: flags.namespace, limit: maxEntries, ...call });
-      if (timeline.entries.length === 0) checkAccess(await whoami(client, call));
-      return timeline;
+      const found = await readTimeline(client, { since, namespace: flags.namespace, limit: maxEntries, ...call });
+      if (found.entries.length === 0) checkAccess(await whoami(client, call));
+      return found;
     });
     const table = [['TIME', 'LASTED', 'NAMESPACE', 'EVENT'], ...entries.map(toRow)];
     report(flags, { entries, more }, entries.length > 0 ? table : `No entries since ${since.toISOString()}.`);
@@ -36,9 +36,9 @@ export const timeline: Command = command({
 });
 
 /** An empty timeline must not pass for a quiet night. */
-function checkAccess({ allows, ranges }: AccessInfo): void {
+function checkAccess(access: AccessInfo): void {
   const areas = ['keys', 'locks', 'semaphores', 'elections'] as const;
-  if (allows('cluster read') || areas.some((area) => ranges(`${area} read`).length > 0)) return;
+  if (access.allows('cluster read') || areas.some((area) => access.ranges(`${area} read`).length > 0)) return;
   throw new AccessDenied('you may see no entries: you need cluster read, or permission to read keys or locks');
 }
 

@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { listLostLocks } from '../admin/incidents.ts';
 import type { Client } from '../client.ts';
-import { cron, listCronRuns, once, runAsLeader } from '../jobs.ts';
+import { cron, type JobContext, listCronRuns, once, runAsLeader } from '../jobs.ts';
 import type { Held } from './handle.ts';
 import type { HoldOptions } from './lock.ts';
 import type { WorkOptions } from './work.ts';
 
-type Context = Pick<Held, 'extend' | 'guard' | 'remainingMs' | 'signal'>;
+type Context = Pick<JobContext, 'extend' | 'guard' | 'remainingMs' | 'signal'>;
 type Limited = (client: Client, work: (context: Context) => Promise<void>) => Promise<void>;
 
 const owner = {};
@@ -219,7 +219,7 @@ test('extend() refuses a wrong limit and a released lock, and leaves no timer', 
     assert.throws(() => lock.extend(wrong as number), { code: 'INVALID_ARGUMENT', message: /^maxHoldMs must be/ });
   lock.extend(maxHoldMs);
   // Code from Redlock assigns the result, and releases that.
-  assert.equal(await lock.extend(maxHoldMs), lock);
+  assert.equal(lock.extend(maxHoldMs), lock);
   await lock.release();
   assert.throws(() => lock.extend(maxHoldMs), { code: 'LOCK_LOST', message: /released/ });
   await once(client, 'a', ({ extend }) => extend(maxHoldMs));

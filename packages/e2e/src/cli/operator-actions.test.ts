@@ -64,7 +64,7 @@ for (const timeoutMs of [2_000, Number.POSITIVE_INFINITY]) {
       .campaign('b')
       .catch(() => {});
     const contend = async (): Promise<void> => {
-      void onCall.withLock('orders/1', () => {}, { timeoutMs }).catch(() => {});
+      void onCall.withLock('orders/1', async () => {}, { timeoutMs }).catch(() => {});
       await cluster.sleep(15_000);
     };
     assert.deepEqual(await severities(), []);
