@@ -160,7 +160,7 @@ test('a directory of a newer level is rejected and left unmodified', async () =>
   using scratch = temporaryDirectory();
   current.copyData(directory.path);
   const path = join(directory.path, 'member.json');
-  writeFileSync(path, readFileSync(path, 'utf8').replace('"level": 1', '"level": 99'));
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/"level": \d+/, '"level": 99'));
   const before = hashFiles(directory.path);
   const expectedError = {
     code: 'unknown-format',

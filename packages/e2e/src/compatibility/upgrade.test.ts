@@ -75,8 +75,6 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   await deployment.roll(load, newer, await cluster.leader());
   await assertHeld(olderHold);
   await assertHeld(newerHold);
-  await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
-  assert.equal((await uncreated.get('config/limits', { revision: documentRevision }))?.text(), '10');
 
   if (addsLevel) {
     // On a slow machine, the total outage lasts longer than the default TTL.
@@ -87,6 +85,8 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   }
 
   await load.verify();
+  await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
+  assert.equal((await uncreated.get('config/limits', { revision: documentRevision }))?.text(), '10');
   deployment.assertMembersAgreed();
 });
 
