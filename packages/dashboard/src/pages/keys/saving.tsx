@@ -111,12 +111,14 @@ export function RestoreDialog(props: RestoreDialogProps): JSX.Element {
   const change: ChangeDialogProps['change'] = async (options) => {
     return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
   };
+  // A deleted document returns without a release.
+  const label = entry === null ? dialog.action : action;
   return (
-    <ChangeDialog target={name} {...dialog} action={action} disabled={isBlocked} change={change}>
+    <ChangeDialog target={name} {...dialog} action={label} disabled={isBlocked} change={change}>
       {warning}
       {children}
       <Diff before={entry?.value ?? null} after={value} />
-      {notice}
+      {entry === null ? null : notice}
     </ChangeDialog>
   );
 }
