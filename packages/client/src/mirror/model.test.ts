@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import * as fc from 'fast-check';
-import { type Limits, limitsSchema, slowLimitsSchema } from '../../testing/documents.ts';
+import { limitsSchema, slowLimitsSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import type { Client } from '../client.ts';
