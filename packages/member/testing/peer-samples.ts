@@ -57,6 +57,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
     release: '1.0.0',
     maxLevel: 1,
     diskLow: false,
+    diskRoomBytes: 1_000_000,
     capacityBytes: 15,
     loweredCapacityBytes: 5,
     connections: 14,

@@ -144,12 +144,11 @@ test('values that fill the disks stop their own application, and leave room for 
   const [client] = clients as [RawClient];
   const value = 'x'.repeat(100_000);
   for (let index = 0; index < 10; index++) await client.call(put(`leaky/${index}`, value));
-  const [first, ...others] = cluster.ids as [number, ...number[]];
-  cluster.setDiskRoom(first, 200_000);
+  cluster.setDiskRoom(1, 200_000);
   await cluster.sleep(3_000);
   await client.call(put('leaky/one-tight-disk', ''));
 
-  for (const id of others) cluster.setDiskRoom(id, 200_000);
+  for (const id of cluster.ids) cluster.setDiskRoom(id, 200_000);
   await cluster.sleep(3_000);
   await assert.rejects(
     client.call(put('leaky/new', '')),

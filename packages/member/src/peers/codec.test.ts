@@ -145,6 +145,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     release: word,
     maxLevel: number,
     diskLow: fc.boolean(),
+    diskRoomBytes: fc.option(fc.nat()),
     capacityBytes: number,
     loweredCapacityBytes: fc.option(number),
     connections: number,

@@ -6,7 +6,6 @@ import {
   type HostEnvironment,
   Member,
   type MemberSettings,
-  type PeerTransport,
   QuarantineError,
   StateTooLargeError,
   UnsupportedLevelError,
@@ -44,7 +43,7 @@ export interface HostWorld {
   readonly oracle: Oracle;
   readonly delays: Delays;
   readonly reversibility: ReversibleUpgrades;
-  readonly transport: (from: MemberId) => PeerTransport;
+  readonly transport: (from: MemberId) => Environment['transport'];
   /** Called after a host starts or crashes. */
   readonly onStartOrCrash: (host: MemberHost) => void;
   /** Called when a member cannot run because its release is too old. */

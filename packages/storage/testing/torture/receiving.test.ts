@@ -128,8 +128,8 @@ test('an oversized snapshot is removed before it fills the disk', async (context
   assert.deepEqual([storage.snapshots.staging, await stateNames(directory)], [null, ['state']]);
   await storage.log.persist([job({ term: 1, entries: entries(1, 1, 1) })]);
   await writeFile(join(disk.path, 'filler'), Buffer.alloc(15_000_000));
-  const { freeBytes, lowBytes } = await storage.space();
-  assert.ok(freeBytes < lowBytes, 'space is reported as low');
+  const space = await storage.space();
+  assert.ok(space.freeBytes < space.lowBytes, 'space is reported as low');
   await assert.rejects(storage.snapshots.stage(exported.meta), hasCode('no-space'));
   assert.deepEqual(await stateNames(directory), ['state']);
   await storage.close();
