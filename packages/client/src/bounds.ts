@@ -57,7 +57,7 @@ export const bounds = {
   moveBackAfterMs: 10_000,
   /** Time that a slow member gets to accept credentials that another member has refused. */
   credentialsGraceMs: 2_000,
-  /** Time limit for one call of the `credentials` function. */
+  /** Time for one call of the `credentials` function, unless `connect` has a longer `timeoutMs`. */
   credentialsTimeoutMs: 10_000,
   /** The delay between calls of that function grows in these steps, up to the maximum. */
   credentialsRetryMs: 500,

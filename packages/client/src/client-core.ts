@@ -81,6 +81,7 @@ export class ClientCore {
   #hasWarnedOfNamespace = false;
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;
+  readonly #credentials: CredentialSource;
   #wasRejected = false;
   #wasUnauthenticated = false;
   #closed: Promise<void> | null = null;
@@ -100,6 +101,7 @@ export class ClientCore {
       const request = { label: 'authenticate', deadline: toDeadline(environment, {}), urgent: true };
       return (await this.exchange.control('authenticate', { credentials: token }, request)).result.access;
     });
+    this.#credentials = source;
     this.link = new Link(environment, {
       endpoints,
       author,
@@ -168,6 +170,7 @@ export class ClientCore {
    * chose a timeout, refuses the connection.
    */
   async connect(options: CallOptions): Promise<void> {
+    this.#credentials.timeoutMs = Math.max(options.timeoutMs ?? 0, bounds.credentialsTimeoutMs);
     if (options.signal?.aborted !== true) this.link.start(options.timeoutMs);
     const { promise } = this.#firstConnection;
     const outcome = options.timeoutMs === undefined ? Promise.race([promise, this.#failWhenRefused()]) : promise;

@@ -52,8 +52,9 @@ export interface ConnectOptions extends CallOptions {
   readonly author?: string;
   /**
    * An access token or JWT, or a function that returns one. The client calls the function at the start, after a refusal
-   * and halfway to expiry, and renews without reconnecting. Every result must be for the same principal. Endpoints
-   * beyond loopback must be `wss://`. See docs/operations/security.md.
+   * and halfway to expiry, and renews without reconnecting. Every result must be for the same principal. A call may
+   * take `timeoutMs`, and at least ten seconds. Endpoints beyond loopback must be `wss://`.
+   * See docs/operations/security.md.
    * Default: `$CONCLAVE_TOKEN` or the file that `$CONCLAVE_TOKEN_FILE` names, but none if `endpoints` is set.
    */
   readonly credentials?: Credentials | undefined;

@@ -44,7 +44,10 @@ export function assessUpgrade(status: Pick<ClusterStatus, 'level'> & { members: 
   const older = reachable.filter((member) => byRelease(member, newest ?? member) < 0);
   const targetLevel = Math.max(level, newest?.maxLevel ?? level);
   if (older.length > 0) {
-    const nextStep = `Upgrade ${formatMembers(older)} to ${newest?.release}, or roll back the others.`;
+    // Two commits of `main` can have the same version.
+    const isSameVersion = older.some(({ release }) => release === newest?.release);
+    const target = isSameVersion ? `the build of member ${newest?.id}` : newest?.release;
+    const nextStep = `Upgrade ${formatMembers(older)} to ${target}, or roll back the others.`;
     return { phase: 'mixed', targetLevel, nextStep };
   }
   if (unreachable.length > 0) {

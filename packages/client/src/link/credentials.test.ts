@@ -34,6 +34,16 @@ test('connect rejects missing, unknown and unobtainable credentials, even while 
   );
 });
 
+test('a slow credentials function gets the timeoutMs of connect', async (context) => {
+  const { harness, issue } = await startSecured(context);
+  const { token } = await issue();
+  const { environment } = new TestNetwork(harness.cluster);
+  const credentials = async (): Promise<string> =>
+    new Promise((resolve) => environment.timers.after(15_000, () => resolve(token)));
+  await using client = await createClient(environment, { endpoints: harness.cluster.endpoints, credentials, timeoutMs: 60_000 });
+  assert.notEqual((await whoami(client)).principal, null);
+});
+
 test('after wss://, credentials do not go to an advertised loopback address', async (context) => {
   const { harness, issue } = await startSecured(context, ['wss://m1:1', 'ws://127.0.0.1:2', 'ws://127.0.0.1:3']);
   const { client, network } = await harness.client({ endpoints: ['wss://m1:1'], credentials: (await issue()).token });

@@ -30,6 +30,8 @@ function toToken(value: unknown): string {
 export class CredentialSource {
   /** `null` without credentials, and until the function has returned for the first time. */
   token: string | null = null;
+  /** Time for one call of the function, after which it is called again. */
+  timeoutMs: number = bounds.credentialsTimeoutMs;
   readonly #environment: Environment;
   readonly #provide: Exclude<Credentials, string> | null = null;
   readonly #authenticate: (token: string) => Promise<Access>;
@@ -145,7 +147,7 @@ export class CredentialSource {
   }
 
   async #fetch(): Promise<string> {
-    const deadline = toDeadline(this.#environment, { signal: this.#closed.signal }, bounds.credentialsTimeoutMs);
+    const deadline = toDeadline(this.#environment, { signal: this.#closed.signal }, this.timeoutMs);
     try {
       const options = { label: 'call', deadline, lastError: () => null };
       return toToken(await waitFor(this.#environment, Promise.resolve(this.#provide?.()), options));

@@ -44,12 +44,12 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     listUsed('jobs'),
     listUsed('documents'),
   ]);
-  const select = (all: readonly string[]): readonly string[] => (chosen === undefined ? all : [chosen]);
+  const select = (some: readonly string[]): readonly string[] => (chosen === undefined ? some : [chosen]);
   const declared = ['', ...created.map(({ prefix }) => prefix)];
-  const all = [...new Set([...declared, ...withJobs.namespaces, ...withDocuments.namespaces])];
-  const namespaces = select(all);
+  const everyNamespace = [...new Set([...declared, ...withJobs.namespaces, ...withDocuments.namespaces])];
+  const namespaces = select(everyNamespace);
   // A namespace that nobody created can lie within another.
-  const known = chosen ? [chosen] : all.toSorted((a, b) => b.length - a.length);
+  const known = chosen ? [chosen] : everyNamespace.toSorted((a, b) => b.length - a.length);
   const namespaceOf = (name: string): string => known.find((prefix) => name.startsWith(prefix)) ?? '';
   const mayRead = (prefix: string): boolean => allows('keys read', { prefix });
 
