@@ -40,7 +40,11 @@ test('a slow credentials function gets the timeoutMs of connect', async (context
   const { environment } = new TestNetwork(harness.cluster);
   const credentials = async (): Promise<string> =>
     new Promise((resolve) => environment.timers.after(15_000, () => resolve(token)));
-  await using client = await createClient(environment, { endpoints: harness.cluster.endpoints, credentials, timeoutMs: 60_000 });
+  await using client = await createClient(environment, {
+    endpoints: harness.cluster.endpoints,
+    credentials,
+    timeoutMs: 60_000,
+  });
   assert.notEqual((await whoami(client)).principal, null);
 });
 

@@ -216,9 +216,8 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   assert.match((await apply('urgent', 1)).stderr, /^managed: it undoes .*\(forced: incident\)/);
 });
 
-test('apply finds a forced change in the history of its policy, if that of the document has ended', async () => {
+test('apply finds a forced change after a compaction, under a prefix that is no namespace', async () => {
   writeFiles('brief', { 'documents/a.json': '1', 'policies/a.json': { rollout } });
-  // This prefix is no namespace, so its documents have no extended retention.
   await run('apply brief --namespace brief:');
   await setConfigs(client.namespace('brief:'), [{ name: 'a', text: '0' }], { force: true, reason: 'incident' });
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });

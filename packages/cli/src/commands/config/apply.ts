@@ -17,14 +17,7 @@ import { exitCode, NegativeResult } from '../../exit.ts';
 import { formatCount, printError, printJson, printLine } from '../../output.ts';
 import { jsonDifference, printChanges, printDifferences } from './differences.ts';
 import { type Folder, fileOf } from './directory.ts';
-import {
-  type DocumentFlags,
-  documentFlags,
-  formatCommand,
-  mayRead,
-  warnOfShortHistory,
-  withDocuments,
-} from './document.ts';
+import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocuments } from './document.ts';
 import { documentsPrefix } from './listing.ts';
 import type { Action, Change, Plan } from './plan.ts';
 import { followRelease, jsonRelease, printNextSteps, printRelease, warnIfUnattended } from './release-status.ts';
@@ -63,7 +56,6 @@ export const apply: Command = command({
     const { makePlan } = await import('./plan.ts');
     return withDocuments(flags, async (connection) => {
       const { changes, names } = await makePlan(connection, directory, flags.reapply);
-      if (changes[0] !== undefined) await warnOfShortHistory(flags, connection, changes[0].name);
       const missing = await findMissing(flags, connection, directory, names);
       const source = basename(directory);
       const reverted = await findReverted(flags, connection, source, { changes, names });

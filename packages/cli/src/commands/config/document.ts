@@ -2,8 +2,8 @@
 
 import { ConclaveError, type Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { documentKey, findRepeatedField, perform, suggestName, unwrap } from '@conclave/client/internal';
-import { configKeys, keyOf } from '@conclave/config/internal';
+import { documentKey, findRepeatedField, suggestName, unwrap } from '@conclave/client/internal';
+import { configKeys } from '@conclave/config/internal';
 import { type ClientFlags, type Connection, clientFlags, type WriteConnection, withClient } from '../../client.ts';
 import type { FlagTable } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
@@ -34,7 +34,7 @@ export async function withDocuments<T>(
 }
 
 /** Like `withDocuments`, but first warns if the name seems to include a namespace or a typo. */
-export async function withCurrentDocument<T>(
+export async function withDocument<T>(
   flags: DocumentFlags,
   name: string,
   work: (connection: WriteConnection) => Promise<T>,
@@ -47,31 +47,6 @@ export async function withCurrentDocument<T>(
     if (suggestion !== '') warnOnce(`there is no document ${name}${suggestion}`);
     return work(connection);
   });
-}
-
-/** Like `withCurrentDocument`, for the commands that add to the document's history or rely on it. */
-export async function withDocument<T>(
-  flags: DocumentFlags,
-  name: string,
-  work: (connection: WriteConnection) => Promise<T>,
-): Promise<T> {
-  return withCurrentDocument(flags, name, async (connection) => {
-    await warnOfShortHistory(flags, connection, name);
-    return work(connection);
-  });
-}
-
-/** Asks about the document itself, because an operator can also extend the history of a plain prefix. */
-export async function warnOfShortHistory(flags: NamespaceFlags, connection: Connection, name: string): Promise<void> {
-  const { call, client } = connection;
-  const key = keyOf(client, name);
-  if (flags.namespace === undefined || !(await mayRead(connection, [key]))) return;
-  const { retention } = await perform(client, { type: 'history', key: Buffer.from(key), before: null, limit: 1 }, call);
-  if (retention.extendedPrefixes.length > 0) return;
-  warnOnce(
-    `${flags.namespace} is not a namespace, so its documents have only the short history of ordinary keys ` +
-      '(see `conclave namespace create --help`)',
-  );
 }
 
 /** Formats a `config` command for the user to run next, in the same namespace. */

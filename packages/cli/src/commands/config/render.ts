@@ -9,7 +9,7 @@ import { NegativeResult, UsageError } from '../../exit.ts';
 import { formatError, printError, printOrSkip } from '../../output.ts';
 import { sessionTtl } from '../../session-ttl.ts';
 import { interruption } from '../../signals.ts';
-import { documentFlags, notFound, withCurrentDocument } from './document.ts';
+import { documentFlags, notFound, withDocument } from './document.ts';
 import { runHook } from './hooks.ts';
 import { documentsPrefix } from './listing.ts';
 import { RenderedFile } from './rendered-file.ts';
@@ -69,7 +69,7 @@ export const render: Command = command({
       if (!(error instanceof NegativeResult)) throw error;
       printError(`conclave config: ${formatError(error)}`);
     });
-    await withCurrentDocument(flags, name, async ({ call, client }) => {
+    await withDocument(flags, name, async ({ call, client }) => {
       // Without this linearizable read, a member that is cut off could take the file back to an older value.
       const entry = await client.get(documentKey(name), call);
       if (flags.once) {

@@ -16,7 +16,6 @@ import {
   mayWrite,
   notFound,
   parseJson,
-  withCurrentDocument,
   withDocument,
 } from './document.ts';
 import { printNextSteps, warnIfUnattended } from './release-status.ts';
@@ -30,9 +29,7 @@ export const get: Command = command({
   arguments: ['NAME'],
   flags: documentFlags,
   async run(flags, name) {
-    const entry = await withCurrentDocument(flags, name, async ({ call, client }) =>
-      client.get(documentKey(name), call),
-    );
+    const entry = await withDocument(flags, name, async ({ call, client }) => client.get(documentKey(name), call));
     if (entry === null) throw notFound(flags, name);
     const { modRevision: revision, value, version } = entry;
     if (flags.json) printJson({ name, revision, version, ...jsonValue(value) });
