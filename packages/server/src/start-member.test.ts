@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -186,6 +186,8 @@ test('the scrub of a sole member reports a damaged key file, and the member keep
 test('a member whose directory was deleted raises an alarm, and keeps running', { timeout: 60_000 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-deleted-'));
   await using running = await start(directory);
+  // A new cluster soon records its level, and a member stops if it cannot.
+  while (JSON.parse(await readFile(join(directory, 'member/member.json'), 'utf8')).level === 1) await sleep(50);
   await rm(directory, { recursive: true, maxRetries: 5 });
   while (!running.member.stats.alarms.some(({ kind }) => kind === 'diskDamaged')) await sleep(50);
   assert.equal(running.member.unready, null);

@@ -70,8 +70,8 @@ for (const [how, fail] of Object.entries(failures)) {
     await client.put('key', '1');
     await check();
 
-    await client.put('config/limits', '"invalid"');
     await client.config('limits', limitsSchema, { default: { perSecond: 1 } });
+    await client.put('config/limits', '"invalid"');
     await check();
 
     for (const [run, options] of [
