@@ -216,8 +216,8 @@ test('a version mismatch reports both supported ranges', async () => {
   client.send({ ...hello, minVersion: 7, maxVersion: 9 });
   const { error } = await client.until('goodbye');
   assert.equal(error.code, 'UNSUPPORTED_VERSION');
-  assert.match(error.message, /7 to 9.*1 to 1/);
-  assert.deepEqual(error.details, { minVersion: 1, maxVersion: 1 });
+  assert.match(error.message, /7 to 9.*1 to 2/);
+  assert.deepEqual(error.details, { minVersion: 1, maxVersion: 2 });
 });
 
 test('a request before the hello is a protocol error', async () => {
