@@ -2,16 +2,14 @@ import { isInternalKey } from './config-keys.ts';
 
 export const jobFolders = { once: 'jobs/once/', cron: 'jobs/cron/', runs: 'jobs/runs/' } as const;
 
-/** A namespace may end with another separator than a slash. */
-const jobName = /(?<![A-Za-z\d])jobs\/(?:cron|once)\/[^/]+$/;
-
-/** Returns whether `cron` or `once` uses a lock of this name, in any namespace. */
-export function isJobLock(name: string): boolean {
-  return jobName.test(name);
+/** Returns the namespace in which a key or lock name belongs to a job, or `null` if there is none. */
+export function jobPrefixOf(name: string): string | null {
+  const start = name.search(/jobs\/(?:cron|once)\/[^/]+$/);
+  return start === -1 || isInternalKey(name) ? null : name.slice(0, start);
 }
 
-/** Returns the namespace in which a key is the record of a job, or `null` if there is none. */
-export function jobPrefixOf(key: string): string | null {
-  const start = key.search(jobName);
-  return start === -1 || isInternalKey(key) ? null : key.slice(0, start);
+/** Returns whether `cron` or `once` uses a lock of this name. A name such as `myjobs/once/a` does not count. */
+export function isJobLock(name: string): boolean {
+  const namespace = jobPrefixOf(name);
+  return namespace !== null && !/[A-Za-z\d]$/.test(namespace);
 }

@@ -153,6 +153,24 @@ test('after an invalid write, an instance refuses a cache that has missed the la
   await assert.rejects(opening, { code: 'INVALID_ARGUMENT' });
 });
 
+test('after a deletion, an instance starts from its cache only if that has the last value', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const [stale, latest] = [new MemoryCache(), new MemoryCache()];
+  for (const [cache, text] of [
+    [stale, '{"perSecond":5}'],
+    [latest, '{"perSecond":6}'],
+  ] as const)
+    cache.text = saved(text, 0, (await client.put('config/limits', text)).revision);
+  await client.delete('config/limits');
+  await assert.rejects(client.config('limits', limitsSchema, { cache: stale, cacheAfterMs: 30_000 }), {
+    code: 'NOT_FOUND',
+  });
+  await using limits = await client.config('limits', limitsSchema, { cache: latest, cacheAfterMs: 30_000 });
+  limits.on('invalid', () => {});
+  assert.equal(limits.value.perSecond, 6);
+});
+
 for (const [problem, text] of [
   ['truncated', saved('{"perSecond":5}').slice(0, -3)],
   ['in an unknown format', '{"format":2}'],

@@ -85,7 +85,7 @@ export class ConfigHandle<T> implements Config<T> {
     const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
     if (cached !== null) {
       await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
-      if (this.#isRejecting && (await this.#hasMissedValue(cached, deadline))) await this.#waitForCluster(deadline);
+      if (this.#isUnusable && (await this.#hasMissedValue(cached, deadline))) await this.#waitForCluster(deadline);
       else if (this.#current === null) this.#useCached(cached);
     } else if (this.#canStartFromDefaults) {
       await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
@@ -150,15 +150,34 @@ export class ConfigHandle<T> implements Config<T> {
     return this.#current === null && this.#documents.some(({ isRejected }) => isRejected);
   }
 
+  /** Like `#isRejecting`, but includes a document that is missing and has no default. */
+  get #isUnusable(): boolean {
+    return this.#current === null && this.#documents.some(({ isUsable }) => !isUsable);
+  }
+
   /** Returns whether the last valid state, which running instances have, differs from the cache or is unknown. */
   async #hasMissedValue({ documents }: CacheContents, deadline: Deadline): Promise<boolean> {
     for (let { revision } = this.#mirror; revision > revisionOf(documents); ) {
-      const options = { ...toCallOptions(this.#core.environment, deadline), revision };
+      const call = toCallOptions(this.#core.environment, deadline);
+      const options = { ...call, revision };
       let isSame = true;
       for (const [index, { spec }] of this.#documents.entries()) {
         const stored = await list(this.#core, this.#space, { key: spec.key }, options).catch(() => null);
         if (stored === null) return true;
         const [entry] = stored.entries;
+        if (entry === undefined && spec.fallback === null) {
+          // Without a trace of the document, as in a new cluster, the cache is the best that there is.
+          const query = {
+            type: 'history',
+            key: this.#space.key(spec.key),
+            before: options.revision + 1,
+            limit: 1,
+          } as const;
+          const history = await this.#core.query(this.#label, query, call).catch(() => null);
+          if (history === null) return true;
+          revision = Math.min(revision, (history.result.changes[0]?.revision ?? Number.POSITIVE_INFINITY) - 1);
+          continue;
+        }
         isSame &&= entry?.modRevision === documents[index]?.revision;
         if (entry !== undefined && (await readDocument(entry.value, spec)).issues !== null)
           revision = Math.min(revision, entry.modRevision - 1);

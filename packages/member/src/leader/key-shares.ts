@@ -9,6 +9,12 @@ import { bounds } from '../settings.ts';
  */
 const roomFactors: Readonly<Record<KeyResource, number>> = { memory: 8, disk: 4 };
 
+/**
+ * A small top-level folder outside all namespaces may be an application of its own, or one of many that a leak creates.
+ * It can grow for longer than the keys that it is counted with, by this factor, and still leaves room for namespaces.
+ */
+const smallFolderFactor = 4;
+
 /** Keeps one application's keys from taking the last memory or disk space (docs/internals/overload.md#the-state). */
 export class KeyShares {
   readonly #context: MemberContext;
@@ -33,8 +39,12 @@ export class KeyShares {
       const current = keys.get(key);
       if (current !== null && (this.#resource === 'memory' || value.length <= keys.valueBytes(current))) continue;
       const applications = this.#measure();
-      const prefix = applications.prefixOf(toLatin1(key));
-      if (applications.bytesOf(prefix) <= roomFactors[this.#resource] * roomBytes) continue;
+      const name = toLatin1(key);
+      const prefix = applications.prefixOf(name);
+      const isSmallFolder =
+        prefix === '' && (applications.folderBytesOf(name) ?? Number.POSITIVE_INFINITY) <= roomBytes / 2;
+      const factor = roomFactors[this.#resource] * (isSmallFolder ? smallFolderFactor : 1);
+      if (applications.bytesOf(prefix) <= factor * roomBytes) continue;
       return prefix === '' ? 'keys' : `keys under "${printable(fromLatin1(prefix))}"`;
     }
     return null;

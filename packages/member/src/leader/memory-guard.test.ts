@@ -148,9 +148,21 @@ for (const [leaky, shop, areCreated] of [
       repeat(async (index) => write(client, put(`${leaky}${index}/`.padEnd(1_000, 'x'), ''))),
       new RegExp(`NO_SPACE memory is low: .* Delete keys${leaky && ` under "${leaky}"`}, revoke`),
     );
-    for (let index = 0; index < 20; index++) await write(client, put(`${shop}orders/${index}`, ''));
+    for (let index = 0; index < 10; index++) await write(client, put(`${shop}orders/${index}`, ''));
     await write(client, grant);
     assert.equal(leader().isOutOfSpace, false, 'releases and webhooks would pause for all applications');
+  });
+}
+
+for (const [leak, nameOf] of [
+  ['in no folder', (index: number) => `seen-${index}`],
+  ['in five folders', (index: number) => `${index % 5}/${index}`],
+] as const) {
+  test(`keys ${leak} leave room for a namespace that nobody created`, async (context) => {
+    const client = (await setUp(context)).connect('10.0.0.1');
+    const filling = repeat(async (index) => write(client, put(nameOf(index).padEnd(1_000, 'x'), '')));
+    await assert.rejects(filling, stateIsFull);
+    for (let index = 0; index < 10; index++) await write(client, put(`shop/orders/${index}`, ''));
   });
 }
 

@@ -20,6 +20,7 @@ export class Applications {
   readonly #prefixQuotas: State['prefixQuotas'];
   /** Longest first. */
   readonly #largeFolders: readonly string[];
+  readonly #folders = new Map<string, number>();
   readonly #bytes = new Map<string, number>();
 
   constructor({ keys, prefixQuotas }: Pick<State, 'keys' | 'prefixQuotas'>, resource: KeyResource) {
@@ -31,7 +32,7 @@ export class Applications {
       const added = resource === 'disk' ? keys.valueBytes(version) : itemBytes.key + itemBytes.version;
       return { key, bytes: stride * (key.length + added) };
     });
-    const folders = new Map<string, number>();
+    const folders = this.#folders;
     for (const { bytes, key } of samples) for (const folder of foldersOf(key)) add(folders, folder, bytes);
     const minBytes = minFolderShare * samples.reduce((sum, { bytes }) => sum + bytes, 0);
     const large = [...folders].flatMap(([folder, bytes]) => (bytes >= minBytes ? [folder] : []));
@@ -43,6 +44,12 @@ export class Applications {
   prefixOf(key: string): string {
     const name = key.replace(recordPrefix, '');
     return this.#prefixQuotas.namespaceOf(name) || (this.#largeFolders.find((folder) => name.startsWith(folder)) ?? '');
+  }
+
+  /** Returns the bytes in the top-level folder of a key, or `null` if it is in none. */
+  folderBytesOf(key: string): number | null {
+    const [folder] = foldersOf(key);
+    return folder === undefined ? null : (this.#folders.get(folder) ?? 0);
   }
 
   bytesOf(prefix: string): number {

@@ -146,15 +146,15 @@ function inUse({ machine }: MachineMember, content: NamespaceContent, after: str
 
 test('the prefixes that have documents or jobs are found at any depth, also after a restart', () => {
   const member = new MachineMember();
-  const keys = ['jobs/cron/a', 'a/b/c/jobs/once/x', 'shop:jobs/cron/x', 'cronjobs/once/x', 'old/jobs/runs/x/1'];
+  const keys = ['jobs/cron/a', 'a/b/c/jobs/once/x', 'shop:jobs/cron/x', 'bankjobs/once/x', 'old/jobs/runs/x/1'];
   keys.push('shop/config/a', 'shop/config/b/config/c', 'conclave/instances/gone/config/a@1');
   for (const key of keys) member.do(put(key, '1'));
   member.do(remove(one('shop/config/a')));
   member.checkpoint();
   member.restart();
-  assert.deepEqual([inUse(member, 'jobs'), inUse(member, 'documents')], [['', 'a/b/c/', 'shop:'], ['shop/']]);
+  assert.deepEqual([inUse(member, 'jobs'), inUse(member, 'documents')], [['', 'a/b/c/', 'bank', 'shop:'], ['shop/']]);
   member.do(remove(between('s', 't')));
-  assert.deepEqual([inUse(member, 'jobs'), inUse(member, 'documents')], [['', 'a/b/c/'], []]);
+  assert.deepEqual([inUse(member, 'jobs'), inUse(member, 'documents')], [['', 'a/b/c/', 'bank'], []]);
 });
 
 test('a long list of namespaces in use comes in pages', () => {

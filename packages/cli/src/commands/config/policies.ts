@@ -16,7 +16,7 @@ import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type Cell, formatError, printJson, printLine, report, reportRemoved, warnOnce } from '../../output.ts';
-import { type DocumentFlags, documentFlags, mayWrite, parseJson, withDocument } from './document.ts';
+import { type DocumentFlags, documentFlags, mayWrite, notFound, parseJson, withDocument } from './document.ts';
 import { checkPolicyNames } from './policy-names.ts';
 import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
@@ -143,6 +143,7 @@ async function changePolicy(
     const { call, client, write } = connection;
     const stored = await inspectConfig(client, name, call);
     const wanted = changeOrRemove(stored.policy);
+    if (wanted === null && stored.policy === null && stored.text === null) throw notFound(flags, name);
     await checkPolicyNames(connection, name, stored, wanted ?? {});
     if (isDeepStrictEqual(wanted, stored.policy) && (await mayWrite(connection, policyKey(stored.key))))
       return { revision: stored.revisions.policy || stored.revision, policy: wanted };
