@@ -8,7 +8,7 @@ export {
 } from './bounds.ts';
 export { exists } from './directory/file-system.ts';
 export { isStateName, keyFileName } from './directory/layout.ts';
-export { moveAside } from './directory/move-aside.ts';
+export { listMovedAside, moveAside } from './directory/move-aside.ts';
 export { quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { RepairFiles } from './directory/repair.ts';

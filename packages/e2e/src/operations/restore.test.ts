@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { connect } from '@conclave/client';
@@ -134,6 +134,20 @@ test('a restore can be repeated until its cluster has run, and then needs a high
   }
   await assert.rejects(restore('member', options), /has already run as incarnation 2, .* pass --incarnation 3 /);
   assert.equal((await restore('member', { ...options, incarnation: 3 })).incarnation, 3);
+  // An interrupted restore leaves only the directories that it has set aside.
+  rmSync(directory('member'), { recursive: true });
+  await assert.rejects(restore('member', options), /member\.\d+T\d+Z has already run as incarnation 2/);
+  await restore('member', { ...options, incarnation: 3 });
+});
+
+test('a restore never goes below an earlier one that has not started here, because other members may have', async () => {
+  using temporary = temporaryDirectory();
+  const { directory, file, restore } = createFixture(temporary.path);
+  await restore('member', { incarnation: 4 });
+  const options = { file, directory: directory('member'), id: 1, cluster: 'orders', members, replace: true };
+  await assert.rejects(restoreMember(options), /known here is 4\. .* --incarnation 5\..* repeat .* --incarnation 4/);
+  await assert.rejects(restoreMember({ ...options, incarnation: 2 }), /was restored as incarnation 4/);
+  await restore('member', { replace: true, incarnation: 4 });
 });
 
 test('a restore asks about fences and tokens before it changes anything, and says what it did about both', async () => {
@@ -160,7 +174,7 @@ test('a restore asks about fences and tokens before it changes anything, and say
   assert.equal((await verifyData(directory('old'))).contents.incarnation, 1);
 
   const kept = await restore(0, withToken, 'new', '--incarnation=2', '--keep-tokens');
-  assert.match(kept, /^fences: above \d{13}, .*\ntokens: kept 1\. .* work again/m);
+  assert.match(kept, /^fences: above \d{13}, .* --incarnation above 2\ntokens: kept 1\. .* work again/m);
   assert.match(await restore(0, withToken, 'new', '--incarnation=2', '--revoke-tokens'), /^tokens: revoked 1\./m);
   assert.match(await restore(0, file, 'new', '--incarnation=2'), /^tokens: the backup has none$/m);
 });

@@ -14,7 +14,7 @@ import { type RunningMember, startMember } from '../start-member.ts';
 import { type OnProgress, readRecordsWithProgress } from './progress.ts';
 import { checkChoices } from './restore-choices.ts';
 import { explainStateError } from './state-errors.ts';
-import { findUsedIncarnation } from './stopped-member.ts';
+import { findEarlierRestores } from './stopped-member.ts';
 
 export interface RestoreOptions {
   /** A file from `conclave snapshot save` or `conclave data export`. */
@@ -74,8 +74,11 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
   // Verify the whole file before creating anything.
   const inspected = await inspectSnapshot(file, onProgress);
   const { contents: saved, head: savedHead, notes, tokens } = inspected;
-  const usedIncarnation = options.replace === true ? await findUsedIncarnation(directory) : null;
-  const { incarnation, revokeTokens } = checkChoices(options, inspected, usedIncarnation);
+  // Without `replace`, the directory itself is refused unless it is empty.
+  const earlier = (await findEarlierRestores(directory)).filter(
+    (each) => options.replace || each.directory !== directory,
+  );
+  const { incarnation, revokeTokens } = checkChoices(options, inspected, earlier);
   const previousName = clusterName(savedHead.clusterId);
   // Keeping the original ID lets running clients reconnect.
   const baseId = previousName === cluster ? originalClusterId(savedHead.clusterId) : identity.clusterId;

@@ -12,6 +12,7 @@ import { isRc3, migrate } from '@conclave/migration';
 import {
   createReadOnlyCopy,
   type Identity,
+  listMovedAside,
   openStorage,
   readIdentity,
   type Storage,
@@ -128,22 +129,32 @@ export async function exportData(
   });
 }
 
-/**
- * Returns the incarnation of a member whose cluster was restored and has elected a leader since. Returns `null` for any
- * other directory, including one that is too damaged to tell.
- */
-export async function findUsedIncarnation(directory: string): Promise<number | null> {
-  try {
-    if (!isRestored((await readIdentity(directory)).clusterId)) return null;
-    return await withStorageCopy(directory, { allowQuarantined: true }, undefined, async (storage) => {
-      const { base, tail } = storage.log.recovered;
-      if (tail === base.index) return null;
-      await using migrated = isRc3(storage.state) ? await migrate(storage) : null;
-      return (await replay(migrated?.storage ?? storage, base.index)).machine.incarnation;
-    });
-  } catch {
-    return null;
+/** A data directory that an earlier restore has created. */
+export interface EarlierRestore {
+  readonly directory: string;
+  readonly incarnation: number;
+  /** Whether its cluster has elected a leader, as far as this member has seen. */
+  readonly hasRun: boolean;
+}
+
+/** Looks at a directory and at those that restores have set aside for it. Skips any that is too damaged to tell. */
+export async function findEarlierRestores(directory: string): Promise<EarlierRestore[]> {
+  const found: EarlierRestore[] = [];
+  for (const each of [directory, ...(await listMovedAside(directory))]) {
+    const restore = await readRestore(each).catch(() => null);
+    if (restore !== null) found.push(restore);
   }
+  return found;
+}
+
+async function readRestore(directory: string): Promise<EarlierRestore | null> {
+  if (!isRestored((await readIdentity(directory)).clusterId)) return null;
+  return withStorageCopy(directory, { allowQuarantined: true }, undefined, async (storage) => {
+    const { base, tail } = storage.log.recovered;
+    await using migrated = isRc3(storage.state) ? await migrate(storage) : null;
+    const { incarnation } = (await replay(migrated?.storage ?? storage, base.index)).machine;
+    return { directory, incarnation, hasRun: tail > base.index };
+  });
 }
 
 function replayProgress(onProgress: OnProgress | undefined): (done: number, total: number) => void {

@@ -1,5 +1,5 @@
-import { realpath, rename } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { readdir, realpath, rename } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '@conclave/trust/files';
 import { assertUnlocked } from '../leveldb/open-level.ts';
 import { asStorageError } from '../storage-error.ts';
@@ -29,4 +29,12 @@ export async function moveAside(directory: string): Promise<string | null> {
   } finally {
     release();
   }
+}
+
+/** Returns the paths to which `moveAside` has renamed a directory, as far as its parent can be listed. */
+export async function listMovedAside(directory: string): Promise<string[]> {
+  const path = await realpath(directory).catch(() => resolve(directory));
+  const names = await readdir(dirname(path)).catch((): string[] => []);
+  const isMoved = (name: string): boolean => /^(.*)\.\d{8}T\d{9}Z$/.exec(name)?.[1] === basename(path);
+  return names.filter(isMoved).map((name) => join(dirname(path), name));
 }
