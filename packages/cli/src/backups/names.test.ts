@@ -22,7 +22,9 @@ test('a name carries its owner, whatever characters the name of the cluster has'
 test('a restored cluster continues the history of its original, unless both take backups', () => {
   const isOne = (...owners: (string | null)[]): boolean =>
     isOneHistory(owners.map((each) => ({ name: '', owner: each })));
-  assert.equal(isOne(null, original, original, restored), true);
+  assert.equal(isOne(original, original, restored), true);
+  assert.equal(isOne(null, null), true);
+  assert.equal(isOne(null, original), false);
   assert.equal(isOne(original, restored, original), false);
   assert.equal(isOne(restored, owner(`${id}~00000001`, 2, 2)), false);
   assert.equal(isOne(original, owner('shop/eu-1-ba9876543210~00000001', 2)), false);

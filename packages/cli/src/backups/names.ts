@@ -1,7 +1,7 @@
 // The name of a scheduled backup says whose it is, because an encrypted file says that only to the holder of the key.
 import { createHash } from 'node:crypto';
 import { originalClusterId } from '@conclave/client/internal';
-import type { InspectedSnapshot } from '@conclave/server';
+import { type InspectedSnapshot, inspectSnapshot } from '@conclave/server';
 import type { BackupStore } from './store.ts';
 
 export interface ListedBackup {
@@ -33,6 +33,17 @@ export async function listBackups(store: BackupStore): Promise<ListedBackup[]> {
   });
 }
 
+/** Like `listBackups`, but reads a missing owner from the file, unless that is encrypted or damaged. */
+export async function identifyBackups(store: BackupStore): Promise<ListedBackup[]> {
+  const identified: ListedBackup[] = [];
+  for (const backup of await listBackups(store)) {
+    const { name, owner } = backup;
+    if (owner !== null || name.endsWith('.age')) identified.push(backup);
+    else identified.push({ name, owner: await inspectSnapshot(store.locate(name)).then(ownerOf, () => null) });
+  }
+  return identified;
+}
+
 /** `cluster` is a name, an ID or a whole owner. */
 export function isOfCluster({ owner }: ListedBackup, cluster: string): boolean {
   if (owner === null) return false;
@@ -43,9 +54,9 @@ export function isOfCluster({ owner }: ListedBackup, cluster: string): boolean {
 /** Returns whether the owner changes only through restores, so that the last backup is the newest of one cluster. */
 export function isOneHistory(backups: readonly ListedBackup[]): boolean {
   return backups.every(({ owner }, index) => {
-    const previous = backups[index - 1]?.owner ?? null;
-    if (previous === null || previous === owner) return true;
-    if (owner === null) return false;
+    const previous = backups[index - 1]?.owner;
+    if (previous === undefined || previous === owner) return true;
+    if (previous === null || owner === null) return false;
     const [before, after] = [parseOwner(previous), parseOwner(owner)];
     return before.id === after.id && before.incarnation < after.incarnation;
   });

@@ -109,11 +109,13 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
     // A full disk fails both the backup and its metrics, and must not end the schedule.
     const metricsFailure = await recordMetrics(flags, location, outcome).catch(formatError);
     if (backup !== null) printOrSkip(flags.json ? JSON.stringify(backup) : formatBackup(backup));
-    if (failure !== null) printError(`conclave snapshot: ${failure}`);
     if (metricsFailure)
       printError(
         `conclave snapshot: cannot update ${flags.metricsFile ?? `the metrics in ${destination}`}: ${metricsFailure}`,
       );
+    // A mistake in the flags gets its usual message and exit code, but only after the metrics have recorded it.
+    if (flags.once && backup === null) await parseTarget(flags);
+    if (failure !== null) printError(`conclave snapshot: ${failure}`);
     if (flags.once) return failure || metricsFailure ? exitCode.unavailable : exitCode.ok;
     await delay(Math.max(0, flags.intervalMs - (performance.now() - startMs)));
   }
@@ -157,7 +159,7 @@ function formatBackup({ file, keys, revision, sha256 }: Backup): string {
 }
 
 async function recordMetrics(flags: ScheduleFlags, { bucket, path }: Location, outcome: Outcome): Promise<void> {
-  // With --once, the backup has already reported a mistake in the flags.
+  // With --once, a mistake in the flags is reported afterward.
   const { endpoints } = await parseTarget(flags).catch(() => ({ endpoints: [] }));
   const run = { endpoints, owner: outcome.backup?.cluster ?? null, hasFailed: outcome.failure !== null };
   if (flags.metricsFile !== undefined) await writeMetrics(flags.metricsFile, run);

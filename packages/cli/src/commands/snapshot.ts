@@ -2,7 +2,8 @@ import { saveSnapshot } from '@conclave/client/admin';
 import { type InspectedSnapshot, inspectSnapshot, type RestoredMember, restoreMember } from '@conclave/server';
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
 import { openStore, parseLocation } from '../backups/location.ts';
-import { isOfCluster, isOneHistory, listBackups } from '../backups/names.ts';
+import { identifyBackups, isOfCluster, isOneHistory, type ListedBackup } from '../backups/names.ts';
+import type { BackupStore } from '../backups/store.ts';
 import { sourceFlags, withBackup, withSpool } from '../backups/transfer.ts';
 import { withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
@@ -53,7 +54,10 @@ const save = command({
 
 const list = command({
   summary: 'List the backups that `schedule` has saved, oldest first.',
-  details: ['If several clusters share the folder, choose one with --cluster, so that the last line is its newest.'],
+  details: [
+    'If several clusters share the folder, choose one with --cluster, so that the last line is its newest.',
+    'An encrypted backup of 1.0.0-rc.4 or earlier does not tell its cluster. Such files are reported on standard error.',
+  ],
   json: '{backups}',
   arguments: ['DIR|URL'],
   flags: { cluster: text('NAME', 'list only the backups of the cluster with this name or ID'), json },
@@ -61,15 +65,7 @@ const list = command({
     const { cluster } = flags;
     const location = parseLocation(folder);
     using store = await openStore(location);
-    const listed = (await listBackups(store)).filter((backup) => cluster === undefined || isOfCluster(backup, cluster));
-    if (!isOneHistory(listed)) {
-      const newest = new Map(listed.map(({ name, owner }) => [owner, store.locate(name)]));
-      for (const [owner, file] of newest)
-        printError(
-          `conclave snapshot: newest of ${owner === null ? 'an unknown cluster' : `--cluster ${owner}`}: ${file}`,
-        );
-      throw new UsageError(`${folder} has backups of several clusters: choose one with --cluster`);
-    }
+    const listed = await chooseBackups(store, folder, cluster);
     const backups = listed.map(({ name }) => store.locate(name));
     if (flags.json) printJson({ backups });
     else for (const backup of backups) printLine(backup);
@@ -80,6 +76,36 @@ const list = command({
     );
   },
 });
+
+/** Throws unless the last backup is known to be the newest of one cluster, or no backup tells its cluster. */
+async function chooseBackups(store: BackupStore, folder: string, cluster: string | undefined): Promise<ListedBackup[]> {
+  const all = await identifyBackups(store);
+  const chosen = all.filter((backup) => cluster === undefined || isOfCluster(backup, cluster));
+  const unknown = all.filter(({ owner }) => owner === null);
+  const refuse = (problem: string): UsageError => {
+    const newest = new Map([...unknown, ...chosen].map(({ name, owner }) => [owner, store.locate(name)]));
+    for (const [owner, file] of newest)
+      printError(
+        `conclave snapshot: newest of ${owner === null ? 'an unknown cluster' : `--cluster ${owner}`}: ${file}`,
+      );
+    const advice = unknown.length === 0 ? '' : '. `conclave snapshot inspect` shows the cluster of a file';
+    return new UsageError(`${folder} ${problem}${advice}`);
+  };
+  if (!isOneHistory(chosen))
+    throw refuse(`${unknown.length === 0 ? 'has' : 'may have'} backups of several clusters: choose one with --cluster`);
+  const [last, lastUnknown] = [chosen.at(-1), unknown.at(-1)];
+  if (lastUnknown === undefined) return chosen;
+  if (cluster === undefined) {
+    printError('conclave snapshot: these backups do not tell their cluster, so inspect one before you restore it');
+    return chosen;
+  }
+  // A whole owner asks for exactly its files. Otherwise a neighbor that is not upgraded would block every listing.
+  if (last?.owner !== cluster && lastUnknown.name > (last?.name ?? ''))
+    throw refuse(`has a backup of an unknown cluster, which may be the newest of ${cluster}`);
+  const newest = store.locate(lastUnknown.name);
+  printError(`conclave snapshot: left out ${unknown.length} whose cluster is unknown. The newest is ${newest}`);
+  return chosen;
+}
 
 const inspect = command({
   summary: 'Verify a backup, and exit with 1 if it is corrupt.',
@@ -165,7 +191,7 @@ function describeChoices({ incarnation, keptTokens, revision, revokedTokens, sav
     tokens = `kept ${keptTokens}. Any that were revoked after ${savedAt} work again, so revoke them again`;
   if (revokedTokens > 0) tokens = `revoked ${revokedTokens}. Create an admin token with \`conclave auth recover\``;
   return [
-    `fences: above ${revision}, and so above those of every incarnation before ${incarnation}. Note that number for the next restore`,
+    `fences: above ${revision}, and so above those of every incarnation before ${incarnation}. The next restore needs an --incarnation above ${incarnation}`,
     `tokens: ${tokens}`,
     `access rules: as of ${savedAt}. Repeat later blocks, and changes to roles, issuers and the mode`,
   ];

@@ -182,8 +182,8 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
     const sha256 = createHash('sha256')
       .update(await download(file))
       .digest('hex');
-    assert.match((await run(2, ['list', folder])).stderr, /has backups of several clusters/);
-    await store.fetch(others[1]!, { method: 'DELETE' });
+    assert.match((await run(2, ['list', folder])).stderr, /may have backups of several clusters/);
+    for (const url of others.slice(0, 2)) await store.fetch(url, { method: 'DELETE' });
     assert.match(await follow('Choose a backup'), new RegExp(`${keys} keys`));
     const args = cluster.commandOf(1);
     const restore = [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
@@ -73,7 +73,9 @@ test('clusters with the same name and ID share a folder, and each job touches on
   assert.deepEqual([mixed.code, mixed.stdout], [2, '']);
   for (const { cluster, file } of [production, second]) {
     assert.ok(mixed.stderr.includes(`--cluster ${cluster}: ${file}`), mixed.stderr);
-    assert.equal((await run('list', path('backups'), '--cluster', cluster)).stdout.trim(), file);
+    const { stderr, stdout } = await run('list', path('backups'), '--cluster', cluster);
+    assert.equal(stdout.trim().split('\n').at(-1), file);
+    assert.match(stderr, /left out 2 whose cluster is unknown/);
   }
 
   const failures = readdirSync(path('backups'))
@@ -83,4 +85,49 @@ test('clusters with the same name and ID share a folder, and each job touches on
     'conclave_backup_failed 1',
     `conclave_backup_failed{backup_of="${second.cluster}"} 0`,
   ]);
+});
+
+test('list neither leaves out nor attributes a backup with an old name silently', { timeout: 180_000 }, async () => {
+  using temporary = temporaryDirectory();
+  const path = (name: string): string => join(temporary.path, name);
+  const list = async (...flags: string[]): Promise<CommandResult> =>
+    runConclave(['snapshot', 'list', path('backups'), ...flags]);
+  await using _member = await LoneMember.start(path('data'));
+  const saved = await runConclave([
+    'snapshot',
+    'schedule',
+    path('backups'),
+    '--once',
+    '--json',
+    '--data',
+    path('data'),
+  ]);
+  const { file } = JSON.parse(saved.stdout) as Saved;
+  const oldName = (year: number): string => path(`backups/backup-${year}0101T000000000Z.snapshot`);
+
+  copyFileSync(file, oldName(2999));
+  for (const flags of [[], ['--cluster=frozen']])
+    assert.equal((await list(...flags)).stdout, `${file}\n${oldName(2999)}`);
+  rmSync(oldName(2999));
+
+  writeFileSync(`${oldName(2020)}.age`, 'unknown');
+  const mixed = await list();
+  assert.deepEqual([mixed.code, mixed.stdout], [2, '']);
+  assert.equal((await list('--cluster=frozen')).stdout, file);
+  const other = await list('--cluster=production');
+  assert.ok(other.code === 2 && other.stderr.includes(oldName(2020)), other.stderr);
+
+  writeFileSync(`${oldName(2999)}.age`, 'unknown');
+  const newer = await list('--cluster=frozen');
+  assert.deepEqual([newer.code, newer.stdout], [2, '']);
+  for (const each of [file, oldName(2999)]) assert.ok(newer.stderr.includes(each), newer.stderr);
+});
+
+test('a job with a token and no endpoints exits with 2, and records its failure', async () => {
+  using temporary = temporaryDirectory();
+  const metrics = join(temporary.path, 'job.prom');
+  const args = ['snapshot', 'schedule', temporary.path, '--once', '--metrics-file', metrics];
+  const { code, stderr } = await runConclave(args, { env: { CONCLAVE_TOKEN: 'token' } });
+  assert.equal(code, 2, stderr);
+  assert.match(readFileSync(metrics, 'utf8'), /^conclave_backup_failed 1$/m);
 });
