@@ -206,6 +206,7 @@ test('a review parses the records of each document in a turn of its own', async 
         inTurn,
         storedValue: () => null,
         writtenValue: () => null,
+        oldestRevisionOf: () => 0,
         findRole: () => undefined,
         hasIssuer: () => false,
       },

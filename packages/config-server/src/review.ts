@@ -1,7 +1,7 @@
 // The rules for writes to managed documents, policies and releases. R1 to R8 are listed in
 // docs/internals/configuration.md.
 import type { Schema } from '@conclave/config';
-import { isOpen, policyKey, requiresRelease, whyNotApprovalRole } from '@conclave/config/internal';
+import { isOpen, policyKey, releaseKey, requiresRelease, whyNotApprovalRole } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import {
   describeGrant,
@@ -56,7 +56,7 @@ export async function review(request: ReviewRequest, validate: Validate): Promis
     for (const changes of documents.values())
       if (changes.policy.after?.recipients !== undefined) await request.inTurn(() => checkPlaintext(changes));
     const check = (changes: DocumentChanges): Checked => {
-      checkLifetime(changes);
+      checkLifetime(changes, request);
       checkSize(changes);
       const transition = checkTransition(changes, documents, request.sender);
       checkPath(changes, transition);
@@ -92,7 +92,7 @@ function checkPlaintext({ document, key, policy, release }: DocumentChanges): vo
 }
 
 /** R2. Nothing that is managed can disappear by itself. */
-function checkLifetime({ document, key, policy, release }: DocumentChanges): void {
+function checkLifetime({ document, key, policy, release }: DocumentChanges, request: ReviewRequest): void {
   const isManaged = policy.after !== null;
   if (policy.hasLease || release.hasLease || (isManaged && document.hasLease))
     throw violation('lease', key, `the managed document ${key} and its records must not have a lease or a session`);
@@ -105,8 +105,14 @@ function checkLifetime({ document, key, policy, release }: DocumentChanges): voi
       key,
       `a policy outlives its document, so remove the policy of ${key} in a separate write`,
     );
+  // Whoever may compact can end the old value in a release too, once the history that led to it is gone.
+  const endsHistory =
+    deletesRelease &&
+    release.before !== null &&
+    request.sender.permissions.allows('cluster operate', null) &&
+    release.revision <= request.oldestRevisionOf(bytesOf(releaseKey(key)));
   // Writing the policy as it is proves that the sender is an owner.
-  if (isManaged && (deletesRelease || deletesDocument) && !(deletesDocument && policy.isWritten))
+  if (isManaged && ((deletesRelease && !endsHistory) || deletesDocument) && !(deletesDocument && policy.isWritten))
     throw violation(
       'delete',
       key,

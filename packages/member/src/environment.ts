@@ -227,6 +227,8 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   readonly storedValue: (key: Uint8Array) => Uint8Array | null;
   /** Returns the value that a past revision has put into a key, or `null` if the history has none. */
   readonly writtenValue: (key: Uint8Array, revision: number) => Uint8Array | null;
+  /** Returns the revision before which the history of a key is compacted. It never falls. */
+  readonly oldestRevisionOf: (key: Uint8Array) => number;
   /** Look up the access rules. A later change of the rules does not outdate the verdict either. */
   readonly findRole: (name: string) => Role | undefined;
   readonly hasIssuer: (name: string) => boolean;

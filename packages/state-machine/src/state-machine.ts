@@ -26,6 +26,7 @@ import { itemBytes } from './item-bytes.ts';
 import { type ChangedKeys, type ChangedKeysQuery, findChangedKeys } from './keys/changed-keys.ts';
 import { clearedUpTo } from './keys/cleared-history.ts';
 import { encodeRevisionInSteps, type HistoryPage, historyPageInSteps } from './keys/history.ts';
+import { oldestOfKey } from './keys/range.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
@@ -266,6 +267,10 @@ export class StateMachine {
     const { keys } = this.#currentState();
     const version = keys.putAt(keys.latest(key), revision);
     return version !== null && keys.revision(version) === revision ? keys.value(version) : null;
+  }
+
+  oldestRevisionOf(key: Uint8Array): Revision {
+    return oldestOfKey(this.#currentState(), key);
   }
 
   changedKeys(query: ChangedKeysQuery): ChangedKeys {

@@ -85,6 +85,11 @@ function dropStaleModifiedSince({ counters }: State, operation: Range): Range {
     : { ...operation, modifiedSince: null };
 }
 
+/** Returns the revision before which the history of a key is compacted. */
+export function oldestOfKey(state: State, key: Uint8Array): Revision {
+  return oldestReadable(state, spanOf({ key, end: null }));
+}
+
 /** Throws FUTURE_REVISION or COMPACTED unless `revision` lies between `oldest` and the current revision. */
 export function checkReadable(state: State, revision: Revision, oldest: Revision = state.counters.compacted): void {
   const { counters } = state;

@@ -95,6 +95,7 @@ export class Reviews {
         inTurn,
         storedValue,
         writtenValue: (key, revision) => machine.writtenValue(key, revision),
+        oldestRevisionOf: (key) => machine.oldestRevisionOf(key),
         findRole: (name) => machine.rules.findRole(name),
         hasIssuer: (name) => machine.rules.issuers.has(name),
       });
