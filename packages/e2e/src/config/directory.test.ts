@@ -221,7 +221,7 @@ test('apply finds a forced change after a compaction, under a prefix that is no 
   await run('apply brief --namespace brief:');
   await setConfigs(client.namespace('brief:'), [{ name: 'a', text: '0' }], { force: true, reason: 'incident' });
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
-  assert.match((await run('apply brief --namespace brief:', 1)).stderr, /^a: it replaces .*\(forced: incident\)/);
+  assert.match((await run('apply brief --namespace brief:', 1)).stderr, /^a: it undoes .*\(forced: incident\)/);
 });
 
 test('a commit message does not make a change a rollback, and a rollback to the stable value stops a release', async () => {

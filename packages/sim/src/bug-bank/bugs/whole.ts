@@ -79,7 +79,7 @@ const planted: readonly Bug[] = [
     what: 'a new key is read with the cached value of a compacted version',
     seenIn: 'the rule that a reused row inherits nothing from its previous version',
     edits: [
-      { file: 'state-machine/src/mvcc/version-store.ts', find: '    this.#cache.forget(version);\n', replace: '' },
+      { file: 'state-machine/src/mvcc/version-store.ts', find: '    this.#cache?.forget(version);\n', replace: '' },
     ],
   },
   {
