@@ -132,6 +132,9 @@ catalogs:
     jose:
       specifier: 6.3.0
       version: 6.3.0
+    jsonc-parser:
+      specifier: 3.3.1
+      version: 3.3.1
     linkedom:
       specifier: 0.18.15
       version: 0.18.15
@@ -201,6 +204,9 @@ catalogs:
     typescript:
       specifier: 7.1.2
       version: 7.1.2
+    unhomoglyph:
+      specifier: 1.0.6
+      version: 1.0.6
     uplot:
       specifier: 1.6.32
       version: 1.6.32
@@ -451,6 +457,9 @@ importers:
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
+      diff:
+        specifier: 'catalog:'
+        version: 9.0.0
     devDependencies:
       '@conclave/client':
         specifier: workspace:*
@@ -464,9 +473,15 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      jsonc-parser:
+        specifier: 'catalog:'
+        version: 3.3.1
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
+      unhomoglyph:
+        specifier: 'catalog:'
+        version: 1.0.6
 
   packages/config-server:
     dependencies:
@@ -3317,6 +3332,9 @@ packages:
   json-stringify-pretty-compact@4.0.0:
     resolution: {integrity: sha512-3CNZ2DnrpByG9Nqj6Xo8vqbjT4F6N+tb4Gb28ESAZjYZ5yqvmc56J+/kuIwkaAMOyblTQhUW7PxMkUb8Q36N3Q==}
 
+  jsonc-parser@3.3.1:
+    resolution: {integrity: sha512-HUgH65KyejrUFPvHFPbqOY0rsFip3Bo5wb4ngvdi1EpCYWUQDC5V+Y7mZws+DLkr4M//zQJoanu1SP+87Dv1oQ==}
+
   just-curry-it@5.3.0:
     resolution: {integrity: sha512-silMIRiFjUWlfaDhkgSzpuAyQ6EX/o09Eu8ZBfmFwQMbax7+LQzeIU2CBrICT6Ne4l86ITCGvUCBpCubWYy0Yw==}
 
@@ -3951,6 +3969,9 @@ packages:
 
   undici-types@6.21.0:
     resolution: {integrity: sha512-iwDZqg0QAGrg9Rav5H4n0M64c3mkR59cJ6wQp+7C4nI0gsmExaedaYLNO44eT4AtBBwjbTiGPMlt2Md0T9H9JQ==}
+
+  unhomoglyph@1.0.6:
+    resolution: {integrity: sha512-7uvcWI3hWshSADBu4JpnyYbTVc7YlhF5GDW/oPD5AxIxl34k4wXR3WDkPnzLxkN32LiTCTKMQLtKVZiwki3zGg==}
 
   unpipe@1.0.0:
     resolution: {integrity: sha512-pjy2bYhSsufwWlKwPc+l3cN7+wuJlK6uz0YdJEOlQDbl6jo/YlPi4mb8agUkVC8BF7V8NuzeyPNqRksA3hztKQ==}
@@ -5976,6 +5997,8 @@ snapshots:
 
   json-stringify-pretty-compact@4.0.0: {}
 
+  jsonc-parser@3.3.1: {}
+
   just-curry-it@5.3.0: {}
 
   keygrip@1.1.0:
@@ -6644,6 +6667,8 @@ snapshots:
   unbash@6.0.4: {}
 
   undici-types@6.21.0: {}
+
+  unhomoglyph@1.0.6: {}
 
   unpipe@1.0.0: {}
 

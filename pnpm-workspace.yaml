@@ -46,6 +46,7 @@ catalog:
   github-slugger: 2.0.0
   ioredis: 5.11.1
   jose: 6.3.0
+  jsonc-parser: 3.3.1
   linkedom: 0.18.15
   lru-cache: 11.5.3
   marked: 18.4.1
@@ -70,6 +71,7 @@ catalog:
   tsx: 4.23.15
   typescript: 7.1.2
   uplot: 1.6.32
+  unhomoglyph: 1.0.6
   vega: 6.4.0
   vega-lite: 6.4.3
   vite: 8.4.3

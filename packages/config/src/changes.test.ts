@@ -8,36 +8,16 @@ const summarize = (before: string | null, after: string | null): string | null =
 
 /** Returns the path and the texts of each change. */
 function show(before: unknown, after: unknown): string[] {
-  return describeChanges(JSON.stringify(before), JSON.stringify(after)).flatMap((change) => [
-    change.path,
-    ...(change.op === 'add' ? [] : [change.previousText]),
-    ...(change.op === 'remove' ? [] : [change.valueText]),
-  ]);
+  return describeChanges(JSON.stringify(before), JSON.stringify(after)).flatMap((change) =>
+    [change.path, change.before, change.after].filter((text) => text !== null),
+  );
 }
 
-const hidden = {
-  'a bidi control': ['\u202e', '\\u202e'],
-  'a right-to-left letter': ['\u05d0', '\\u05d0'],
-  'a zero-width space': ['\u200b', '\\u200b'],
-  'a variation selector': ['\ufe0f', '\\ufe0f'],
-  'a tag character': ['\u{e0041}', '\\udb40\\udc41'],
-  'a Hangul filler': ['\u3164', '\\u3164'],
-  'a no-break space': ['\u00a0', '\\u00a0'],
-  'a second space': ['  ', ' \\u0020'],
-  'a line feed': ['\n', '\\n'],
-  'a line separator': ['\u2028', '\\u2028'],
-  'a look-alike letter': ['\u0430', '\\u0430'],
-  'a look-alike quote': ['\uff02', '\\uff02'],
-  'a combining accent': ['e\u0301', 'e\\u0301'],
-} as const;
-
-for (const [name, [text, escaped]] of Object.entries(hidden)) {
-  test(`${name} shows in a value, a path and a summary`, () => {
-    assert.deepEqual(show({ a: 'nd' }, { a: `${text}nd` }), ['/a', '"nd"', `"${escaped}nd"`]);
-    assert.deepEqual(show({}, { [text]: 1 }), [`"/${escaped}"`, '1']);
-    assert.equal(summarize('{}', JSON.stringify({ [text]: 1 })), `"/${escaped}" added`);
-  });
-}
+test('values, paths and summaries show ordinary text, and mark what can deceive', () => {
+  assert.deepEqual(show({ 挨拶: 'Grüße' }, { 挨拶: 'p\u0430y' }), ['/挨拶', '"Grüße"', '"p\\u0430y"']);
+  assert.equal(summarize('{}', '{"挨拶":1,"a\u200b":2}'), '/挨拶 added; "/a\\u200b" added');
+  assert.deepEqual(show({ 口: 1 }, { 囗: 1 }), ['/\\u53e3', '1', '/\\u56d7', '1']);
+});
 
 test('no value or name can pass for structure', () => {
   assert.deepEqual(show({ a: 1 }, { a: '1' }), ['/a', '1', '"1"']);
@@ -45,14 +25,13 @@ test('no value or name can pass for structure', () => {
   assert.deepEqual(show({}, { 'a.b[0]': 1, 'a/b': 1 }), ['/a.b[0]', '1', '/a~1b', '1']);
   assert.equal(summarize('{}', '{"a removed; b":1}'), '"/a removed; b" added');
   const [change] = describeChanges(null, '1 2');
-  assert.equal(change?.op === 'add' && change.valueText, '(not JSON) "1 2"');
+  assert.equal(change?.after, '(not JSON) "1 2"');
 });
 
-test('a shown value is printable ASCII that parses as the value', () => {
+test('a shown value parses as the value', () => {
   fc.assert(
     fc.property(fc.jsonValue({ stringUnit: 'binary' }), (value) => {
       const [, text = ''] = show({}, { a: value });
-      assert.match(text, /^[ -~]+$/);
       assert.equal(JSON.stringify(JSON.parse(text)), JSON.stringify(value));
     }),
   );
@@ -60,7 +39,7 @@ test('a shown value is printable ASCII that parses as the value', () => {
 
 test('needless escapes cannot hide a look-alike letter', () => {
   const [change] = describeChanges('{}', String.raw`{"a":"\u0069\u0073\u0415\u0078\u0022\\u0041"}`);
-  assert.equal(change?.op === 'add' && change.valueText, String.raw`"is\u0415x\"\\u0041"`);
+  assert.equal(change?.after, String.raw`"is\u0415x\"\\u0041"`);
 });
 
 test('a list does not change in every item that has moved', () => {
@@ -70,6 +49,17 @@ test('a list does not change in every item that has moved', () => {
   assert.equal(summarize(text(users), text(swapped)), '/allowed/17 removed; /allowed/0 added');
   assert.equal(summarize(text(users), text(users.with(3, 'x'))), '/allowed/3 changed');
   assert.equal(summarize(text(['a', 'b']), text(['b', 'a'])), '/allowed/0 changed; /allowed/1 changed');
+});
+
+test('a text of several lines shows only the lines that changed', () => {
+  const lines = Array.from({ length: 400 }, (_, i) => `line ${i}`);
+  const [before, after] = [lines, lines.with(2, 'new').toSpliced(397, 1)].map((each) => each.join('\n'));
+  const hunks = [
+    { oldLine: 3, line: 3, removed: ['"line 2"'], added: ['"new"'] },
+    { oldLine: 398, line: 398, removed: ['"line 397"'], added: [] },
+  ];
+  assert.deepEqual(describeChanges(before!, after!)[0]?.hunks, hunks);
+  assert.deepEqual(describeChanges(JSON.stringify({ a: before }), JSON.stringify({ a: after }))[0]?.hunks, hunks);
 });
 
 test('a summary names paths within bounds, and quotes no value', () => {

@@ -38,15 +38,51 @@ test('a long name is not repeated in the path of each item below it', () => {
   assert.equal(differences(document(0), document(1)).length, 1);
 });
 
-test('differences that follow the items of a list also turn one document into the other', () => {
-  const list = fc.array(fc.nat(8), { maxLength: 6 });
+test('the changes of a list are a valid patch, and no more than its insertions and removals need', () => {
+  const item = fc.oneof(
+    fc.nat(4),
+    fc.record({ id: fc.nat(4), on: fc.boolean() }, { noNullPrototype: true }),
+    fc.array(fc.nat(2), { maxLength: 3 }),
+  );
+  const list = fc.array(item, { maxLength: 8 });
   fc.assert(
     fc.property(list, list, (before, after) => {
-      const found = differences(JSON.stringify(before), JSON.stringify(after), 'by-item');
-      assert.deepEqual(applyPatch(before, found), after);
+      assert.deepEqual(applyPatch(before, differences(JSON.stringify(before), JSON.stringify(after))), after);
     }),
-    { numRuns: 1_000 },
+    { numRuns: 2_000 },
   );
+  fc.assert(
+    fc.property(list, fc.nat(), item, (before, position, added) => {
+      const after = before.toSpliced(position % (before.length + 1), 0, added);
+      const [old, current] = [JSON.stringify(before), JSON.stringify(after)];
+      assert.deepEqual(
+        [...differences(old, current), ...differences(current, old)].map(({ op }) => op),
+        ['add', 'remove'],
+      );
+    }),
+  );
+});
+
+test('an item that was edited is compared with its old self, also next to one that was removed', () => {
+  const routes = Array.from({ length: 200 }, (_, i) => ({ path: `/r${i}`, method: 'GET', timeoutMs: 100 }));
+  const changes = (after: unknown): string[] =>
+    differences(JSON.stringify(routes, null, 2), JSON.stringify(after)).map(({ op, path }) => `${op} ${path}`);
+  assert.deepEqual(changes(routes.toSpliced(3, 1)), ['remove /3']);
+  assert.deepEqual(changes(routes.toSpliced(3, 2, { ...routes[4]!, timeoutMs: 5 })), [
+    'remove /3',
+    'replace /3/timeoutMs',
+  ]);
+  assert.equal(changes(routes.slice(1).map((route) => ({ ...route, timeoutMs: 5 }))).length, 200);
+});
+
+test('a hostile pair of lists gets a coarser patch, which is still valid', () => {
+  const shuffled = (step: number): number[] => Array.from({ length: 50_021 }, (_, i) => (i * step) % 50_021);
+  const found = differences(JSON.stringify({ list: shuffled(7) }), JSON.stringify({ list: shuffled(7_919) }));
+  assert.deepEqual(
+    found.map(({ path }) => path),
+    ['/list'],
+  );
+  assert.deepEqual(applyPatch({ list: shuffled(7) }, found), { list: shuffled(7_919) });
 });
 
 /** Applies a JSON Patch (RFC 6902). */

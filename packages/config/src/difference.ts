@@ -1,13 +1,15 @@
+import { Aligner, type Gap } from './alignment.ts';
 import {
   childrenOf,
   compactText,
-  exactNumber,
   type JsonArray,
   type JsonNode,
+  type JsonObject,
   locateJson,
   pointer,
   textOf,
 } from './json-text.ts';
+import { ValueIds } from './value-ids.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -30,23 +32,29 @@ export type Difference =
       readonly valueText: string;
     };
 
-type Arrays = 'by-index' | 'by-item';
-
 /**
  * A value with a longer path is replaced as a whole. This bounds the depth of the comparison, and also the size of its
  * result, in which every change repeats the path of its parent.
  */
 const maxPathLength = 256;
 
+/** An object or a list with more changes is replaced as a whole. */
+const maxChanges = 20_000;
+
 /**
- * Returns the changes that turn `before` into `after`, where `null` is a missing document. Ignores formatting, field
- * order and number notation. Invalid JSON is compared as a single string. Arrays are compared by index. With `by-item`,
- * an array of scalars is compared by what it lost and gained instead, if that takes fewer changes.
+ * Returns the fewest changes that turn `before` into `after`, where `null` is a missing document. Ignores formatting,
+ * field order and number notation. Invalid JSON is compared as a single string. In a list, the removals come first and
+ * have their old positions. The other changes have their new ones.
  */
-export function differences(before: string | null, after: string | null, arrays: Arrays = 'by-index'): Difference[] {
-  const changes: Difference[] = [];
-  if (before !== after) compare(parseContent(before), parseContent(after), '', arrays, changes);
-  return changes;
+export function differences(before: string | null, after: string | null): Difference[] {
+  if (before === after) return [];
+  const comparison = new Comparison();
+  comparison.compare(parseContent(before), parseContent(after), '');
+  return comparison.changes.map(({ after: value, before: previous, path }) => {
+    if (previous === undefined) return { op: 'add', path, ...newValue(value!) };
+    if (value === undefined) return { op: 'remove', path, ...oldValue(previous) };
+    return { op: 'replace', path, ...oldValue(previous), ...newValue(value) };
+  });
 }
 
 /** A JSON value, a string that is not valid JSON, or `undefined` for a missing value. */
@@ -61,62 +69,90 @@ function parseContent(text: string | null): Content {
   }
 }
 
-function compare(before: Content, after: Content, path: string, arrays: Arrays, changes: Difference[]): void {
-  if (before === undefined) {
-    if (after !== undefined) changes.push({ op: 'add', path, ...newValue(after) });
-    return;
+class Comparison {
+  readonly changes: { readonly path: string; readonly before: Content; readonly after: Content }[] = [];
+  readonly #ids = new ValueIds();
+  readonly #aligner = new Aligner();
+
+  compare(before: Content, after: Content, path: string): void {
+    if (typeof before === 'object' && typeof after === 'object') {
+      if (textOf(before) === textOf(after)) return;
+      if (before.kind === after.kind && this.#compareAlike(before, after, path)) return;
+    }
+    this.changes.push({ path, before, after });
   }
-  if (after === undefined) {
-    changes.push({ op: 'remove', path, ...oldValue(before) });
-    return;
+
+  /** Compares two values of the same kind. Returns false if one must replace the other as a whole. */
+  #compareAlike(before: JsonNode, after: JsonNode, path: string): boolean {
+    if (before.kind === 'scalar' || path.length > maxPathLength) return this.#ids.of(before) === this.#ids.of(after);
+    const start = this.changes.length;
+    const pairs =
+      before.kind === 'array' ? this.#pairItems(before, after as JsonArray) : pairFields(before, after as JsonObject);
+    for (const [step, old, current] of pairs) {
+      this.compare(old, current, pointer(path, step));
+      if (this.changes.length - start <= maxChanges) continue;
+      this.changes.length = start;
+      return false;
+    }
+    return true;
   }
-  if (typeof before === 'object' && typeof after === 'object') {
-    if (before.kind === 'scalar' && after.kind === 'scalar' && scalarsEqual(textOf(before), textOf(after))) return;
-    if (path.length <= maxPathLength) {
-      if (before.kind !== 'scalar' && after.kind === before.kind) {
-        const [old, current] = [childrenOf(before), childrenOf(after)];
-        const steps = [...new Set([...old.keys(), ...current.keys()])];
-        // Remove elements from the end, so that the indices of the remaining ones do not change.
-        const removed = before.kind === 'array' ? steps.splice(current.size).toReversed() : [];
-        const start = changes.length;
-        for (const step of [...steps, ...removed]) {
-          compare(old.get(step), current.get(step), pointer(path, step), arrays, changes);
-        }
-        if (arrays === 'by-item' && before.kind === 'array' && changes.length > start + 1) {
-          const byItem = compareItems(before, after as JsonArray, path);
-          if (byItem === null || byItem.length >= changes.length - start) return;
-          changes.length = start;
-          for (const change of byItem) changes.push(change);
-        }
-        return;
+
+  /** Leaves out the items that stay as they are. */
+  *#pairItems({ items: before }: JsonArray, { items: after }: JsonArray): Generator<Pair> {
+    const idsOf = (items: readonly JsonNode[]): number[] => items.map((item) => this.#ids.of(item));
+    const runs = this.#aligner.findGaps(idsOf(before), idsOf(after)).flatMap((gap) => this.#split(gap, before, after));
+    for (const { end, oldEnd, oldStart, start } of runs.toReversed())
+      for (let index = oldEnd - 1; index >= oldStart + end - start; index--) yield [index, before[index], undefined];
+    for (const { end, oldEnd, oldStart, start } of runs) {
+      for (let index = start, oldIndex = oldStart; index < end; index++, oldIndex++)
+        yield [index, oldIndex < oldEnd ? before[oldIndex] : undefined, after[index]];
+    }
+  }
+
+  /** Divides a gap, so that an item that was edited is compared with its old self and not with a neighbor. */
+  #split(gap: Gap, before: readonly JsonNode[], after: readonly JsonNode[]): Gap[] {
+    const [old, current] = [before.slice(gap.oldStart, gap.oldEnd), after.slice(gap.start, gap.end)];
+    if (old.length * current.length <= 1 || old.length + current.length > 2 * maxChanges) return [gap];
+    const runs: Gap[] = [];
+    let [oldStart, start] = [gap.oldStart, gap.start];
+    const endRun = (oldEnd: number, end: number): void => {
+      runs.push({ oldStart, oldEnd, start, end });
+      [oldStart, start] = [oldEnd, end];
+    };
+    for (const inner of this.#aligner.findGaps([...old.keys()], this.#findOrigins(old, current))) {
+      endRun(gap.oldStart + inner.oldStart, gap.start + inner.start);
+      endRun(gap.oldStart + inner.oldEnd, gap.start + inner.end);
+    }
+    endRun(gap.oldEnd, gap.end);
+    return runs;
+  }
+
+  /** For each current item, returns the position of the only old item that has one of its fields, or -1. */
+  #findOrigins(old: readonly JsonNode[], current: readonly JsonNode[]): number[] {
+    const partsOf = (item: JsonNode): (number | string)[] => (item.kind === 'scalar' ? [] : this.#ids.partsOf(item));
+    const owners = new Map<number | string, number>();
+    for (const [index, item] of old.entries())
+      for (const part of partsOf(item)) owners.set(part, (owners.get(part) ?? index) === index ? index : -1);
+    return current.map((item) => {
+      const votes = new Map<number, number>();
+      let best = -1;
+      for (const owner of partsOf(item).map((part) => owners.get(part) ?? -1)) {
+        if (owner === -1) continue;
+        votes.set(owner, (votes.get(owner) ?? 0) + 1);
+        if (votes.get(owner)! > (votes.get(best) ?? 0)) best = owner;
       }
-    } else if (compactText(before) === compactText(after)) return;
+      return best;
+    });
   }
-  changes.push({ op: 'replace', path, ...oldValue(before), ...newValue(after) });
 }
 
-/** Returns `null` unless both arrays hold only scalars, and those that they share are in the same order. */
-function compareItems({ items: before }: JsonArray, { items: after }: JsonArray, path: string): Difference[] | null {
-  if ([...before, ...after].some(({ kind }) => kind !== 'scalar')) return null;
-  const [old, current] = [before.map(textOf), after.map(textOf)];
-  const [inOld, inCurrent] = [new Set(old), new Set(current)];
-  if (old.filter((text) => inCurrent.has(text)).join() !== current.filter((text) => inOld.has(text)).join())
-    return null;
-  const removed = before.flatMap((item, index): Difference[] =>
-    inCurrent.has(textOf(item)) ? [] : [{ op: 'remove', path: pointer(path, index), ...oldValue(item) }],
-  );
-  const added = after.flatMap((item, index): Difference[] =>
-    inOld.has(textOf(item)) ? [] : [{ op: 'add', path: pointer(path, index), ...newValue(item) }],
-  );
-  return [...removed.toReversed(), ...added];
-}
+/** The name or position of a value in its container, and its two versions. */
+type Pair = readonly [step: number | string, before: JsonNode | undefined, after: JsonNode | undefined];
 
-/** Compares two JSON scalars by exact value, ignoring number notation and string escapes. */
-function scalarsEqual(before: string, after: string): boolean {
-  if (before === after) return true;
-  const [first, second] = [before[0], after[0]];
-  if (first === '"') return second === '"' && JSON.parse(before) === JSON.parse(after);
-  return /^[-\d]/.test(before) && /^[-\d]/.test(after) && exactNumber(before) === exactNumber(after);
+function* pairFields(before: JsonObject, after: JsonObject): Generator<Pair> {
+  const [old, current] = [childrenOf(before), childrenOf(after)];
+  for (const [name, value] of old) yield [name, value, current.get(name)];
+  for (const [name, value] of current) if (!old.has(name)) yield [name, undefined, value];
 }
 
 function oldValue(content: JsonNode | string): { readonly previous: Json; readonly previousText: string } {

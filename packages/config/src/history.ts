@@ -41,7 +41,7 @@ export interface DocumentDiff {
   /** The revisions that wrote the two versions. `null` where the document did not exist. */
   readonly from: Revision | null;
   readonly to: Revision | null;
-  /** Ignores formatting, field order and number notation. Arrays are compared by index, and invalid JSON as a whole. */
+  /** Ignores formatting, field order and number notation. Invalid JSON is compared as a whole. */
   readonly differences: readonly Difference[];
 }
 

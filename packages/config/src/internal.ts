@@ -14,6 +14,7 @@ export { findLiveRelease, undoLiveRelease } from './live-release.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
+export { hasRightToLeft, reveal, revealTogether } from './reveal.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';

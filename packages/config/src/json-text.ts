@@ -1,4 +1,6 @@
 import { parseJson } from '@conclave/client/internal';
+// This is the scanner of jsonc-parser, whose main entry point cannot be bundled.
+import { createScanner } from '#json-scanner';
 
 /** A value in JSON text. `start` and `end` are its offsets in `source`. */
 export type JsonNode = JsonScalar | JsonArray | JsonObject;
@@ -13,12 +15,17 @@ export interface JsonScalar extends Located {
   readonly kind: 'scalar';
 }
 
-export interface JsonArray extends Located {
+interface Container extends Located {
+  /** The cache of `ValueIds`. */
+  id: number | null;
+}
+
+export interface JsonArray extends Container {
   readonly kind: 'array';
   readonly items: readonly JsonNode[];
 }
 
-export interface JsonObject extends Located {
+export interface JsonObject extends Container {
   readonly kind: 'object';
   /** In source order. If a name occurs more than once, `JSON.parse` uses the last member. */
   readonly members: readonly JsonMember[];
@@ -42,33 +49,34 @@ type OpenContainer = { end: number } & ((JsonArray & { items: JsonNode[] }) | (J
 export function locateJson(source: string): JsonNode {
   // JSON.parse validates the text, so the scan below can assume that it is well-formed.
   parseJson(source);
-  const root: OpenContainer = { kind: 'array', source, start: 0, end: source.length, items: [] };
+  const root: OpenContainer = { kind: 'array', source, start: 0, end: source.length, id: null, items: [] };
   const outer: OpenContainer[] = [];
   let container: OpenContainer = root;
   let name: Omit<JsonMember, 'value'> | null = null;
   const add = (value: JsonNode): void => {
     if (container.kind === 'array') container.items.push(value);
-    else if (name !== null) container.members.push({ ...name, value });
+    else if (name !== null)
+      container.members.push({ name: name.name, start: name.start, nameEnd: name.nameEnd, value });
     name = null;
   };
-  for (const [start, end] of tokensOf(source)) {
+  forEachToken(source, (start, end, value) => {
     const first = source[start];
-    if (first === ',' || first === ':') continue;
+    if (first === ',' || first === ':') return;
     if (first === ']' || first === '}') {
       container.end = end;
       container = outer.pop() ?? root;
     } else if (first === '[' || first === '{') {
       const opened: OpenContainer =
         first === '['
-          ? { kind: 'array', source, start, end, items: [] }
-          : { kind: 'object', source, start, end, members: [] };
+          ? { kind: 'array', source, start, end, id: null, items: [] }
+          : { kind: 'object', source, start, end, id: null, members: [] };
       add(opened);
       outer.push(container);
       container = opened;
     } else if (container.kind === 'object' && name === null) {
-      name = { name: JSON.parse(source.slice(start, end)) as string, start, nameEnd: end };
+      name = { name: value, start, nameEnd: end };
     } else add({ kind: 'scalar', source, start, end });
-  }
+  });
   return root.items[0] as JsonNode;
 }
 
@@ -85,17 +93,19 @@ export function textOf({ end, source, start }: Located): string {
 /** Returns the text of a value without whitespace between its tokens. */
 export function compactText(node: JsonNode): string {
   const text = textOf(node);
-  return Array.from(tokensOf(text), ([start, end]) => text.slice(start, end)).join('');
+  if (node.kind === 'scalar') return text;
+  const tokens: string[] = [];
+  forEachToken(text, (start, end) => tokens.push(text.slice(start, end)));
+  return tokens.join('');
 }
 
-/** Matches a string without escapes, a punctuation mark, or a literal such as `true` or `1.5`. */
-const token = /"[^"]*"|[[\]{},:]|[^\s[\]{},:]+/g;
-
-/** Yields the offsets of the tokens in valid JSON text. */
-function* tokensOf(source: string): Generator<[start: number, end: number], void, void> {
-  // A pattern that matched escapes itself would need stack space for each of them.
-  const masked = source.replace(/\\./g, '__');
-  for (const match of masked.matchAll(token)) yield [match.index, match.index + match[0].length];
+/** Visits the tokens in valid JSON text. `value` is the decoded text of a string. */
+function forEachToken(source: string, visit: (start: number, end: number, value: string) => void): void {
+  // The library's parser recurses, so only its scanner can take any depth.
+  const scanner = createScanner(source, true);
+  scanner.setPosition(source.startsWith('\ufeff') ? 1 : 0);
+  for (scanner.scan(); scanner.getTokenOffset() < source.length; scanner.scan())
+    visit(scanner.getTokenOffset(), scanner.getPosition(), scanner.getTokenValue());
 }
 
 /** Appends a name or an index to a JSON Pointer (RFC 6901). */
@@ -118,9 +128,10 @@ export function exactNumber(text: string): string {
 
 /** Returns the first number in valid JSON that parsing and printing would change, such as 9007199254740993 or 1e400. */
 export function findRoundedNumber(source: string): string | null {
-  for (const [start, end] of tokensOf(source)) {
+  let found: string | null = null;
+  forEachToken(source, (start, end) => {
     const text = source.slice(start, end);
-    if (numeral.test(text) && exactNumber(text) !== exactNumber(String(Number(text)))) return text;
-  }
-  return null;
+    if (numeral.test(text) && exactNumber(text) !== exactNumber(String(Number(text)))) found ??= text;
+  });
+  return found;
 }

@@ -1,6 +1,7 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
 import { releaseKey, toRelease } from '@conclave/config/internal';
+import { limits } from '@conclave/protocol';
 import type { WebhookEvent } from './events.ts';
 
 /** Two versions of a document. */
@@ -16,7 +17,7 @@ export interface Comparison {
 export type Summarize = (comparison: Comparison, signal: AbortSignal) => Promise<string | null>;
 
 /** An event leaves out the changes of documents that exceed this. */
-const maxComparedLength = 524_288;
+const maxComparedLength: number = 2 * limits.maxValueBytes;
 const maxSummarizedDocuments = 3;
 
 /** Appends the paths that the event changes in the documents under `prefix`. */

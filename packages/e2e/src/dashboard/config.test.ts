@@ -137,8 +137,7 @@ test('an approval or a rejection applies only to the release that was shown', op
   await confirm(reviewer, 'Cancel');
   await button(reviewer, 'Reject').click();
   await rollbackConfig(shop, 'limits');
-  // The padding makes the value too large for a line diff.
-  await setConfigs(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
+  await setConfigs(shop, [{ name: 'limits', text: stored(777) }]);
   await expectText(reviewer, '/perSecond: 777');
   await expectText(dialog, '/perSecond: 666');
   await button(dialog, 'Reject').click();
@@ -321,6 +320,53 @@ test('an instance that rejects the stable value is shown with its reason', optio
   await expectText(alice.getByRole('listitem'), /worker-1 .*the pool is too large/);
 });
 
+test('a review of a large document shows its few changes in any script, and opens the new value', options, async () => {
+  const routes = Array.from({ length: 6_000 }, (_, i) => ({
+    path: `/api/r${i}`,
+    upstream: `web-${i % 9}`,
+    timeoutMs: 100,
+  }));
+  const notes = Array.from({ length: 400 }, (_, i) => `note ${i}`);
+  const before = { banner: '今夜メンテナンスを行います。', greetings: ['שלום'], notes: notes.join('\n'), routes };
+  const after = {
+    banner: '明日の朝メンテナンスを行います。',
+    greetings: ['שלום', ['תודה', 'בבקשה']],
+    notes: notes.with(250, 'Grüße').join('\n'),
+    routes: routes.toSpliced(7, 2, { ...routes[8]!, timeoutMs: 250 }),
+  };
+  const initialText = JSON.stringify(before, null, 2);
+  await updatePolicy(team.owner, 'routes', () => ({ approval: 'shop-reviewer' }), { initialText });
+  await setConfigs(shop, [{ name: 'routes', text: JSON.stringify(after, null, 2) }], { reason: 'お知らせ\u200b' });
+  await reviewer.evaluate(`location.hash = '#/config?key=shop/config/routes&show=release'`);
+  await expectText(reviewer, 'お知らせ\\u200b');
+  await expectText(reviewer, '/routes/7/timeoutMs: 250');
+  assert.deepEqual(
+    (await reviewer.locator('.difference').innerText())
+      .split('\n')
+      .map((line) => line.trim())
+      .filter(Boolean),
+    [
+      '−/banner: "今夜メンテナンスを行います。"',
+      '+/banner: "明日の朝メンテナンスを行います。"',
+      '+/greetings/1: ["תודה","בבקשה"]',
+      '/notes at line 251',
+      '−"note 250"',
+      '+"Grüße"',
+      '−/routes/7: {"path":"/api/r7","upstream":"web-7","timeoutMs":100}',
+      '−/routes/7/timeoutMs: 100',
+      '+/routes/7/timeoutMs: 250',
+    ],
+  );
+  assert.equal(await reviewer.getByText('There is no document').count(), 0);
+  await checkAppearance(reviewer, 'config-large-review');
+  await reviewer.getByText('Show the new value').click();
+  await expectText(reviewer.locator('details[open]'), '"path": "/api/r6"');
+  await button(reviewer, /These are 5,000 of 30,\d+ lines/).click();
+  await expectText(reviewer.locator('details[open]'), '"path": "/api/r1500"');
+  await saveScreenshot(reviewer, 'config-large-value');
+  await rollbackConfig(shop, 'routes');
+});
+
 test('a review shows a look-alike letter in a rule, and the admin forces another value', options, async () => {
   const flagsOf = (domain: string, defaultVariant: string): string => {
     const targeting = { if: [{ ends_with: [{ var: 'email' }, domain] }, 'on'] };
@@ -333,7 +379,7 @@ test('a review shows a look-alike letter in a rule, and the admin forces another
   await reviewer.evaluate(`location.hash = '#/config?key=shop/config/flags&show=release'`);
   await expectText(reviewer, '/flags/beta/targeting/if/0/ends_with/1: "@ex\\u0430mple.com"');
   await reviewer.getByText('Show in context').click();
-  await expectText(reviewer.locator('details'), '"@ex\\u0430mple.com"');
+  await expectText(reviewer.locator('details[open]'), '"@ex\\u0430mple.com"');
   await checkAppearance(reviewer, 'config-flags-review');
   await rows(admin).filter({ hasText: 'flags' }).click();
   await admin.getByRole('heading', { level: 2, name: 'shop/config/flags', exact: true }).waitFor();

@@ -1,5 +1,11 @@
 import type { Difference } from '@conclave/config';
-import { abbreviateSecrets, describeChanges, isEncrypted, reveal, revealDifference } from '@conclave/config/internal';
+import {
+  abbreviateSecrets,
+  describeChanges,
+  describeDifferences,
+  hasRightToLeft,
+  type ShownChange,
+} from '@conclave/config/internal';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -13,7 +19,7 @@ export function jsonDifference(difference: Difference): object {
 }
 
 export function printDifferences(differences: readonly Difference[], indent: string): void {
-  printLines(differences.map(revealDifference).flatMap(formatDifference), indent);
+  printLines(describeDifferences(differences).flatMap(formatChange), indent);
 }
 
 export function printChanges(before: string | null, after: string | null, indent = ''): void {
@@ -26,40 +32,23 @@ function printLines(lines: readonly string[], indent: string): void {
 
 /** Returns the lines that describe every change by its path. */
 export function formatChanges(before: string | null, after: string | null): string[] {
-  return describeChanges(before, after).flatMap(formatDifference);
+  return describeChanges(before, after).flatMap(formatChange);
 }
 
 /** Returns the lines that describe one result of `describeChanges`. */
-export function formatDifference(difference: Difference): string[] {
-  const path = difference.path === '' ? '(all)' : difference.path;
-  // Print the stored text, because JavaScript rounds long numbers.
-  if (difference.op === 'add') return [`+ ${path}  ${abbreviateSecrets(difference.valueText)}`];
-  if (difference.op === 'remove') return [`- ${path}  ${abbreviateSecrets(difference.previousText)}`];
-  const { previous, value } = difference;
-  if (isEncrypted(value)) return [`~ ${path}  (secret changed)`];
-  if (isMultiline(previous) && isMultiline(value) && previous !== value) return formatTextChange(path, previous, value);
-  return [`~ ${path}  ${abbreviateSecrets(difference.previousText)} → ${abbreviateSecrets(difference.valueText)}`];
-}
-
-function isMultiline(value: unknown): value is string {
-  return typeof value === 'string' && value.trimEnd().includes('\n');
-}
-
-/** Shows both texts from the first changed line to the last. The quotes make changes in white space visible. */
-function formatTextChange(path: string, previous: string, value: string): string[] {
-  const before = previous.split('\n');
-  const after = value.split('\n');
-  const shorter = Math.min(before.length, after.length);
-  let head = 0;
-  while (head < shorter && before[head] === after[head]) head++;
-  let tail = 0;
-  while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
-  const quote = (line: string): string => {
-    // Indentation stays readable. More spaces could wrap the line, and so forge another.
-    const [indent = ''] = /^ {0,16}/.exec(line) ?? [];
-    return `"${indent}${reveal(JSON.stringify(line.slice(indent.length))).slice(1)}`;
-  };
-  const changed = (sign: string, lines: readonly string[]): string[] =>
-    lines.slice(head, lines.length - tail).map((line) => `  ${sign} ${quote(line)}`);
-  return [`~ ${path}  at line ${head + 1}`, ...changed('-', before), ...changed('+', after)];
+export function formatChange({ after, before, hunks, isSecret, op, path: pointer }: ShownChange): string[] {
+  const path = pointer === '' ? '(all)' : pointer;
+  const [old, current] = [abbreviateSecrets(before ?? ''), abbreviateSecrets(after ?? '')];
+  if (op !== 'replace') return [op === 'add' ? `+ ${path}  ${current}` : `- ${path}  ${old}`];
+  if (isSecret) return [`~ ${path}  (secret changed)`];
+  const signed = (removed: readonly string[], added: readonly string[]): string[] => [
+    ...removed.map((line) => `  - ${line}`),
+    ...added.map((line) => `  + ${line}`),
+  ];
+  if (hunks.length > 0)
+    return hunks.flatMap(({ added, line, removed }) => [`~ ${path}  at line ${line}`, ...signed(removed, added)]);
+  // A terminal would swap two right-to-left values that shared a line.
+  return hasRightToLeft(path + old + current)
+    ? [`~ ${path}`, ...signed([old], [current])]
+    : [`~ ${path}  ${old} → ${current}`];
 }

@@ -17,7 +17,7 @@ import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
 import { type Cell, formatValue, jsonValue, printError, printJson, printLine, printTable } from '../../output.ts';
-import { formatChanges, formatDifference, jsonDifference } from './differences.ts';
+import { formatChange, formatChanges, jsonDifference } from './differences.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
 import { formatReason } from './reversals.ts';
 
@@ -111,18 +111,18 @@ function formatRow(item: DocumentRevision | FailedRelease | PolicyChange, previo
   const origin = [item.revision, item.time, author, story || null];
   if ('policy' in item) {
     const { after, before } = item.policy;
-    return [...origin, after === null ? '(policy removed)' : `(policy) ${formatChange(before ?? '{}', after)}`];
+    return [...origin, after === null ? '(policy removed)' : `(policy) ${summarize(before ?? '{}', after)}`];
   }
   const before = previous?.entry ? formatValue(previous.entry.value) : null;
-  if ('release' in item) return [...origin, `(not released) ${formatChange(before, item.release.text)}`];
-  return [...origin, item.entry === null ? '(deleted)' : formatChange(before, formatValue(item.entry.value))];
+  if ('release' in item) return [...origin, `(not released) ${summarize(before, item.release.text)}`];
+  return [...origin, item.entry === null ? '(deleted)' : summarize(before, formatValue(item.entry.value))];
 }
 
 /** Returns the value itself if there is no earlier one, or if it was replaced as a whole. */
-function formatChange(before: string | null, text: string): string {
+function summarize(before: string | null, text: string): string {
   const changes = describeChanges(before, text);
   const [only, second] = changes;
-  if (only !== undefined && only.path !== '' && second === undefined) return truncate(formatDifference(only).join(' '));
+  if (only !== undefined && only.path !== '' && second === undefined) return truncate(formatChange(only).join(' '));
   return summarizeChanges(changes) ?? truncate(text.replace(/[^ \t\n]+/g, reveal));
 }
 

@@ -99,7 +99,15 @@ export function printNextSteps(flags: NamespaceFlags, name: string, status: Rele
 /** Prints the release with every difference in each of its documents, because an approver relies on them. */
 export function printRelease(status: ReleaseStatus): void {
   const { approver, author, comment, outcome, reason } = status.release;
-  const facts = { release: formatState(status), revision: status.revision, author, reason, approver, comment, outcome };
+  const facts = {
+    release: formatState(status),
+    revision: status.revision,
+    author,
+    reason: reason && reveal(reason),
+    approver,
+    comment: comment && reveal(comment),
+    outcome,
+  };
   const rows = Object.entries({ ...facts, 'waiting for': status.waitingFor });
   printTable(rows.flatMap(([label, value]) => (value === undefined || value === null ? [] : [[label, value]])));
   for (const { base, candidate, key, progress } of status.documents) {

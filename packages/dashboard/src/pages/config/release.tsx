@@ -73,14 +73,14 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
         <dt>Proposed by</dt>
         <dd>
           {release.author ?? 'unknown'}
-          {release.reason === null ? null : `: ${release.reason}`}
+          {release.reason === null ? null : `: ${reveal(release.reason)}`}
         </dd>
         {release.approver === undefined ? null : (
           <>
             <dt>Approved by</dt>
             <dd>
               {release.approver}
-              {release.comment === undefined ? null : `: ${release.comment}`}
+              {release.comment === undefined ? null : `: ${reveal(release.comment)}`}
             </dd>
           </>
         )}

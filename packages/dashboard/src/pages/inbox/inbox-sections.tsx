@@ -7,7 +7,7 @@ import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Ago } from '../../design/time.tsx';
 import { chosenNamespace } from '../../router.ts';
-import { summarize } from '../keys/changed-fields.ts';
+import { summarize } from '../keys/diff-rows.ts';
 import { dismiss, inbox } from './inbox.ts';
 import type { Item } from './scan.ts';
 

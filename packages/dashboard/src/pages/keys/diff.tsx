@@ -1,14 +1,10 @@
-import { abbreviateSecrets, reveal } from '@conclave/config/internal';
-import { diffLines } from 'diff';
+import { abbreviateSecrets, hasRightToLeft } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { changedFields, type Row } from './changed-fields.ts';
-import { detectView, formatValue, prettyJson } from './value.ts';
+import { allLines, changedFields, changedLines, type Row } from './diff-rows.ts';
 
-/** Unchanged lines shown around each change. */
-const contextLines = 2;
-/** A line diff of larger values would freeze the page. */
-const maxBytes = 262_144;
+/** More rows at once would freeze the page. */
+const rowsPerStep = 5_000;
 
 export interface DiffProps {
   /** `null` if the key did not exist. */
@@ -16,84 +12,62 @@ export interface DiffProps {
   readonly after: Uint8Array | null;
 }
 
-/** Shows JSON by path. Any other value gets a line diff. */
+/** Shows JSON by path, and any other value by lines. The whole new value can be opened. */
 export function Diff({ after, before }: DiffProps): JSX.Element {
-  const rows = useMemo(() => changedFields(before, after), [before, after]);
-  const [isOpen, setOpen] = useState(false);
-  if (rows === null || rows.length === 0) return <LineDiff before={before} after={after} />;
+  const fields = useMemo(() => changedFields(before, after), [before, after]);
+  const rows = useMemo(() => (fields.length > 0 ? fields : changedLines(before, after)), [fields]);
+  if (rows.length === 0)
+    return <p class="muted">{isEqual(before, after) ? 'No difference.' : 'Only the formatting is different.'}</p>;
   return (
     <div class="changes">
       <Rows rows={rows} />
-      <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-        <summary class="muted">Show in context</summary>
-        {isOpen ? <LineDiff before={before} after={after} /> : null}
-      </details>
+      {fields.length > 0 ? <MoreRows title="Show in context" listRows={() => changedLines(before, after)} /> : null}
+      {before === null || after === null ? null : (
+        <MoreRows title="Show the new value" listRows={() => allLines(after)} />
+      )}
     </div>
   );
 }
 
-/** JSON is pretty-printed first, so formatting changes are ignored. */
-function LineDiff({ after, before }: DiffProps): JSX.Element {
-  const rows = changedLines(before, after);
-  if (rows === null) return <p class="muted">The values are too large or differ too much to compare.</p>;
-  if (rows.every(({ kind }) => kind === 'same' || kind === 'gap')) {
-    return <p class="muted">{isEqual(before, after) ? 'No difference.' : 'Only the formatting is different.'}</p>;
-  }
-  return <Rows rows={rows} />;
+function MoreRows({ listRows, title }: { readonly title: string; readonly listRows: () => Row[] }): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary class="muted">{title}</summary>
+      {isOpen ? <Rows rows={listRows()} /> : null}
+    </details>
+  );
 }
 
 function Rows({ rows }: { readonly rows: readonly Row[] }): JSX.Element {
+  const [count, setCount] = useState(rowsPerStep);
   const marks: Readonly<Record<string, string>> = { added: '+', removed: '−' };
   // A line with an unchanged secret can differ by its comma.
   const removed = rows.flatMap(({ kind, line }) => (kind === 'removed' ? line : [])).join();
   return (
-    <pre class="difference">
-      {rows.map(({ kind, line }, index) => {
-        const shown = abbreviateSecrets(line, (secret) => kind === 'added' && !removed.includes(secret));
-        return (
-          <span key={`${index} ${line}`} class={kind}>
+    <>
+      <pre class="difference">
+        {rows.slice(0, count).map(({ kind, line }, index) => (
+          <span key={index} class={kind}>
             <i>{marks[kind] ?? ' '}</i>
-            {shown}
+            {inOrder(abbreviateSecrets(line, (secret) => kind === 'added' && !removed.includes(secret)))}
             {'\n'}
           </span>
-        );
-      })}
-    </pre>
+        ))}
+      </pre>
+      {rows.length <= count ? null : (
+        <button type="button" class="button" onClick={() => setCount(count + rowsPerStep)}>
+          {`These are ${count.toLocaleString()} of ${rows.length.toLocaleString()} lines. Show more`}
+        </button>
+      )}
+    </>
   );
 }
 
-/** Returns `null` if the comparison would take too long. */
-function changedLines(before: Uint8Array | null, after: Uint8Array | null): Row[] | null {
-  if ((before?.length ?? 0) + (after?.length ?? 0) > maxBytes) return null;
-  const changes = diffLines(toDiffText(before), toDiffText(after), { timeout: 500 });
-  if (changes === undefined) return null;
-  return changes.flatMap(({ added, removed, value }, index) => {
-    const kind = added ? 'added' : removed ? 'removed' : 'same';
-    const lines = value.replace(/\n$/, '').split('\n');
-    const isFirst = index === 0;
-    const isLast = index === changes.length - 1;
-    const shown = kind === 'same' ? collapse(lines, isFirst, isLast) : lines;
-    return shown.map((line): Row => ({ kind: line === null ? 'gap' : kind, line: line ?? '⋯' }));
-  });
-}
-
-/** Collapses a run of unchanged lines. `null` marks the omitted part. */
-function collapse(lines: readonly string[], isFirst: boolean, isLast: boolean): readonly (string | null)[] {
-  const head = isFirst ? 0 : contextLines;
-  const tail = isLast ? 0 : contextLines;
-  if (lines.length <= head + tail + 1) return lines;
-  return [...lines.slice(0, head), null, ...lines.slice(lines.length - tail)];
-}
-
-function toDiffText(value: Uint8Array | null): string {
-  if (value === null) return '';
-  // Indentation stays as it is. In plain text, backslashes are doubled so that they cannot imitate an escape.
-  const text =
-    prettyJson(value)?.replace(/[^ \n][^\n]*/g, reveal) ??
-    formatValue(value, detectView(value))
-      .replaceAll('\\', '\\\\')
-      .replace(/[^ \n]+/g, reveal);
-  return text.endsWith('\n') || text === '' ? text : `${text}\n`;
+/** Keeps right-to-left text from changing the order of the strings around it. */
+function inOrder(line: string): string | JSX.Element[] {
+  if (!hasRightToLeft(line)) return line;
+  return line.split(/(?<!\\)(")/).map((part, index) => <bdi key={index}>{part}</bdi>);
 }
 
 function isEqual(before: Uint8Array | null, after: Uint8Array | null): boolean {

@@ -17,8 +17,8 @@ import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { documentAt } from '../config/document.ts';
 import { StateBadge } from '../config/state-badge.tsx';
-import { summarize } from './changed-fields.ts';
 import { Diff } from './diff.tsx';
+import { summarize } from './diff-rows.ts';
 import { parseKey } from './key-name.ts';
 import { RestoreDialog } from './saving.tsx';
 

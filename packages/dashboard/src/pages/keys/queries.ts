@@ -34,7 +34,8 @@ export function useEntry(name: string | null): LiveEntry | undefined {
       setLive((shown) => (shown === initial ? last : shown));
     };
     const handleBatch = (batch: WatchBatch): void => {
-      if (batch.type === 'snapshot') {
+      // A large value fills the first part of the snapshot, and an empty one follows.
+      if (batch.type === 'snapshot' && batch.first) {
         const initial = { entry: batch.entries[0] ?? null, author: null, reason: null, time: null };
         setLive(initial);
         // The value is useful without its author.
