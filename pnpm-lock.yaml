@@ -1022,6 +1022,9 @@ importers:
       jose:
         specifier: 'catalog:'
         version: 6.3.0
+      jsonc-parser:
+        specifier: 'catalog:'
+        version: 3.3.1
       lru-cache:
         specifier: 'catalog:'
         version: 11.5.3

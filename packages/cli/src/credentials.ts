@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import type { Credentials } from '@conclave/client';
+import { credentialFile, readText } from '@conclave/trust/input';
 import { UsageError } from './exit.ts';
+import { readInput } from './input.ts';
 import { loginCredentials } from './saved-logins.ts';
 
 /** A pipe, as in `--token-file <(vault …)`, can be read only once. */
@@ -22,14 +23,14 @@ export async function readCredentials(
 }
 
 async function fromFile(source: string, path: string): Promise<Credentials> {
-  try {
-    const token = tokensByPipe.get(path) ?? readFileSync(path, 'utf8');
-    // A long-running command picks up a rotated token.
-    if ((await stat(path)).isFile()) return async () => readFile(path, 'utf8');
-    tokensByPipe.set(path, token);
-    return token;
-  } catch (error) {
-    if (/^(?:conclave_\w{64}|eyJ)/.test(path)) throw new UsageError(`${source} must be a path, got a token`);
-    throw new UsageError(`${source}: cannot read ${path}: ${(error as NodeJS.ErrnoException).code}`);
-  }
+  const read = async (): Promise<string> =>
+    readInput(`${source} ${path}`, async () => readText(path, credentialFile)).catch((error: unknown) => {
+      throw /^(?:conclave_\w{64}|eyJ)/.test(path) ? new UsageError(`${source} must be a path, got a token`) : error;
+    });
+  const token = tokensByPipe.get(path) ?? (await read());
+  if (token.trim() === '') throw new UsageError(`cannot read ${source} ${path}: it is empty`);
+  // A long-running command picks up a rotated token.
+  if ((await stat(path)).isFile()) return read;
+  tokensByPipe.set(path, token);
+  return token;
 }

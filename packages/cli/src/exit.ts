@@ -54,6 +54,11 @@ export class NegativeResult extends CommandError {
   override readonly exitCode: number = exitCode.negative;
 }
 
+/** Input is too large, or nested too deeply. */
+export class LimitExceeded extends CommandError {
+  override readonly exitCode: number = exitCode.limitExceeded;
+}
+
 /** The user has no valid credentials. */
 export class AccessDenied extends CommandError {
   override readonly exitCode: number = exitCode.denied;

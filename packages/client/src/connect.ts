@@ -186,7 +186,10 @@ function parseTrust(ca: ConnectOptions['ca']): Trust {
   const text = typeof ca === 'object' ? new TextDecoder().decode(ca) : ca;
   if (text === undefined || text.includes('CERTIFICATE-----')) return { ca: text };
   // The value is not shown, because it could be a private key.
-  throw new ConclaveError('INVALID_ARGUMENT', "ca must contain PEM certificates, as in readFileSync('ca.crt')");
+  throw new ConclaveError(
+    'INVALID_ARGUMENT',
+    "ca must contain PEM certificates in UTF-8, as in readFileSync('ca.crt')",
+  );
 }
 
 /** An exception from the application's callback must not interrupt the client. */

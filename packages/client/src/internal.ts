@@ -10,7 +10,6 @@ export {
   configKeys,
   describeAlarm,
   electionKey,
-  findRepeatedField,
   foldSubject,
   initialRevision,
   isJobLock,
@@ -56,6 +55,7 @@ export {
   checkedLater,
   checkOptions,
   checkPart,
+  createSizeCheck,
   integer,
   invalidArgument,
   mapList,
@@ -68,6 +68,7 @@ export {
   type Rules,
   revisionNumber,
   shortText,
+  textRecord,
   unsupported,
 } from './call/argument.ts';
 export {
@@ -83,7 +84,8 @@ export {
   writeRules,
 } from './call/call.ts';
 export { asConclaveError, ConclaveError, withUnknownOutcome } from './call/error.ts';
-export { parseJson, toExactText, toValue } from './call/text.ts';
+export { checkJsonSize } from './call/json-size.ts';
+export { parseJson, toExactText, toValue, withoutByteOrderMark } from './call/text.ts';
 export { beginCall, getCore, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, parseDocument, readDocument, standardSchema } from './config/document.ts';

@@ -16,7 +16,9 @@ import {
   check,
   checkArgumentCount,
   checkedLater,
+  checkJsonSize,
   checkPart,
+  createSizeCheck,
   documentKey,
   invalidArgument,
   limits,
@@ -36,6 +38,7 @@ import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { deleteReports } from './fleet.ts';
 import {
+  configLimits,
   instancesPrefix,
   isOpen,
   type Policy,
@@ -120,9 +123,10 @@ export async function applyConfigs(
 
 function checkChanges(changes: readonly DocumentChange[]): void {
   const names = new Set<string>();
+  const addBytes = createSizeCheck('changes');
   mapList('changes', changes, limits.maxTxnOperations, (change, path) => {
     checkPart(path, change, changeRules);
-    toValue(change.text, `${path}.text`);
+    addBytes(toValue(change.text, `${path}.text`).length);
     if (names.has(change.name)) throw invalidArgument(`${path}.name`, 'unique in changes', change.name);
     names.add(change.name);
   });
@@ -281,6 +285,7 @@ export interface PolicyResult {
  * runs again after a conflict with another writer.
  * @throws `POLICY_VIOLATION` if the policy is malformed or names a role that cannot approve, if its schema rejects the
  * stored value, or if a release is open.
+ * @throws `TOO_LARGE` or `INVALID_ARGUMENT` if the policy is far too large, or has more than 100 levels.
  */
 export async function updatePolicy(
   client: Client,
@@ -298,6 +303,7 @@ export async function updatePolicy(
     const stored = await readStored(root, key, pickCallOptions(attempt));
     const policy = change(stored.policy);
     check('the result of change', policy, orNull(object));
+    checkJsonSize('the policy', policy, configLimits.maxPolicyBytes);
     const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: JSON.stringify(policy) };
     const creates = initialText !== undefined && stored.text === null;
     const { ok, revision } = await root.txn(

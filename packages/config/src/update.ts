@@ -5,8 +5,10 @@ import {
   check,
   checkArgumentCount,
   checkedLater,
+  checkJsonSize,
   documentKey,
   invalidArgument,
+  limits,
   pickCallOptions,
   writeRules,
 } from '@conclave/client/internal';
@@ -93,6 +95,7 @@ function stringify(label: string, document: unknown): string {
     for (const [step, part] of Array.isArray(value) ? value.entries() : Object.entries(value as object))
       if (part !== undefined || type === 'Array') visit(part, pointer(path, step), depth + 1);
   };
+  checkJsonSize(label, document, limits.maxValueBytes);
   visit(document, '', 0);
   return JSON.stringify(document);
 }

@@ -101,7 +101,6 @@ export const bounds = {
   certificateReloadMs: 60_000,
   /** A certificate raises an alarm at most this long before it expires: 30 days. */
   certificateWarningMs: 2_592_000_000,
-  maxCertificateFileBytes: 1_048_576,
   /** Certificates in one file. Putting them in order checks up to one signature per pair. */
   maxChainCertificates: 16,
 

@@ -16,7 +16,7 @@ import { startMember } from './start-member.ts';
 const root = mkdtempSync(join(tmpdir(), 'conclave-founding-'));
 after(() => rmSync(root, { recursive: true }));
 
-function secretFile(content: string): string {
+function secretFile(content: string | Buffer): string {
   const path = join(root, randomUUID());
   writeFileSync(path, content);
   return path;
@@ -45,10 +45,13 @@ async function open(
 const secret = 'a'.repeat(32);
 
 test('founders that share a secret agree on a cluster ID that no other cluster has', async () => {
-  const idFor = async (content: string): Promise<string> =>
+  const idFor = async (content: string | Buffer): Promise<string> =>
     (await open({ ...founder(), foundingSecret: secretFile(content) })).clusterId;
   const id = await idFor(secret);
   assert.equal(await idFor(`${secret}\r\n`), id);
+  assert.equal(await idFor(`\ufeff${secret}\r\n`), id);
+  await assert.rejects(idFor(Buffer.from(`\ufeff${secret}\r\n`, 'utf16le')), /--founding-secret.*UTF-16/);
+  assert.notEqual(await idFor(Buffer.alloc(32, 0xfe)), await idFor(Buffer.alloc(32, 0xff)));
   assert.notEqual(await idFor('b'.repeat(32)), id);
   await assert.rejects(idFor('short'), /at least 32 bytes, got 5/);
 });

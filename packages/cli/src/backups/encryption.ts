@@ -34,7 +34,7 @@ export async function encryptTo(recipients: readonly string[]): Promise<Cipher> 
 
 /** Reads the private keys in `identityFile`. Errors of the result call the encrypted file `label`. */
 export async function decryptWith(identityFile: string, label: string): Promise<Cipher> {
-  const decrypter = await createDecrypter(await readIdentityFile(identityFile));
+  const decrypter = await createDecrypter(readIdentityFile(identityFile));
   return async function* (path) {
     try {
       yield* await decrypter.decrypt(readStream(path));

@@ -1,14 +1,17 @@
 // The AWS SDK for JavaScript reads fewer settings than the AWS command line, and some of them differently. Users try
 // their settings with the command line, so this module follows it.
+
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { ProxyAgent } from '@conclave/server/proxy-agent';
 import { trustOptions } from '@conclave/trust';
+import { pemFile } from '@conclave/trust/input';
 import { loadSharedConfigFiles, NODE_REGION_CONFIG_OPTIONS } from '@smithy/core/config';
 import { parseCaFile } from '../client.ts';
 import { UsageError } from '../exit.ts';
+import { readFlagFile } from '../input.ts';
 
 /** The settings of a profile. A nested one has a name such as `s3.addressing_style`. */
 type Profile = Readonly<Record<string, string | undefined>>;
@@ -94,7 +97,7 @@ function configureConnections(profile: Profile, timeoutMs: number): NonNullable<
 /** A bundle replaces the CAs of Node.js. Many machines set one for all programs, and it must not void the extra CAs. */
 function readAuthorities(bundle: string): string {
   const extra = env['NODE_EXTRA_CA_CERTS'];
-  const extraCas = extra && existsSync(extra) ? readFileSync(extra, 'utf8') : '';
+  const extraCas = extra && existsSync(extra) ? readFlagFile('$NODE_EXTRA_CA_CERTS', extra, pemFile) : '';
   return `${parseCaFile('the CA bundle for AWS', bundle)}\n${extraCas}`;
 }
 

@@ -1,9 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { withoutLineEnd } from '@conclave/config/internal';
+import { credentialFile, pemFile } from '@conclave/trust/input';
 import { type Connection, clientFlags, parseCaFile, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given, parsed, text } from '../command-line/flag.ts';
 import { EtcdImport } from '../etcd-import.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
+import { readFlagFile } from '../input.ts';
 import { formatCount, printError, quoteForShell, report, warnOnce } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 import { selectorFlags } from './keys.ts';
@@ -24,17 +26,19 @@ export const importEtcd: Command = command({
     prefix: selectorFlags.prefix,
     all: selectorFlags.all,
     etcdCa: parsed('FILE', 'certificate authorities to trust for etcd', parseCaFile),
-    etcdCert: parsed('FILE', 'client certificate for etcd', readText),
-    etcdKey: parsed('FILE', 'private key of that certificate', readText),
+    etcdCert: parsed('FILE', 'client certificate for etcd', readPem),
+    etcdKey: parsed('FILE', 'private key of that certificate', readPem),
     etcdUser: text('NAME', 'user in etcd'),
-    etcdPasswordFile: parsed('FILE', 'file with the password of that user', readText),
+    etcdPasswordFile: parsed('FILE', 'file with the password of that user', (flag, path) =>
+      readFlagFile(flag, path, credentialFile),
+    ),
     reason,
     ...clientFlags,
   },
   async run(flags, url) {
     checkUrl(url);
     const { all, etcdCa: ca, etcdCert: cert, etcdKey: key, etcdUser: name, prefix = '' } = flags;
-    const password = flags.etcdPasswordFile?.replace(/\r?\n$/, '');
+    const password = flags.etcdPasswordFile && withoutLineEnd(flags.etcdPasswordFile);
     if (all === (prefix !== '')) throw new UsageError('expected either --prefix P or --all');
     if ((cert === undefined) !== (key === undefined)) throw new UsageError('pass both --etcd-cert and --etcd-key');
     if ((name === undefined) !== (password === undefined))
@@ -91,10 +95,6 @@ function checkUrl(url: string): void {
   throw new UsageError(`URL must be one client URL of etcd, such as https://etcd1:2379, got ${JSON.stringify(url)}`);
 }
 
-function readText(label: string, path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw new UsageError(`${label}: cannot read ${path}: ${(error as NodeJS.ErrnoException).code}`);
-  }
+function readPem(flag: string, path: string): string {
+  return readFlagFile(flag, path, pemFile);
 }

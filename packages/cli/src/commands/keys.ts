@@ -1,4 +1,3 @@
-import { buffer } from 'node:stream/consumers';
 import {
   type Client,
   ConclaveError,
@@ -7,6 +6,7 @@ import {
   type ListOptions,
   type Selector,
 } from '@conclave/client';
+import { readBytes } from '@conclave/trust/input';
 import {
   base64,
   type Connection,
@@ -20,6 +20,7 @@ import {
 import { type Command, command } from '../command-line/command.ts';
 import { choice, type FlagTable, given, integer, text, toggle, withDefault } from '../command-line/flag.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
+import { readInput, valueInput } from '../input.ts';
 import { namespace } from '../namespace.ts';
 import {
   formatKey,
@@ -66,7 +67,8 @@ export const put: Command = command({
     ...keyFlags,
   },
   async run(flags, key, value) {
-    const content = value === '-' ? new Uint8Array(await buffer(process.stdin)) : value;
+    const content =
+      value === '-' ? await readInput('the value', async () => readBytes(process.stdin, valueInput)) : value;
     const result = await withClient(flags, async (connection) => {
       const options = { ...connection.write, ...given({ ifRevision: flags.ifRevision }) };
       const name = parseKey(flags, key);

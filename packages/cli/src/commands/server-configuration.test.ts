@@ -104,10 +104,10 @@ test('a configuration error names the setting and its source', async (context) =
 
 test('a file that could be read in two ways is refused', async (context) => {
   for (const [content, message] of [
-    ['{"enforceAccess":true,"enforceAccess":false}', /conclave\.json: "enforceAccess" is set twice/],
-    ['{"members":[{"id":1,"id":2}]}', /"id" is set twice/],
-    [Buffer.from('{"data":"/srv/données"}', 'latin1'), /conclave\.json: the file must be UTF-8/],
-    [Buffer.from('\uFEFF{}', 'utf16le'), /the file must be UTF-8/],
+    ['{"enforceAccess":true,"enforceAccess":false}', /conclave\.json: it has the field "enforceAccess" twice/],
+    ['{"members":[{"id":1,"id":2}]}', /"id" twice/],
+    [Buffer.from('{"data":"/srv/données"}', 'latin1'), /conclave\.json: it is not UTF-8 text.*Windows-1252/],
+    [Buffer.from('\uFEFF{}', 'utf16le'), /it is not UTF-8 text.*UTF-16/],
   ] as const) {
     await assert.rejects(
       async () => loadConfiguration(flagsOf(['--config', writeConfig(context, content)]), {}),

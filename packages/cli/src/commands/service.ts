@@ -1,8 +1,9 @@
-import { createInterface } from 'node:readline';
+import { credentialFile, readText } from '@conclave/trust/input';
 import { parseHost } from '../certificate-directory.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parsed, text, toggle, type ValuesOf } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
+import { readInput } from '../input.ts';
 import { printLine } from '../output.ts';
 import type { Place } from './service/configuration.ts';
 import { configurationFile, installService } from './service/install.ts';
@@ -67,8 +68,15 @@ async function parsePlace(
   return { host, cluster, founders };
 }
 
-/** Does not wait for the end of the input, because `member replace` keeps its pipe open until the member has joined. */
 async function readFirstLine(): Promise<string> {
-  for await (const line of createInterface({ input: process.stdin })) return line.trim();
-  return '';
+  return (await readInput('the join token', async () => readText(untilLineEnd(), credentialFile))).trim();
+}
+
+/** Does not wait for the end of the input, because `member replace` keeps its pipe open until the member has joined. */
+async function* untilLineEnd(): AsyncGenerator<Uint8Array> {
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    const end = chunk.indexOf('\n');
+    yield end === -1 ? chunk : chunk.subarray(0, end);
+    if (end !== -1) return;
+  }
 }

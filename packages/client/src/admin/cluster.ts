@@ -7,7 +7,6 @@ import {
   check,
   checkArgumentCount,
   checkPart,
-  checkSize,
   integer,
   mapList,
   type Rules,
@@ -100,9 +99,7 @@ export async function setCluster(
 }
 
 function toPrefix(prefix: Key, path: string): Uint8Array {
-  const bytes = toBytes(prefix, path);
-  checkSize(path, bytes, 1, limits.maxRetentionPrefixBytes);
-  return bytes;
+  return toBytes(prefix, path, 1, limits.maxRetentionPrefixBytes);
 }
 
 /** Discards the history before `revision`, including extended history and the audit trail. Keeps current values. */

@@ -18,7 +18,6 @@ import {
   checkedLater,
   checkOptions,
   checkPart,
-  checkSize,
   integer,
   invalidArgument,
   mapList,
@@ -335,13 +334,13 @@ export async function setIssuer(client: Client, issuer: IssuerDefinition, option
   const discoveryUrl = `${issuer.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
   const keysUrl = issuer.keysUrl ?? (keys === null ? discoveryUrl : null);
   if (keysUrl?.startsWith('https://') === false) throw invalidArgument('issuer.keysUrl', 'an https:// URL', keysUrl);
+  if (typeof keys === 'string') toBytes(keys, 'issuer.keys', 0, limits.maxIssuerDocumentBytes);
   if (keys !== null && !isPublicKeySet(keys)) {
     throw new ConclaveError(
       'INVALID_ARGUMENT',
       'issuer.keys must be JSON text like {"keys":[…]} with only public keys',
     );
   }
-  if (keys !== null) checkSize('issuer.keys', toBytes(keys, 'issuer.keys'), 0, limits.maxIssuerDocumentBytes);
   if (ca?.includes('PRIVATE KEY') === true)
     throw new ConclaveError('INVALID_ARGUMENT', 'issuer.ca must not contain a private key');
   const record = { ...issuer, bearerFile, ca, keys, keysUrl, signInScope, subjectClaim };

@@ -266,7 +266,10 @@ test('violations of protocol limits are reported as ConclaveError', async (conte
   const tooLarge = { name: 'ConclaveError', code: 'TOO_LARGE', details: { limit: 4_096 } };
   await assert.rejects(client.watch(long), tooLarge);
   await assert.rejects(client.mirror(long), tooLarge);
-  await assert.rejects(client.get(long), { ...tooLarge, message: 'key must have 1 to 4096 bytes, got 5000' });
+  await assert.rejects(client.get(long), {
+    ...tooLarge,
+    message: 'key must have 1 to 4096 bytes, got 5000 characters',
+  });
   await assert.rejects(client.put('k', new Uint8Array(1_572_865)), { ...tooLarge, details: { limit: 1_572_864 } });
   await assert.rejects(perform(client, { type: 'txn', compares: 5 } as never), { code: 'INVALID_ARGUMENT' });
   // None of these errors dropped the connection.

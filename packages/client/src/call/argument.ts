@@ -1,5 +1,5 @@
 // Runtime validation of arguments. Types do not catch values from JSON, environment variables and casts.
-import { isBytes, isSimilar, utf8Length } from '@conclave/protocol';
+import { isBytes, isSimilar, limits, utf8Length } from '@conclave/protocol';
 import { findOtherVersion } from '../platform/copies.ts';
 import { sdkVersion } from '../platform/version.ts';
 import { ConclaveError } from './error.ts';
@@ -95,11 +95,24 @@ export function invalidArgument(name: string, expected: string, value: unknown, 
 }
 
 /** Throws TOO_LARGE above `max` bytes and INVALID_ARGUMENT below `min`. */
-export function checkSize(name: string, { length }: Uint8Array, min: number, max: number): void {
+export function checkSize(name: string, value: string | Uint8Array, min: number, max: number): void {
+  const { length } = value;
   if (length >= min && length <= max) return;
-  const message = `${name} must have ${min === 0 ? 'at most' : `${min} to`} ${max} bytes, got ${length}`;
+  const found = typeof value === 'string' ? `${length} characters` : length;
+  const message = `${name} must have ${min === 0 ? 'at most' : `${min} to`} ${max} bytes, got ${found}`;
   if (length < min) throw new ConclaveError('INVALID_ARGUMENT', message);
   throw new ConclaveError('TOO_LARGE', message, { details: { limit: max } });
+}
+
+/** Returns a function that adds up the sizes of the parts of a request, and throws TOO_LARGE past the limit. */
+export function createSizeCheck(name: string): (bytes: number) => void {
+  const limit = limits.maxOperationBytes;
+  let total = 0;
+  return (bytes) => {
+    total += bytes;
+    if (total <= limit) return;
+    throw new ConclaveError('TOO_LARGE', `${name} must have at most ${limit} bytes in total`, { details: { limit } });
+  };
 }
 
 /** Converts each element of an array argument, including its holes. Throws TOO_LARGE above `max` elements. */
@@ -173,7 +186,7 @@ export function shortText(maxBytes: number, minBytes = 0): Rule {
   return {
     expected: `a well-formed string of ${minBytes === 0 ? 'at most' : `${minBytes} to`} ${maxBytes} bytes`,
     accepts: (value) => {
-      if (typeof value !== 'string' || value.startsWith('\ufeff')) return false;
+      if (typeof value !== 'string' || value.length > maxBytes || value.startsWith('\ufeff')) return false;
       const bytes = utf8Length(value);
       return bytes >= minBytes && bytes <= maxBytes;
     },

@@ -10,9 +10,24 @@ const loneSurrogate = /\p{Surrogate}/u;
 
 /**
  * Encodes a string as UTF-8, or copies bytes so that the caller may reuse its buffer. Throws INVALID_ARGUMENT, naming
- * the argument `name`, for other types and for malformed Unicode.
+ * the argument `name`, for other types and for malformed Unicode, and TOO_LARGE for more than `max` bytes.
  */
-export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
+export function toBytes(
+  value: string | Uint8Array,
+  name: string,
+  min = 0,
+  max: number = limits.maxValueBytes,
+): Uint8Array {
+  if (typeof value !== 'string' && !isBytes(value))
+    throw invalidArgument(name, textOrBytes.expected, value, conversionAdvice(value, name));
+  // A string has at least as many bytes as characters, so this refuses a huge one without encoding it.
+  if (value.length > max) checkSize(name, value, min, max);
+  const bytes = copyBytes(value, name);
+  checkSize(name, bytes, min, max);
+  return bytes;
+}
+
+function copyBytes(value: string | Uint8Array, name: string): Uint8Array {
   if (typeof value === 'string') {
     const bytes = encodeShortAscii(value) ?? encoder.encode(value);
     // Skip the surrogate check for ASCII, which has one byte per character and covers most keys.
@@ -21,7 +36,6 @@ export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
     }
     return bytes;
   }
-  if (!isBytes(value)) throw invalidArgument(name, textOrBytes.expected, value, conversionAdvice(value, name));
   try {
     // Not `slice`, which returns a view of a Node.js Buffer.
     return new Uint8Array(value);
@@ -51,11 +65,9 @@ function conversionAdvice(value: unknown, name: string): string | undefined {
   return isJson && name.endsWith('value') ? 'Convert it with JSON.stringify()' : undefined;
 }
 
-/** Like `toBytes`, but also enforces the size limit for values. */
+/** Converts the value of a key. */
 export function toValue(value: string | Uint8Array, name = 'value'): Uint8Array {
-  const bytes = toBytes(value, name);
-  checkSize(name, bytes, 0, limits.maxValueBytes);
-  return bytes;
+  return toBytes(value, name);
 }
 
 /** Like `toValue`, but may return the application's own array. Encode it before returning to the application. */
@@ -91,9 +103,14 @@ export function toExactText(bytes: Uint8Array): string | null {
   }
 }
 
-/** Parses JSON and ignores a leading byte order mark, as RFC 8259 allows. Many editors write one. */
+/** Drops the byte order mark that many editors write. */
+export function withoutByteOrderMark(text: string): string {
+  return text.startsWith('\ufeff') ? text.slice(1) : text;
+}
+
+/** Parses JSON and ignores a leading byte order mark, as RFC 8259 allows. */
 export function parseJson(text: string): unknown {
-  return JSON.parse(text.startsWith('\ufeff') ? text.slice(1) : text);
+  return JSON.parse(withoutByteOrderMark(text));
 }
 
 /**

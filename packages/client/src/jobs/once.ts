@@ -1,4 +1,4 @@
-import { callback, check, checkArgumentCount, checkOptions, checkSize, type Rules } from '../call/argument.ts';
+import { callback, check, checkArgumentCount, checkOptions, type Rules } from '../call/argument.ts';
 import {
   type CallOptions,
   callRules,
@@ -11,6 +11,7 @@ import {
   waitUntilSent,
 } from '../call/call.ts';
 import { ConclaveError, canceledError, withUnknownOutcome } from '../call/error.ts';
+import { checkJsonSize } from '../call/json-size.ts';
 import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
@@ -195,8 +196,9 @@ async function readUnlessStopped(client: Client, name: string, call: CallOptions
 /** Passes the job's return value through JSON, so that this instance sees what the others will see. */
 function toStoredResult(returned: unknown): { readonly result: unknown; readonly problem: string | null } {
   try {
+    checkJsonSize('it', { result: returned }, maxResultBytes);
     const text = JSON.stringify({ result: returned });
-    checkSize('it', toBytes(text, 'result'), 0, maxResultBytes);
+    toBytes(text, 'it', 0, maxResultBytes);
     const stored = JSON.parse(text) as { readonly result?: unknown };
     const problem = findShapeProblem(stored);
     return problem === null ? { result: stored.result, problem } : { result: undefined, problem: `it ${problem}` };

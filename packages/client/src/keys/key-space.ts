@@ -51,7 +51,7 @@ export class KeySpace {
   }
 
   #addPrefix(key: Key, name: string, minBytes: number, maxBytes: number): Uint8Array {
-    let bytes = toBytes(key, name);
+    let bytes = toBytes(key, name, this.#prefix.length > 0 ? 0 : minBytes, maxBytes);
     if (this.#prefix.length > 0) bytes = concatBytes([this.#prefix, bytes]);
     checkSize(name, bytes, minBytes, maxBytes);
     return bytes;

@@ -17,6 +17,7 @@ import {
   checkedLater,
   checkOptions,
   checkPart,
+  createSizeCheck,
   integer,
   mapList,
   needsValue,
@@ -162,12 +163,17 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
 ): Promise<TxnDone<Then, Else>> {
   checkPart('request', request, requestRules);
   checkOptions(options, writeRules);
+  const addBytes = createSizeCheck('the request');
+  const counted = <Part extends Compare | TxnOperation>(part: Part): Part => {
+    for (const field of Object.values(part)) if (field instanceof Uint8Array) addBytes(field.length);
+    return part;
+  };
   const toOperations = (steps: readonly TxnStep[], name: string): TxnOperation[] =>
-    mapList(name, steps, limits.maxRaisedTxnItems, (step, path) => toOperation(step, path, core, space));
+    mapList(name, steps, limits.maxRaisedTxnItems, (step, path) => counted(toOperation(step, path, core, space)));
   const operation: Txn = {
     type: 'txn',
     compares: mapList('if', request.if ?? [], limits.maxRaisedTxnItems, (compare, path) =>
-      compare === emptyGuard ? [] : toCompare(compare, path, space),
+      compare === emptyGuard ? [] : counted(toCompare(compare, path, space)),
     ).flat(),
     then: toOperations(request.then, 'then'),
     else: toOperations(request.else ?? [], 'else'),

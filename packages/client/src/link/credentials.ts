@@ -19,7 +19,7 @@ export function isConfidential(url: string): boolean {
 function toToken(value: unknown): string {
   const token = typeof value === 'string' ? value.trim() : '';
   const limit = wireLimits.maxCredentialsBytes;
-  if (/^[!-~]+$/.test(token) && token.length <= limit) return token;
+  if (token.length <= limit && /^[!-~]+$/.test(token)) return token;
   throw new ConclaveError('INVALID_ARGUMENT', `credentials must be 1 to ${limit} ASCII characters without spaces`);
 }
 

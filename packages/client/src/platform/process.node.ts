@@ -1,11 +1,12 @@
 // The timers, token file and identifying labels of a server-side process.
+
 import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { limits, maxMetadataFields, type SessionMetadata } from '@conclave/protocol';
+import { credentialFile, readText } from '@conclave/trust/input';
 import { check, type Rule, shortText } from '../call/argument.ts';
 import type { Credentials } from '../link/credentials.ts';
 import { metadataRule } from '../session/session.ts';
@@ -50,7 +51,11 @@ export function explainFakeTimers(): string | null {
 
 export function tokenFileCredentials(): Credentials | undefined {
   const path = process.env['CONCLAVE_TOKEN_FILE'];
-  return path ? async () => readFile(path, 'utf8') : undefined;
+  if (!path) return undefined;
+  return async () =>
+    readText(path, credentialFile).catch((error: Error) => {
+      throw new Error(`cannot read $CONCLAVE_TOKEN_FILE: ${error.message}`);
+    });
 }
 
 /** Two names of this length fit into a session's metadata in any alphabet. */

@@ -1,9 +1,10 @@
 // The connection below a WebSocket in Node.js: TCP, TLS or a Unix socket.
+
 import { getFips } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { connect, isIP, type Socket } from 'node:net';
 import tls, { type SecureContext } from 'node:tls';
 import { checkServerIdentity, trustOptions } from '@conclave/trust';
+import { pemFile, readTextSync } from '@conclave/trust/input';
 import type { Trust } from './environment.ts';
 
 interface TlsSession {
@@ -83,10 +84,9 @@ export function readCaFile(source: string, path: string): string {
 
 function readText(source: string, path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readTextSync(path, pemFile);
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw new CaError(`${source} must name a file with PEM certificates, got ${path}: ${code}`);
+    throw new CaError(`${source} must name a file with PEM certificates, got ${path}: ${(error as Error).message}`);
   }
 }
 

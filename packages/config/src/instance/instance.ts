@@ -6,10 +6,10 @@ import {
   checkPart,
   type Environment,
   milliseconds,
-  object,
   type Rule,
   type Rules,
   shortText,
+  textRecord,
   ttlRule,
   unwrap,
 } from '@conclave/client/internal';
@@ -49,8 +49,7 @@ const idRule = shortText(configLimits.maxInstanceIdBytes, 1);
 const labelsRule: Rule = {
   expected: `an object of strings with at most ${configLimits.maxLabelsBytes} bytes as JSON`,
   accepts: (labels) =>
-    object.accepts(labels) &&
-    Object.values(labels as object).every((value) => typeof value === 'string') &&
+    textRecord(configLimits.maxLabelsBytes).accepts(labels) &&
     shortText(configLimits.maxLabelsBytes).accepts(JSON.stringify(labels)),
 };
 const instanceRules: Rules<InstanceOptions> = {

@@ -1,5 +1,6 @@
 // Encrypts and decrypts single secrets. age is loaded on demand, and its errors are dropped because they quote keys.
 import { ConclaveError } from '@conclave/client';
+import { withoutByteOrderMark } from '@conclave/client/internal';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 
@@ -97,7 +98,7 @@ export interface Decrypter {
 /** `identity` is the content of one or more key files from `age-keygen`. Any of its keys may match. */
 export async function createDecrypter(identity: string): Promise<Decrypter> {
   const decrypter = new (await import('age-encryption')).Decrypter();
-  const lines = identity.split('\n').map((line) => line.replace(/#.*/s, '').trim());
+  const lines = identity.split(/\r\n?|\n/).map((line) => line.replace(/#.*/s, '').trim());
   if (lines.join('') === '') throw invalid('the identity has no private key');
   for (const [index, line] of lines.entries()) {
     try {
@@ -121,7 +122,7 @@ export async function createDecrypt(identity: string): Promise<Decrypt> {
     const { key, path, value } = await open(encrypted).catch(() => {
       throw invalid(`${secret} is damaged, or was not encrypted for this identity`);
     });
-    if (key === field.key && path === field.path && typeof value === 'string') return value;
+    if (key === field.key && path === field.path && typeof value === 'string') return withoutByteOrderMark(value);
     throw invalid(`${secret} was encrypted for another field, document or namespace: set it again`);
   };
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isEncrypted } from '@conclave/protocol';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { createDecrypt, encryptSecret, isEncryptedFor } from './encryption.ts';
-import { abbreviateSecrets, decryptSecrets, withString } from './secret-text.ts';
+import { abbreviateSecrets, decryptSecrets, withoutLineEnd, withString } from './secret-text.ts';
 
 const [identity, other] = [await generateIdentity(), await generateIdentity()];
 const [recipient, otherRecipient] = [await identityToRecipient(identity), await identityToRecipient(other)];
@@ -19,6 +19,16 @@ test('any text survives encryption, and the text around it stays as it is', asyn
     assert.equal(await decryptSecrets(field.key, around(encrypted), decrypt), around(value));
     assert.equal(abbreviateSecrets(`{"a":"${encrypted}","b":"age:v1:x"}`), '{"a":(secret),"b":"age:v1:x"}');
   }
+});
+
+test('a byte order mark that was encrypted with a password does not reach the application', async () => {
+  const decrypt = await createDecrypt(identity);
+  assert.equal(await decrypt(field, await encryptSecret(field, '\ufeffhunter2', [recipient])), 'hunter2');
+});
+
+test('a password loses its line end and blank lines, and a text of several lines keeps them', () => {
+  for (const end of ['', '\n', '\r\n', '\r', '\r\n\r\n', '\n  \n']) assert.equal(withoutLineEnd(`a b ${end}`), 'a b ');
+  assert.equal(withoutLineEnd('a\nb\n\n'), 'a\nb\n\n');
 });
 
 test('only whole values are abbreviated, so an approver sees everything else', async () => {

@@ -91,9 +91,9 @@ export function withString(text: string, path: string, value: string): string {
   return withJson(text, names, JSON.stringify(value));
 }
 
-/** Drops the line end that `echo` or an editor adds to a password. A longer text, such as a PEM file, keeps its own. */
+/** Drops the line end and blank lines after a password. A longer text, such as a PEM file, keeps its own. */
 export function withoutLineEnd(input: string): string {
-  return /^(.*)\r?\n$/.exec(input)?.[1] ?? input;
+  return /^(.*)[\r\n]\s*$/.exec(input)?.[1] ?? input;
 }
 
 /** Replaces each ciphertext in JSON text with `(secret)`, or with `(new secret)` if `isNew` says so. */

@@ -318,7 +318,7 @@ test('an oversized value exits with 5, and the message states the size and the l
   const put = [process.execPath, ...conclaveArguments(['put', 'large', '-', ...endpoints])];
   await using child = new Child(['-c', `head -c ${size} /dev/zero | "$@"`, 'sh', ...put], { program: 'sh' });
   assert.equal((await child.waitForExit(waitTimeoutMs)).code, 5, child.output());
-  assert.match(readOutput(child, 'stderr'), /value must have at most 1572864 bytes, got 1572865/);
+  assert.match(readOutput(child, 'stderr'), /cannot read the value: it exceeds the limit of 1572864 bytes/);
   assert.equal(await client.get('large'), null);
 });
 

@@ -49,7 +49,7 @@ async function currentRevision(): Promise<number> {
 }
 
 test('export, a new cluster and apply give equal documents and policies, and then no changes', async () => {
-  const exact = '\uFEFF{\r\n "id": 9007199254740993, "__proto__": 1.50, "é": "😀"\r\n}';
+  const exact = '{\r\n "id": 9007199254740993, "__proto__": 1.50, "é": "😀"\r\n}';
   const documents = { exact, a: '1', 'a/b': '2', 'a b:c': '3', 'x.json': '4', ['__proto__']: '5' };
   const policies = {
     exact: { schema: { type: 'object' }, approval: 'admin', rollout },
@@ -111,7 +111,7 @@ test('apply lists the problems of all files, and then writes nothing', async () 
   const { stderr } = await run('apply broken --namespace broken/', 1);
   assert.match(
     stderr,
-    /^syntax: .*syntax\.json is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*\norphan: /,
+    /^syntax: .*syntax\.json: it is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*\norphan: /,
   );
   assert.equal(await currentRevision(), before);
 });
@@ -124,7 +124,7 @@ test('a dry run refuses values that are too large, alone or together', async () 
   }
   writeFiles('large', { 'documents/c.json': text(1_600_000) });
   const { stderr } = await apply('large', 1, ' --dry-run');
-  assert.match(stderr, /^c: it has 1600000 bytes, the limit is 1572864\n2200000 bytes of values change at once/);
+  assert.match(stderr, /^c: .*c\.json: it exceeds the limit of 1572864 bytes\n2200000 bytes of values change at once/);
 });
 
 test('apply finishes its work when it runs again after a kill', async () => {

@@ -185,8 +185,8 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
 
 test('--once writes the exact text through a link, keeps mode and owner, and reloads only after a change', async () => {
   const host = new Host('exact');
-  const text = '\ufeff{ "id": 12345678901234567890 }\r\n';
-  const { revision } = await client.put('shop/config/exact', text);
+  const text = '{ "id": 12345678901234567890 }\r\n';
+  const { revision } = await client.put('shop/config/exact', `\ufeff${text}`);
   fs.writeFileSync(host.path('target'), 'old', { mode: 0o640 });
   if (process.getuid?.() === 0) fs.chownSync(host.path('target'), 1234, 1234);
   fs.symlinkSync('target', host.path());

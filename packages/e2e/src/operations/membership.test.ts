@@ -329,5 +329,5 @@ test('a command uses $CONCLAVE_DATA only if it has neither endpoints nor a token
   assert.match((await list({ CONCLAVE_DATA: cluster.directoryOf(1) })).stdout, /^1 /m);
   assert.match((await list({ CONCLAVE_DATA: missing, ...cluster.environment })).stdout, /^1 /m);
   const withToken = await list({ CONCLAVE_DATA: cluster.directoryOf(1), CONCLAVE_TOKEN_FILE: missing });
-  assert.match(withToken.stderr, /CONCLAVE_TOKEN_FILE: cannot read/);
+  assert.match(withToken.stderr, /cannot read \$CONCLAVE_TOKEN_FILE/);
 });

@@ -268,8 +268,9 @@ test('the error for a transaction that breaks a rule as a whole speaks of the re
   const client = await cluster.connect();
   const value = 'x'.repeat(1_500_000);
   const writes = (...keys: string[]) => client.txn({ then: keys.map((put) => ({ put, value })) });
-  await assert.rejects(writes('a', 'a'), { message: 'then: a key may be written only once per branch' });
-  await assert.rejects(writes('a', 'b'), { code: 'TOO_LARGE', message: /^the request has \d+ bytes, the limit is/ });
+  const twice = client.txn({ then: ['a', 'a'].map((put) => ({ put, value: '' })) });
+  await assert.rejects(twice, { message: 'then: a key may be written only once per branch' });
+  await assert.rejects(writes('a', 'b'), { code: 'TOO_LARGE', message: /^the request must have at most \d+ bytes/ });
 });
 
 test('administrative calls see only their namespace, and return names without it', async () => {

@@ -105,8 +105,8 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
         /handshake/,
       ],
       'half-written': [{ ...leaf, cert: leaf.cert + issuing.cert.slice(0, 300) }, /certificate 2 is incomplete/],
-      DER: [{ ...leaf, cert: converted('x509 -in pem -outform der') }, /no PEM certificate.*DER.*openssl/],
-      'PKCS #12': [{ ...leaf, key: converted('pkcs12 -export -in pem -passout pass:') }, /no PEM key.*PKCS.*openssl/],
+      DER: [{ ...leaf, cert: converted('x509 -in pem -outform der') }, /not PEM text.*DER.*openssl/],
+      'PKCS #12': [{ ...leaf, key: converted('pkcs12 -export -in pem -passout pass:') }, /not PEM text.*PKCS.*openssl/],
       'encrypted key': [{ ...leaf, key: converted('pkey -in pem -aes256 -passout pass:secret') }, /is encrypted/],
     };
     await reset();
@@ -286,8 +286,8 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
       setKeysCa(write('large', tls.rootCertificates.join('\n'))),
       setKeysCa(env.CONCLAVE_CA),
     ]);
-    assert.match(binary.stderr, /--ca .*no PEM certificate.*DER.*openssl/);
-    assert.match(binaryKeys.stderr, /--keys-ca .*no PEM certificate/);
+    assert.match(binary.stderr, /--ca .*not PEM text.*DER.*openssl/);
+    assert.match(binaryKeys.stderr, /--keys-ca .*not PEM text/);
     assert.match(large.stderr, /--keys-ca .*32768 bytes.*only the CA/);
     assert.equal(commented.code, 0, commented.stderr);
     await using admin = await connect({ endpoints, ca: root.cert, credentials: adminToken });

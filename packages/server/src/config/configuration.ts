@@ -1,13 +1,13 @@
-import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { findRepeatedField } from '@conclave/protocol';
+import { readTextSync } from '@conclave/trust/input';
+import { parseJsonInput } from './json-input.ts';
 import { type MemberOptions, OptionError, type ServerUrls } from './options.ts';
 import { parseAllowed } from './origin-policy.ts';
 import { type Settings, settingsSchema, settingUsage } from './settings.ts';
 import { parseBytes, parseDuration } from './units.ts';
 
 const heartbeatsPerElection = 3;
+const maxFileBytes = 1_048_576;
 
 /** A member's configuration, merged from the command line, the environment and a file. */
 export type MemberConfiguration = Settings & { readonly data: string };
@@ -37,17 +37,9 @@ export function readConfigurationFile(path: string): ConfigurationLayer {
 
 function readJson(path: string): unknown {
   try {
-    const bytes = readFileSync(path);
-    if (!isUtf8(bytes)) throw new Error('the file must be UTF-8');
-    // Not toString(): that would keep a byte order mark, which editors on Windows write and JSON.parse rejects.
-    const text = new TextDecoder().decode(bytes);
-    const value: unknown = JSON.parse(text);
-    const repeated = findRepeatedField(text);
-    if (repeated !== null) throw new Error(`${JSON.stringify(repeated)} is set twice`);
-    return value;
+    return parseJsonInput(readTextSync(path, { maxBytes: maxFileBytes }));
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    throw new OptionError(`${path}: ${code ?? message}`, { cause: error });
+    throw new OptionError(`${path}: ${(error as Error).message}`, { cause: error });
   }
 }
 

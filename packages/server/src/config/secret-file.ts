@@ -1,21 +1,24 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { credentialFile, decodeText, readBytesSync } from '@conclave/trust/input';
 import { type MemberOptions, OptionError } from './options.ts';
 
 export const minSecretBytes = 32;
 export const howToCreate = 'create one with `openssl rand -hex 32`';
 
+/** Matches the bytes of ASCII text in any encoding, as opposed to random bytes. */
+const textPattern = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)*[\0\t-\r -~]*$/;
+
 /** Throws OptionError. */
 export function readSecret(purpose: 'founding' | 'rejoin', path: string): Uint8Array {
-  let content: string;
+  let secret: Buffer;
   try {
-    content = readFileSync(path, 'latin1');
+    secret = Buffer.from(readBytesSync(path, credentialFile));
+    // Copies of a text file often differ in their final line break. Raw bytes are used as they are.
+    if (textPattern.test(secret.toString('latin1'))) secret = Buffer.from(decodeText(secret).trim());
   } catch (error) {
     // The value is left out, because it may be the secret itself.
-    const { code } = error as NodeJS.ErrnoException;
-    throw new OptionError(`--${purpose}-secret must be the path of a readable file, got ${code}`);
+    throw new OptionError(`--${purpose}-secret must be the path of a readable file: ${(error as Error).message}`);
   }
-  // Copies of a text file often differ in their final line break. Raw bytes are used as they are.
-  const secret = Buffer.from(/^[\s!-~]*$/.test(content) ? content.trim() : content, 'latin1');
   if (secret.length >= minSecretBytes) return secret;
   throw new OptionError(
     `the ${purpose} secret in ${path} must have at least ${minSecretBytes} bytes, got ${secret.length}: ${howToCreate}`,

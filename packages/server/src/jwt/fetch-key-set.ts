@@ -1,10 +1,10 @@
-import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
 import { trustOptions } from '@conclave/trust';
+import { readRegularFile } from '@conclave/trust/input';
 import { sendRequest } from '../net/outbound-request.ts';
 import { proxyFor } from '../net/proxy.ts';
 
@@ -105,9 +105,10 @@ function describe(error: Error): string {
 
 /** Accepts only a JWT. Otherwise an admin could make the member send any of its files, such as its private key. */
 async function readBearerToken(path: string): Promise<string> {
-  const file = await stat(path);
-  const isPlausible = file.isFile() && file.size > 0 && file.size <= wireLimits.maxCredentialsBytes;
-  const token = isPlausible ? (await readFile(path, 'utf8')).trim() : '';
+  const text = await readRegularFile(path, { maxBytes: wireLimits.maxCredentialsBytes }).catch((error: Error) => {
+    throw new Error(`the bearer file ${path} must contain a JWT: ${error.message}`);
+  });
+  const token = text.trim();
   if (/^eyJ[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) return token;
   throw new Error(`the bearer file ${path} must contain a JWT`);
 }

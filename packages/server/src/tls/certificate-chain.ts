@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { parsePemCertificates } from '@conclave/trust';
+import { pemFile, readRegularFile } from '@conclave/trust/input';
 import { bounds } from '../bounds.ts';
 import { OptionError } from '../config/options.ts';
 import type { KeyedCertificate } from './certificates.ts';
@@ -204,12 +204,7 @@ function parseKey(text: string): KeyObject {
 /** Rejects with OptionError, which names the file and the expected `content`. */
 export async function readPem<T>(path: string, content: string, parse: (text: string) => T): Promise<T> {
   try {
-    // Reading a pipe would block one of the threads that write the log.
-    const file = await stat(path);
-    if (!file.isFile() || file.size > bounds.maxCertificateFileBytes) {
-      throw new Error(`expected a regular file of at most ${bounds.maxCertificateFileBytes} bytes`);
-    }
-    return parse(await readFile(path, 'utf8'));
+    return parse(await readRegularFile(path, pemFile));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new OptionError(`cannot read ${content} from ${path}: ${code ?? message}`, { cause: error });

@@ -88,7 +88,7 @@ test('errors reveal neither the URL nor the secret', async (context) => {
     [url('xoxb-t0ken'), /must hold one URL/],
     [url('https://a.example/t0ken\nhttps://b.example/'), /must hold one URL/],
     [url('http://t0ken:t0ken@127.0.0.1:1/t0ken'), /ECONNREFUSED/],
-    [{ urlFile: 'hooks.example/t0ken' }, /urlFile must be the path of a readable file, got ENOENT/],
+    [{ urlFile: 'hooks.example/t0ken' }, /urlFile must be the path of a readable file: ENOENT/],
     [{ urlFile: tmpdir() }, /regular file/],
     [secret(''), /whsec_/],
     [secret('t0ken'.repeat(8)), /whsec_/],

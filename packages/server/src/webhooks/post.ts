@@ -1,8 +1,9 @@
 // One request to a webhook. Its URL is a credential, so no error quotes any part of it.
+
 import { createHash, createHmac } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { Message, Reply } from '@conclave/config-server';
+import { readRegularFile } from '@conclave/trust/input';
 import { isLoopback } from '../config/options.ts';
 import type { WebhookSettings } from '../config/settings.ts';
 import { OutboundError, sendRequest } from '../net/outbound-request.ts';
@@ -89,14 +90,11 @@ function codeOf(error: unknown): string {
 
 async function readSetting(name: 'urlFile' | 'secretFile', path: string): Promise<string> {
   try {
-    const file = await stat(path);
-    // Opening a pipe would block one of the threads that the disk needs.
-    if (file.isFile() && file.size <= maxFileBytes) return (await readFile(path, 'utf8')).trim();
+    return (await readRegularFile(path, { maxBytes: maxFileBytes })).trim();
   } catch (error) {
     // The path is left out, because it may be the secret itself.
-    throw new Error(`${name} must be the path of a readable file, got ${codeOf(error)}`, { cause: error });
+    throw new Error(`${name} must be the path of a readable file: ${(error as Error).message}`, { cause: error });
   }
-  throw new Error(`${name} must be the path of a regular file with at most ${maxFileBytes} bytes`);
 }
 
 function parseUrl(text: string): URL {

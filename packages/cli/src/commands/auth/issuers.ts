@@ -1,11 +1,12 @@
 import { createPublicKey } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { deleteIssuer, setIssuer } from '@conclave/client/admin';
 import { getAccessRules, limits } from '@conclave/client/internal';
+import { pemFile } from '@conclave/trust/input';
 import { clientFlags, parseCaFile, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, parsed, repeatable, required, text } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
+import { parseJson, readFlagFile } from '../../input.ts';
 import { formatError, report, reportRemoved } from '../../output.ts';
 import { warnIfResembling } from '../../unknown-names.ts';
 import { formatRule, parseRule } from './claim-rules.ts';
@@ -97,18 +98,14 @@ function readKeysCa(label: string, path: string): string {
   );
 }
 
-function readKeySet(label: string, path: string): string {
-  try {
-    // The decoder drops the byte order mark that Windows tools write.
-    return toKeySet(new TextDecoder().decode(readFileSync(path)));
-  } catch (error) {
-    throw new UsageError(`${label}: cannot read ${path}: ${formatError(error)}`);
-  }
-}
-
 /** Converts all PEM keys or certificates in a file. Any other text must already be a key set. */
-function toKeySet(content: string): string {
-  if (!content.includes('-----BEGIN')) return content;
+function readKeySet(label: string, path: string): string {
+  const content = readFlagFile(label, path, pemFile);
+  if (!content.includes('-----BEGIN')) return parseJson(`${label} ${path}`, content).text;
   const blocks = content.split(/(?=-----BEGIN)/).filter((block) => block.startsWith('-----BEGIN'));
-  return JSON.stringify({ keys: blocks.map((block) => createPublicKey(block).export({ format: 'jwk' })) });
+  try {
+    return JSON.stringify({ keys: blocks.map((block) => createPublicKey(block).export({ format: 'jwk' })) });
+  } catch (error) {
+    throw new UsageError(`cannot read ${label} ${path}: ${formatError(error)}`);
+  }
 }

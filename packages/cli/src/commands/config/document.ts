@@ -2,13 +2,13 @@
 
 import { ConclaveError, type Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { documentKey, findRepeatedField, suggestName, unwrap } from '@conclave/client/internal';
+import { documentKey, suggestName, unwrap } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
 import { type ClientFlags, type Connection, clientFlags, type WriteConnection, withClient } from '../../client.ts';
 import type { FlagTable } from '../../command-line/flag.ts';
-import { NegativeResult, UsageError } from '../../exit.ts';
+import { NegativeResult } from '../../exit.ts';
 import { type NamespaceFlags, namespace } from '../../namespace.ts';
-import { formatError, quoteForShell, warnOnce } from '../../output.ts';
+import { quoteForShell, warnOnce } from '../../output.ts';
 import { checkStoredName } from '../../stored-name.ts';
 import { checkNamespace, listNeighbors } from '../../unknown-names.ts';
 
@@ -68,19 +68,4 @@ export async function mayRead({ call, client }: Connection, records: readonly Se
 /** Returns whether the principal may write the key. A command that has nothing to write must not hide a refusal. */
 export async function mayWrite({ call, client }: Connection, key: string): Promise<boolean> {
   return (await whoami(unwrap(client).root, call)).allows('keys write', key);
-}
-
-/** Checks the syntax, and returns the exact text too, because JavaScript rounds long numbers. */
-export function parseJson(label: string, bytes: Uint8Array, hint = ''): { text: string; value: unknown } {
-  let text: string;
-  let value: unknown;
-  try {
-    text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-    value = JSON.parse(text.replace(/^\uFEFF/, ''));
-  } catch (error) {
-    throw new UsageError(`${label} is not valid JSON: ${formatError(error)}${hint}`);
-  }
-  const repeated = findRepeatedField(text);
-  if (repeated !== null) throw new UsageError(`${label} has the field ${JSON.stringify(repeated)} twice`);
-  return { text, value };
 }

@@ -1,19 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ConclaveError } from '@conclave/client';
 import { documentKey } from '@conclave/client/internal';
+import { readText } from '@conclave/trust/input';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { confirm, yes } from '../../confirm.ts';
-import { NegativeResult, UsageError } from '../../exit.ts';
+import { LimitExceeded, NegativeResult, UsageError } from '../../exit.ts';
+import { parseJson, readInput, valueInput } from '../../input.ts';
 import { escapeControls, formatError, printError, quoteForShell, report } from '../../output.ts';
 import { isWindows } from '../../platform.ts';
 import { forwardSignals } from '../../signals.ts';
 import { formatChanges } from './differences.ts';
-import { documentFlags, formatCommand, parseJson, withDocument } from './document.ts';
+import { documentFlags, formatCommand, withDocument } from './document.ts';
 import { force, reportWrite, writeDocument } from './values.ts';
 
 export const edit: Command = command({
@@ -57,13 +59,14 @@ async function editUntilSaved<T>(
 ): Promise<T | null> {
   for (;;) {
     await runEditor(file);
-    const bytes = await readFile(file);
-    // Many editors add a final newline.
-    if (['', base?.trimEnd()].includes(bytes.toString().trimEnd())) return null;
     try {
-      return await save(parseJson('the document', bytes).text);
+      const text = await readInput('the document', async () => readText(file, valueInput));
+      // Many editors add a final newline.
+      if (['', base?.trim()].includes(text.trim())) return null;
+      return await save(parseJson('the document', text).text);
     } catch (error) {
-      const isFixable = error instanceof UsageError || ConclaveError.is(error, 'POLICY_VIOLATION');
+      const isFixable =
+        error instanceof UsageError || error instanceof LimitExceeded || ConclaveError.is(error, 'POLICY_VIOLATION');
       if (!isFixable || !(await confirm(`${escapeControls(formatError(error))}\nEdit again?`))) throw error;
     }
   }

@@ -1,7 +1,6 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
 
-import { readFile } from 'node:fs/promises';
 import { limits } from '@conclave/client/internal';
 import { type Difference, inspectConfig, type Policy, type StoredDocument } from '@conclave/config';
 import { differences, findCopiedSecret, isOpen, requiresRelease, secretsIn } from '@conclave/config/internal';
@@ -9,9 +8,9 @@ import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
+import { type JsonInput, readJson } from '../../input.ts';
 import { formatError, printError } from '../../output.ts';
 import { type Folder, fileOf, namesIn } from './directory.ts';
-import { parseJson } from './document.ts';
 import { checkPolicyNames } from './policy-names.ts';
 import { findReversal } from './reversals.ts';
 
@@ -59,9 +58,9 @@ export async function makePlan(connection: Connection, directory: string, reappl
   const all = new Set([...names.documents, ...names.policies]);
   for (const name of all) {
     const stored = await inspectConfig(client, name, call);
-    const read = async (folder: Folder): Promise<ReturnType<typeof parseJson> | null> => {
+    const read = async (folder: Folder): Promise<JsonInput | null> => {
       const path = fileOf(directory, folder, name);
-      return names[folder].has(name) ? parseJson(path, await readFile(path)) : null;
+      return names[folder].has(name) ? readJson(path, path) : null;
     };
     try {
       const [document, file] = [await read('documents'), await read('policies')];

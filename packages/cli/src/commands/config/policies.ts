@@ -1,5 +1,3 @@
-import { readFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
@@ -15,8 +13,9 @@ import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { type Cell, formatError, printJson, printLine, report, reportRemoved, warnOnce } from '../../output.ts';
-import { type DocumentFlags, documentFlags, mayWrite, notFound, parseJson, withDocument } from './document.ts';
+import { readJson } from '../../input.ts';
+import { type Cell, printJson, printLine, report, reportRemoved, warnOnce } from '../../output.ts';
+import { type DocumentFlags, documentFlags, mayWrite, notFound, withDocument } from './document.ts';
 import { checkPolicyNames } from './policy-names.ts';
 import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
@@ -111,11 +110,9 @@ function cleared({ recipients, schema: kept }: Policy): Policy {
 }
 
 async function readSchema(file: string): Promise<Schema> {
-  const bytes = await (file === '-' ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
-    throw new UsageError(`cannot read the schema: ${formatError(error)}`);
-  });
+  const { value } = await (file === '-' ? readJson('the schema', process.stdin) : readJson(file, file));
   // The member checks it.
-  return parseJson('the schema', bytes).value as Schema;
+  return value as Schema;
 }
 
 async function printSchema(flags: DocumentFlags, name: string): Promise<void> {

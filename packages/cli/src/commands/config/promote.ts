@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { documentKey, unwrap } from '@conclave/client/internal';
 import { inspectConfig, type StoredDocument } from '@conclave/config';
 import { differences, policyKey, secretsIn } from '@conclave/config/internal';
@@ -5,10 +6,11 @@ import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { parsed, required } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
+import { readJson } from '../../input.ts';
 import { parseNamespace } from '../../namespace.ts';
 import { report, warnOnce } from '../../output.ts';
 import { checkPrefix } from '../../unknown-names.ts';
-import { documentFlags, mayRead, notFound, parseJson, withDocument } from './document.ts';
+import { documentFlags, mayRead, notFound, withDocument } from './document.ts';
 import { findReversal } from './reversals.ts';
 import { reapply, reportWrite, writeDocument } from './values.ts';
 
@@ -58,7 +60,8 @@ async function readSource(
 ): Promise<{ readonly text: string; readonly revision: number }> {
   const { root } = unwrap(client);
   const entry = await root.get(namespace + documentKey(name), call);
-  if (entry !== null) return { text: parseJson(entry.key, entry.value).text, revision: entry.modRevision };
+  if (entry !== null)
+    return { text: (await readJson(entry.key, Readable.from([entry.value]))).text, revision: entry.modRevision };
   await checkPrefix({ call, client: root }, namespace);
   throw notFound({ namespace }, name);
 }

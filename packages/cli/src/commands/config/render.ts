@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { hostname } from 'node:os';
 import { ConclaveError, type StandardSchema } from '@conclave/client';
-import { documentKey, formatIssues, parseDocument, parseJson } from '@conclave/client/internal';
+import { documentKey, formatIssues, parseDocument, parseJson, withoutByteOrderMark } from '@conclave/client/internal';
 import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
@@ -56,7 +56,8 @@ export const render: Command = command({
     const decrypt = flags.identity === undefined ? withoutIdentity : await readIdentity(flags.identity);
     const install = async ({ isCandidate, revision, text: stored, value }: Version): Promise<void> => {
       const plain = await decryptSecrets(documentsPrefix(flags) + name, stored, decrypt);
-      const changed = await file.install(typeof value === 'string' ? (parseJson(plain) as string) : plain, isCandidate);
+      const content = typeof value === 'string' ? (parseJson(plain) as string) : plain;
+      const changed = await file.install(withoutByteOrderMark(content), isCandidate);
       const what = `${isCandidate ? 'a candidate' : 'the stable value'} of ${name} (revision ${revision})`;
       const data = { name, file: path, revision, candidate: isCandidate, changed };
       printOrSkip(flags.json ? JSON.stringify(data) : `${path} ${changed ? 'now' : 'already'} has ${what}`);

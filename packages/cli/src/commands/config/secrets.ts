@@ -1,11 +1,9 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
-import { buffer } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
-import { toExactText, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema } from '@conclave/config';
 import {
   createDecrypt,
@@ -23,15 +21,17 @@ import {
   withString,
 } from '@conclave/config/internal';
 import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
+import { readText } from '@conclave/trust/input';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { required, text } from '../../command-line/flag.ts';
 import { confirm, yes } from '../../confirm.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { readIdentityFile } from '../../identity-file.ts';
+import { readInput, readJson, valueInput } from '../../input.ts';
 import { printError, report, warnOnce } from '../../output.ts';
 import { fileOf } from './directory.ts';
-import { type DocumentFlags, documentFlags, notFound, parseJson, withDocument } from './document.ts';
+import { type DocumentFlags, documentFlags, notFound, withDocument } from './document.ts';
 import { documentsPrefix } from './listing.ts';
 import { force, reportWrite, writeDocument } from './values.ts';
 
@@ -51,7 +51,7 @@ export const secret: Command = command({
   details: [
     'FIELD is a JSON Pointer such as /password, or / if the whole document is the secret. The command then acts like',
     '`config set`. It drops the line end of a single line, and a terminal does not show what you type.',
-    'See docs/guides/secrets.md.',
+    'The secret must be UTF-8 text, so encode a binary one with base64. See docs/guides/secrets.md.',
   ],
   json: editJson,
   arguments: ['NAME', 'FIELD'],
@@ -132,7 +132,7 @@ export function parseRecipient(label: string, recipient: string): string {
 
 /** Reads the value of `--identity`. */
 export async function readIdentity(file: string): Promise<Decrypt> {
-  return createDecrypt(await readIdentityFile(file));
+  return createDecrypt(readIdentityFile(file));
 }
 
 interface Document {
@@ -164,9 +164,9 @@ async function editSecrets(
     });
   }
   const [file, policyFile] = [fileOf(dir, 'documents', name), fileOf(dir, 'policies', name)];
-  const stored = existsSync(file) ? parseJson(file, await readFile(file)).text : null;
+  const stored = existsSync(file) ? (await readJson(file, file)).text : null;
   if (!existsSync(policyFile)) throw new UsageError(`${policyFile} does not exist`);
-  const policy = parseJson(policyFile, await readFile(policyFile)).value as Policy | null;
+  const policy = (await readJson(policyFile, policyFile)).value as Policy | null;
   const edited = await editMarked({ key: documentsPrefix(flags) + name, policy, text: stored });
   const changed = edited !== stored;
   await makeDirectory(dirname(file));
@@ -175,10 +175,13 @@ async function editSecrets(
 }
 
 async function readSecret(): Promise<string> {
-  const input = process.stdin.isTTY ? await prompt() : toExactText(await buffer(process.stdin));
-  if (input === null) throw new UsageError('the secret must be UTF-8 text: encode a binary secret with base64');
+  const input = process.stdin.isTTY
+    ? await prompt()
+    : await readInput('the secret', async () => readText(process.stdin, valueInput));
   const value = withoutLineEnd(input);
   if (value === '') throw new UsageError('the secret on stdin must not be empty');
+  if (!value.includes('\n') && value !== value.trim())
+    warnOnce('the secret starts or ends with a space, which is kept');
   return value;
 }
 

@@ -1,11 +1,11 @@
-import { buffer } from 'node:stream/consumers';
-import { documentKey, toExactText, unwrap } from '@conclave/client/internal';
+import { documentKey, toExactText, unwrap, withoutByteOrderMark } from '@conclave/client/internal';
 import { type DocumentChange, deleteConfig, inspectRelease, setConfigs } from '@conclave/config';
 import { differences, isOpen, keyOf, policyKey, readVersions, releaseKey, toRelease } from '@conclave/config/internal';
 import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
+import { parseJson, readJson } from '../../input.ts';
 import { formatError, jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
 import { printChanges } from './differences.ts';
 import {
@@ -15,7 +15,6 @@ import {
   mayRead,
   mayWrite,
   notFound,
-  parseJson,
   withDocument,
 } from './document.ts';
 import { printNextSteps, warnIfUnattended } from './release-status.ts';
@@ -31,7 +30,9 @@ export const get: Command = command({
   async run(flags, name) {
     const entry = await withDocument(flags, name, async ({ call, client }) => client.get(documentKey(name), call));
     if (entry === null) throw notFound(flags, name);
-    const { modRevision: revision, value, version } = entry;
+    const { modRevision: revision, version } = entry;
+    const text = toExactText(entry.value);
+    const value = text === null ? entry.value : Buffer.from(withoutByteOrderMark(text));
     if (flags.json) printJson({ name, revision, version, ...jsonValue(value) });
     else printValue(value);
   },
@@ -55,8 +56,8 @@ export const set: Command = command({
     const hint = `. In a shell, put it in single quotes: '{"enabled":true}'. To read a file, use - < FILE`;
     const { text } =
       source === '-'
-        ? parseJson('the document', await buffer(process.stdin))
-        : parseJson('the document', Buffer.from(source), hint);
+        ? await readJson('the document', process.stdin)
+        : parseJson('the document', withoutByteOrderMark(source), hint);
     await withDocument(flags, name, async (connection) => {
       const written = await writeDocument(flags, connection, {
         name,
