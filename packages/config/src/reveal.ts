@@ -134,7 +134,7 @@ function skeletonOf(text: string): string {
 
 /** Escapes the characters outside ASCII from the first difference to the last. */
 function escapeDifference(text: string, twin: string): string {
-  const [own, other] = [[...text], [...twin]];
+  const [own, other] = [Array.from(text), Array.from(twin)];
   let [start, tail] = [0, 0];
   while (start < own.length && own[start] === other[start]) start++;
   while (start + tail < Math.min(own.length, other.length) && own.at(-1 - tail) === other.at(-1 - tail)) tail++;

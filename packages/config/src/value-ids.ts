@@ -19,7 +19,9 @@ export class ValueIds {
     }
     for (const container of containers.toReversed()) {
       const parts = this.partsOf(container);
-      container.id = this.#intern(container.kind === 'array' ? `[${parts.join()}` : `{${parts.toSorted().join()}`);
+      container.id = this.#intern(
+        container.kind === 'array' ? `[${parts.join()}` : `{${parts.map(String).toSorted().join()}`,
+      );
     }
     return node.id!;
   }

@@ -327,16 +327,16 @@ test('a review of a large document shows its few changes in any script, and open
     timeoutMs: 100,
   }));
   const notes = Array.from({ length: 400 }, (_, i) => `note ${i}`);
-  const before = { banner: '今夜メンテナンスを行います。', greetings: ['שלום'], notes: notes.join('\n'), routes };
-  const after = {
+  const stable = { banner: '今夜メンテナンスを行います。', greetings: ['שלום'], notes: notes.join('\n'), routes };
+  const proposed = {
     banner: '明日の朝メンテナンスを行います。',
     greetings: ['שלום', ['תודה', 'בבקשה']],
     notes: notes.with(250, 'Grüße').join('\n'),
     routes: routes.toSpliced(7, 2, { ...routes[8]!, timeoutMs: 250 }),
   };
-  const initialText = JSON.stringify(before, null, 2);
+  const initialText = JSON.stringify(stable, null, 2);
   await updatePolicy(team.owner, 'routes', () => ({ approval: 'shop-reviewer' }), { initialText });
-  await setConfigs(shop, [{ name: 'routes', text: JSON.stringify(after, null, 2) }], { reason: 'お知らせ\u200b' });
+  await setConfigs(shop, [{ name: 'routes', text: JSON.stringify(proposed, null, 2) }], { reason: 'お知らせ\u200b' });
   await reviewer.evaluate(`location.hash = '#/config?key=shop/config/routes&show=release'`);
   await expectText(reviewer, 'お知らせ\\u200b');
   await expectText(reviewer, '/routes/7/timeoutMs: 250');
