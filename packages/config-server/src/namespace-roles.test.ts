@@ -34,8 +34,8 @@ import { createNamespace } from '@conclave/operator';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 
-const everyone = ['app', 'editor', 'reviewer', 'owner', 'oncall'];
-const people = everyone.slice(1);
+const everyone = ['app', 'editor', 'reviewer', 'owner', 'oncall', 'reader'];
+const people = everyone.slice(1, -1);
 const initialText = '{"sale":true}';
 
 interface Scene {

@@ -1,3 +1,4 @@
+import { listRoles } from '@conclave/client/admin';
 import { configKeys, listNamespaces, type NamespaceInfo, setNamespace, suggestName } from '@conclave/client/internal';
 import { createNamespace, namespaceRoles } from '@conclave/operator';
 import { type Connection, clientFlags, reason, withClient } from '../client.ts';
@@ -6,13 +7,13 @@ import { text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { type Cell, formatCount, printLine, report } from '../output.ts';
 
-const rolesJson = 'roles:{app,editor,reviewer,owner,oncall}';
+const rolesJson = 'roles:{app,editor,reviewer,owner,oncall,reader}';
 
 const create = command({
-  summary: 'Create a namespace and its five roles.',
+  summary: 'Create a namespace and its six roles.',
   details: [
     'PREFIX ends with /, and may already have keys. Namespaces cannot nest. For shop/, the roles are shop-app,',
-    'shop-editor, shop-reviewer, shop-owner and shop-oncall. They cannot be changed.',
+    'shop-editor, shop-reviewer, shop-owner, shop-oncall and shop-reader. They cannot be changed.',
   ],
   json: `{prefix,${rolesJson},changed}`,
   arguments: ['PREFIX'],
@@ -22,14 +23,14 @@ const create = command({
     ...clientFlags,
   },
   async run(flags, prefix) {
-    const { changed, roles } = await withClient(flags, async ({ client, write }) =>
-      createNamespace(client, prefix, { ...write, rolePrefix: flags.rolePrefix }),
-    );
-    const names = Object.values(roles).join(', ');
+    const { changed, names, roles } = await withClient(flags, async ({ call, client, write }) => {
+      const created = await createNamespace(client, prefix, { ...write, rolePrefix: flags.rolePrefix });
+      return { ...created, names: await keepDerived({ call, client }, Object.values(created.roles)) };
+    });
     report(
       flags,
       { prefix, roles, changed },
-      `namespace ${prefix} ${changed ? 'created' : 'exists'}, with the roles ${names}`,
+      `namespace ${prefix} ${changed ? 'created' : 'exists'}, with the roles ${names.join(', ')}`,
     );
     if (flags.json) return;
     printLine(`to connect the application: conclave token create ${roles.app} --role ${roles.app} --out FILE`);
@@ -78,7 +79,8 @@ const remove = command({
   flags: { keepKeys: toggle('delete the namespace although it has keys, which stay'), reason, ...clientFlags },
   async run(flags, prefix) {
     await withClient(flags, async ({ call, client, write }) => {
-      const deletedRoles = Object.values(namespaceRoles((await findNamespace({ call, client }, prefix)).rolePrefix));
+      const { rolePrefix } = await findNamespace({ call, client }, prefix);
+      const deletedRoles = await keepDerived({ call, client }, Object.values(namespaceRoles(rolePrefix)));
       const count = await countKeys({ call, client }, prefix);
       const [keys, loss] = [formatCount(count, 'key'), 'its quota and its history'];
       if (count > 0 && !flags.keepKeys)
@@ -104,6 +106,12 @@ async function findNamespace({ call, client }: Connection, prefix: string): Prom
   if (found !== undefined) return found;
   const known = all.map((info) => info.prefix);
   throw new NegativeResult(`there is no namespace ${prefix} that you may see${suggestName(prefix, known)}`);
+}
+
+/** A namespace has no reader at level 1, nor while a role that an admin defined at that level has the name. */
+async function keepDerived({ call, client }: Connection, names: readonly string[]): Promise<string[]> {
+  const roles = await listRoles(client, call);
+  return names.filter((name) => roles.some((role) => role.builtIn && role.name === name));
 }
 
 /** Includes the records of documents, because a document can have a proposal before it has a value. */

@@ -162,7 +162,11 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
   const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
   const { blocked, index, issuers, mode, principals } = result;
   const stored = new Set(result.roles);
-  const roles = [...builtInRoles, ...stored, ...result.namespaces.flatMap(deriveRoles)].map((role) => ({
+  // The level decides which roles a namespace has, and a stored role hides a derived one with its name.
+  const level = result.namespaces.length === 0 ? 1 : (await client.status(options)).level;
+  const taken = new Set(result.roles.map(({ name }) => name));
+  const derived = result.namespaces.flatMap((each) => deriveRoles(each, level)).filter(({ name }) => !taken.has(name));
+  const roles = [...builtInRoles, ...stored, ...derived].map((role) => ({
     name: role.name,
     grants: formatGrants(role.grants),
     builtIn: !stored.has(role),

@@ -92,7 +92,7 @@ test('create counts existing keys, and refuses to nest or to take the roles of a
   await admin.put('a/b/key', '123');
   assert.match(await run('namespace create a/b/'), /^namespace a\/b\/ created, with the roles a-b-app, /);
   await setQuota(admin, { prefix: 'a/b/', keys: 9 });
-  assert.match(await run('namespace inspect a/b/'), /^keys 1 of 9\nbytes 10\nroles .* a-b-oncall$/m);
+  assert.match(await run('namespace inspect a/b/'), /^keys 1 of 9\nbytes 10\nroles .* a-b-reader$/m);
   const before = await listRoles(admin);
   for (const prefix of ['a/', 'a/b/c/']) assert.match(await run(`namespace create ${prefix}`, 2), /cannot nest/);
   assert.match(await run('namespace create a.b/', 2), /already has the role prefix "a-b"/);
@@ -107,7 +107,7 @@ test('delete says what ends, refuses while a role is in use, and never deletes k
   await createToken(admin, 'bo', { roles: ['old-oncall'] });
   assert.match(await run('namespace delete old/', 2), /has 1 key.*--keep-keys.*its quota and its history/);
   assert.match(await run('namespace delete old/ --keep-keys', 2), /still in use by the principal bo/);
-  assert.equal((await listRoles(admin)).length, before.length + 5);
+  assert.equal((await listRoles(admin)).length, before.length + 6);
   await deletePrincipal(admin, 'bo');
   assert.match(await run('namespace delete old/ --keep-keys'), /its quota and its history.*Kept 1 key$/);
   assert.deepEqual([(await admin.get('old/key'))?.text(), await listRoles(admin)], ['kept', before]);

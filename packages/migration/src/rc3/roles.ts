@@ -49,14 +49,14 @@ export function deriveNamespaceRoles(
   return renamed;
 }
 
-/** Only the role for on call differs. It could write requests to rerun a job, instead of the job's own keys. */
+/** Only on call differs from level 1. It could write requests to rerun a job, instead of the job's own keys. */
 function rc3Roles(namespace: NamespaceRecord): Role[] {
   const write = (folder: string): Grant => {
     const key = fromLatin1(namespace.prefix + folder);
     return { permission: 'keys write', range: { key, end: endOfPrefix(key) } };
   };
   const added = new Set([jobFolders.cron, jobFolders.runs].map((folder) => fingerprint([write(folder)])));
-  return deriveRoles(namespace).map(({ grants, name }) => {
+  return deriveRoles(namespace, 1).map(({ grants, name }) => {
     const others = grants.filter((grant) => !added.has(fingerprint([grant])));
     return { name, grants: others.length === grants.length ? grants : [...others, write('jobs/reruns/')] };
   });

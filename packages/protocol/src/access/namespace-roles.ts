@@ -1,10 +1,11 @@
-// The five roles of a namespace, which follow from its prefix. docs/guides/environments.md lists what each may do.
+// The roles of a namespace, which follow from its prefix. docs/guides/environments.md lists what each may do.
 import { configKeys } from '../config-keys.ts';
 import { jobFolders } from '../job-locks.ts';
+import { supportedLevels } from '../level.ts';
 import { endOfPrefix, fromLatin1 } from '../operations/keys.ts';
 import type { Grant, NamespaceRecord, Permission, Role } from '../operations/rules.ts';
 
-type Job = 'app' | 'editor' | 'reviewer' | 'owner' | 'oncall';
+type Job = 'app' | 'editor' | 'reviewer' | 'owner' | 'oncall' | 'reader';
 
 /** The name of the role for each job. */
 export type NamespaceRoles = Readonly<Record<Job, string>>;
@@ -18,26 +19,40 @@ const grantsByJob: Readonly<Record<Job, (namespace: string) => Grant[]>> = {
   reviewer: editorGrants,
   owner: ownerGrants,
   oncall: onCallGrants,
+  reader: readerGrants,
 };
 
 export function namespaceRoles(rolePrefix: string): NamespaceRoles {
   return Object.fromEntries(Object.keys(grantsByJob).map((job) => [job, `${rolePrefix}-${job}`])) as NamespaceRoles;
 }
 
-/** Returns the five roles of a namespace. */
-export function deriveRoles({ prefix, rolePrefix }: NamespaceRecord): Role[] {
-  return Object.entries(grantsByJob).map(([job, grants]) => ({ name: `${rolePrefix}-${job}`, grants: grants(prefix) }));
+/** Returns the roles that a namespace has in a cluster at this level. */
+export function deriveRoles({ prefix, rolePrefix }: NamespaceRecord, level: number): Role[] {
+  return jobsAt(level).map((job) => ({ name: `${rolePrefix}-${job}`, grants: grantsByJob[job](prefix) }));
 }
 
-/** Returns the role of this name, or `undefined` if none of the namespaces has it. They are keyed by role prefix. */
+/** Returns the names of the roles of `deriveRoles`. */
+export function deriveRoleNames({ rolePrefix }: NamespaceRecord, level: number): string[] {
+  return jobsAt(level).map((job) => `${rolePrefix}-${job}`);
+}
+
+/**
+ * Returns the role of this name, or `undefined` if none of the namespaces has it. They are keyed by role prefix.
+ * Look among the stored roles first: level 1 let an admin define `shop-reader`, and that role keeps its grants.
+ */
 export function findNamespaceRole(
   namespaces: ReadonlyMap<string, NamespaceRecord>,
   name: string,
+  level: number = supportedLevels.maxLevel,
 ): (Role & { readonly namespace: string }) | undefined {
-  const [, rolePrefix = '', job = ''] = /^(.+)-(\w+)$/.exec(name) ?? [];
+  const [, rolePrefix = '', job] = /^(.+)-(\w+)$/.exec(name) ?? [];
   const namespace = namespaces.get(rolePrefix)?.prefix;
-  if (namespace === undefined || !Object.hasOwn(grantsByJob, job)) return undefined;
+  if (namespace === undefined || !jobsAt(level).includes(job as Job)) return undefined;
   return { name, namespace, grants: grantsByJob[job as Job](namespace) };
+}
+
+function jobsAt(level: number): Job[] {
+  return (Object.keys(grantsByJob) as Job[]).filter((job) => job !== 'reader' || level >= 2);
 }
 
 function onPrefix(permission: Permission, prefix: string): Grant {
@@ -57,11 +72,14 @@ function appGrants(namespace: string): Grant[] {
   ];
 }
 
+function readerGrants(namespace: string): Grant[] {
+  return [onPrefix('keys read', namespace), ...lockAreas.map((area) => onPrefix(`${area} read`, namespace))];
+}
+
 function editorGrants(namespace: string): Grant[] {
   const documents = namespace + configKeys.document;
   return [
-    onPrefix('keys read', namespace),
-    ...lockAreas.map((area) => onPrefix(`${area} read`, namespace)),
+    ...readerGrants(namespace),
     onPrefix('keys write', documents),
     onPrefix('keys write', configKeys.release + documents),
   ];

@@ -53,7 +53,7 @@ export const Grant = struct({
 export interface Role extends Infer<typeof Role> {}
 export const Role = struct({ name, grants: list<Grant>(Grant, limits.maxGrantsPerRole) });
 
-/** A namespace, from which its five roles are derived. */
+/** A namespace, from which its roles are derived. */
 export interface NamespaceRecord extends Infer<typeof NamespaceRecord> {}
 export const NamespaceRecord = struct({
   prefix: string(limits.maxNamespaceBytes),

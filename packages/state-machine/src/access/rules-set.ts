@@ -1,12 +1,12 @@
 import {
   type AccessMode,
   builtInRoles,
+  deriveRoleNames,
   encodeResult,
   findNamespaceRole,
   type Issuer,
   limits,
   type NamespaceRecord,
-  namespaceRoles,
   Permissions,
   type Principal,
   ProtocolError,
@@ -36,7 +36,7 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
   if (ifIndex !== null && ifIndex !== current.index) {
     return { type: 'rulesSet', revision: context.currentRevision, succeeded: false, index: current.index };
   }
-  const builder = new RulesBuilder(current, context);
+  const builder = new RulesBuilder(state, context);
   for (const change of changes) {
     validateChange(change);
     builder.apply(change);
@@ -54,14 +54,14 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
 
 /** Adds a namespace to the rules, and with it its roles. */
 export function addNamespaceRoles(state: State, context: ApplyContext, namespace: NamespaceRecord): void {
-  const builder = new RulesBuilder(state.rules.current, context);
+  const builder = new RulesBuilder(state, context);
   builder.addNamespace(namespace);
   state.rules.current = builder.build();
   state.tracker.markDirty(state.rules);
 }
 
 export function deleteNamespaceRoles(state: State, context: ApplyContext, namespace: NamespaceRecord): void {
-  const builder = new RulesBuilder(state.rules.current, context);
+  const builder = new RulesBuilder(state, context);
   builder.deleteNamespace(namespace);
   state.rules.current = builder.build();
   state.tracker.markDirty(state.rules);
@@ -82,6 +82,7 @@ function checkSize(current: AccessRules, next: AccessRules): void {
 /** A mutable copy of the rules. It is discarded if a change is rejected, which makes the command atomic. */
 class RulesBuilder {
   readonly #context: ApplyContext;
+  readonly #level: number;
   readonly #before: AccessRules;
   readonly #roles: Map<string, Role>;
   /** Keyed by role prefix. */
@@ -94,7 +95,9 @@ class RulesBuilder {
   #mode: AccessMode;
   #revokedAt: number;
 
-  constructor(rules: AccessRules, context: ApplyContext) {
+  constructor(state: State, context: ApplyContext) {
+    const rules = state.rules.current;
+    this.#level = state.level.current;
     this.#context = context;
     this.#before = rules;
     this.#roles = byName(rules.listing.roles);
@@ -142,14 +145,15 @@ class RulesBuilder {
   }
 
   addNamespace(namespace: NamespaceRecord): void {
-    const taken = roleNamesOf(namespace).find((name) => this.#roles.has(name));
+    const taken = deriveRoleNames(namespace, this.#level).find((name) => this.#roles.has(name));
     if (taken !== undefined) throw invalid(`role ${taken} already exists: delete it, or choose another role prefix`);
     this.#namespaces.set(namespace.rolePrefix, namespace);
   }
 
   /** Anyone who kept one of the roles would get into a later namespace with the same role prefix. */
   deleteNamespace(namespace: NamespaceRecord): void {
-    this.#requireUnused(`the roles of ${namespace.prefix} are`, roleNamesOf(namespace));
+    const derived = deriveRoleNames(namespace, this.#level).filter((name) => !this.#roles.has(name));
+    this.#requireUnused(`the roles of ${namespace.prefix} are`, derived);
     this.#namespaces.delete(namespace.rolePrefix);
   }
 
@@ -184,15 +188,15 @@ class RulesBuilder {
   #requireRoles(names: readonly string[]): void {
     for (const name of names) {
       if (this.#roles.has(name) || builtInRoles.some((role) => role.name === name)) continue;
-      if (findNamespaceRole(this.#namespaces, name) !== undefined) continue;
-      const derived = [...this.#namespaces.values()].flatMap(roleNamesOf);
+      if (findNamespaceRole(this.#namespaces, name, this.#level) !== undefined) continue;
+      const derived = [...this.#namespaces.values()].flatMap((namespace) => deriveRoleNames(namespace, this.#level));
       throw notFound('role', name, [...builtInRoles.map((role) => role.name), ...this.#roles.keys(), ...derived]);
     }
   }
 
   #refuseDerived(name: string): void {
-    const namespace = findNamespaceRole(this.#namespaces, name)?.namespace;
-    if (namespace === undefined) return;
+    const namespace = findNamespaceRole(this.#namespaces, name, this.#level)?.namespace;
+    if (namespace === undefined || this.#roles.has(name)) return;
     throw invalid(
       `role ${name} belongs to the namespace ${namespace} and cannot be changed: put other grants in another role`,
     );
@@ -261,10 +265,6 @@ class RulesBuilder {
     });
     return new AccessRules(listing, hashes, this.#revokedAt);
   }
-}
-
-function roleNamesOf({ rolePrefix }: NamespaceRecord): string[] {
-  return Object.values(namespaceRoles(rolePrefix));
 }
 
 function rolesOf({ rules }: Issuer): string[] {

@@ -220,3 +220,34 @@ test('documents beyond the limit of namespaces still have extended history', () 
   member.do({ type: 'txn', compares: [], then, else: [] });
   assert.equal(keepsHistory(member, 'shop/config/a'), true);
 });
+
+const giveReader = rules({ type: 'principalSet', principal: { name: 'ci', roles: ['shop-reader'] } });
+const defineReader = rules({
+  type: 'roleSet',
+  role: { name: 'shop-reader', grants: [{ permission: 'cluster read', range: null }] },
+});
+
+test('a namespace has a reader from level 2 on', () => {
+  const member = new MachineMember();
+  member.do(namespace('shop/'));
+  assert.match(refusalOf(member, giveReader), /^there is no role "shop-reader"(?!.*shop-reader)/);
+  member.do(levelTwo);
+  assert.equal(refusalOf(member, giveReader), 'accepted');
+  assert.match(refusalOf(member, defineReader), /belongs to the namespace/);
+  assert.match(refusalOf(member, namespace('shop/', null)), /still in use by the principal ci/);
+});
+
+test("a role that had the reader's name at level 1 stays an ordinary role until it is deleted", () => {
+  const [first, second] = [new MachineMember(), new MachineMember()];
+  const accept = (member: MachineMember, ...operations: Operation[]): void => {
+    for (const operation of operations) assert.equal(refusalOf(member, operation), 'accepted');
+  };
+  const permissions = (): unknown => first.machine.rules.findRole('shop-reader')?.grants[0]?.permission;
+  accept(first, namespace('shop/'), defineReader, levelTwo, defineReader);
+  assert.equal(permissions(), 'cluster read');
+  accept(first, rules({ type: 'roleDelete', name: 'shop-reader' }));
+  assert.equal(permissions(), 'keys read');
+
+  accept(second, defineReader, namespace('shop/'), giveReader, levelTwo, namespace('shop/', null));
+  assert.match(refusalOf(second, namespace('shop/')), /role shop-reader already exists/);
+});

@@ -1,4 +1,4 @@
-// A namespace is a prefix with five roles, whose usage is always counted and whose documents have their own history.
+// A namespace is a prefix with roles, whose usage is always counted and whose documents have their own history.
 import {
   findNamespaceProblem,
   limits,
