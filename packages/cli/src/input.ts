@@ -1,6 +1,6 @@
 // Turns the refusals of the shared reader into errors of a command.
 
-import { limits } from '@conclave/client/internal';
+import { limits, parseJson as parseExactly } from '@conclave/client/internal';
 import { parseJsonInput } from '@conclave/server/json-input';
 import { InputError, type InputRules, type InputSource, readText, readTextSync } from '@conclave/trust/input';
 import { LimitExceeded, UsageError } from './exit.ts';
@@ -8,7 +8,7 @@ import { LimitExceeded, UsageError } from './exit.ts';
 /** Values, documents, schemas and policies. */
 export const valueInput: InputRules = { maxBytes: limits.maxValueBytes };
 
-/** Checked JSON with its exact text, because JavaScript rounds long numbers. */
+/** Checked JSON with the text that it was parsed from. */
 export interface JsonInput {
   readonly text: string;
   readonly value: unknown;
@@ -38,7 +38,7 @@ export async function readJson(label: string, source: InputSource): Promise<Json
 
 export function parseJson(label: string, text: string, hint = ''): JsonInput {
   try {
-    return { text, value: parseJsonInput(text) };
+    return { text, value: parseJsonInput(text, parseExactly) };
   } catch (error) {
     throw toCommandError(label, error, hint);
   }

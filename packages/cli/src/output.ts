@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { styleText } from 'node:util';
 import type { Entry } from '@conclave/client';
-import { toExactText } from '@conclave/client/internal';
+import { stringifyJson, toExactText } from '@conclave/client/internal';
 import { type Flag, toggle } from './command-line/flag.ts';
 
 // Keys, names and values are bytes. They are printed as text if they are valid UTF-8, and as base64 otherwise.
@@ -97,7 +97,7 @@ export function reportRemoved(kind: string, before: readonly string[], after: re
 
 export function printJson(value: unknown): void {
   // JSON.stringify leaves C1 controls and bidirectional characters as they are. The escapes are valid JSON.
-  printLine(JSON.stringify(value));
+  printLine(stringifyJson(value));
 }
 
 export const json: Flag<boolean> = toggle('print JSON');

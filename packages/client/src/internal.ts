@@ -84,11 +84,19 @@ export {
   writeRules,
 } from './call/call.ts';
 export { asConclaveError, ConclaveError, withUnknownOutcome } from './call/error.ts';
+export { findBigInts, parseJson, stringifyJson } from './call/json.ts';
 export { checkJsonSize } from './call/json-size.ts';
-export { parseJson, toExactText, toValue, withoutByteOrderMark } from './call/text.ts';
+export { toExactText, toValue, withoutByteOrderMark } from './call/text.ts';
 export { beginCall, getCore, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
-export { documentKey, formatIssues, parseDocument, readDocument, standardSchema } from './config/document.ts';
+export {
+  documentKey,
+  formatIssues,
+  keepDigits,
+  parseDocument,
+  readDocument,
+  standardSchema,
+} from './config/document.ts';
 export { findShapeProblem } from './config/document-shape.ts';
 export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';

@@ -120,6 +120,7 @@ for (const [what, text] of Object.entries({
   'a byte order mark': '\ufeff{"n":1}',
   'a field named __proto__ or toJSON': '{"__proto__":{"x":0},"toJSON":0,"n":1}',
   'a lone surrogate': '{"a":"\\ud800","n":1}',
+  'long whole numbers': '{"n":1,"a":[9007199254740993,1152921504606846976]}',
   'a long number in a string': '{"n":1,"a":"\\"9007199254740993"}',
 })) {
   test(`an update keeps ${what}`, async () => {
@@ -128,10 +129,9 @@ for (const [what, text] of Object.entries({
 }
 
 test('a document with a number that would be rounded is refused', async () => {
-  // JavaScript represents 2^60 exactly, but prints it as 1152921504606847000.
-  for (const number of ['9007199254740993', '1152921504606846976', '0.10000000000000000001', '1e400', '-1e-400']) {
+  for (const number of ['9007199254740993.5', '0.10000000000000000001', '1e400', '-1e-400']) {
     const text = `{"n":1,"a":[${number}]}`;
-    await assert.rejects(updated(text), { ...invalid, message: new RegExp(`got "${number}"`) });
+    await assert.rejects(updated(text), { ...invalid, message: / at "\/a\/0"/ });
     assert.equal(await stored('d'), text);
   }
   assert.equal(await updated('{"n":1,"a":[1.50,1E2,9007199254740992]}'), '{"n":2,"a":[1.5,100,9007199254740992]}');
@@ -144,7 +144,7 @@ test('nothing is written if the callback throws, returns another value or stores
     [(document) => (document.n = 1), { ...invalid, message: /^the result of edit must be undefined, got 1\./ }],
     [(document) => ({ ...document, n: 2 }), invalid],
     [(document) => void (document['x'] = document), { ...invalid, message: /circular/ }],
-    ...[Number.NaN, Infinity, undefined, 5n, new Set([1]), new Date(0), Promise.resolve(), () => 1].map(
+    ...[Number.NaN, Infinity, undefined, new Set([1]), new Date(0), Promise.resolve(), () => 1].map(
       (value): (typeof edits)[number] => [
         (document) => void (document['x'] = [value]),
         { ...invalid, message: /must have a JSON value at "\/x\/0"/ },

@@ -29,6 +29,7 @@ import {
   pickCallOptions,
   type Rules,
   revisionNumber,
+  stringifyJson,
   toExactText,
   toValue,
   unwrap,
@@ -263,7 +264,7 @@ async function planForced(root: Client, planned: readonly Planned[], options: Wr
   const rollback = transition([...distinct.values()], replacedBy('forced change'));
   const writes = planned.flatMap(({ stored: { key, policy }, text }) => [
     { put: key, value: text },
-    ...(requiresRelease(policy) ? [{ put: policyKey(key), value: JSON.stringify(policy) }] : []),
+    ...(requiresRelease(policy) ? [{ put: policyKey(key), value: stringifyJson(policy) }] : []),
   ]);
   return { if: rollback.if, then: [...writes, ...rollback.then], proposed: [] };
 }
@@ -304,7 +305,7 @@ export async function updatePolicy(
     const policy = change(stored.policy);
     check('the result of change', policy, orNull(object));
     checkJsonSize('the policy', policy, configLimits.maxPolicyBytes);
-    const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: JSON.stringify(policy) };
+    const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: stringifyJson(policy) };
     const creates = initialText !== undefined && stored.text === null;
     const { ok, revision } = await root.txn(
       {

@@ -125,13 +125,3 @@ export function exactNumber(text: string): string {
   const shift = BigInt(exponent) + BigInt(digits.length - end - fraction.length);
   return `${sign}${digits.slice(0, end)}e${shift}`;
 }
-
-/** Returns the first number in valid JSON that parsing and printing would change, such as 9007199254740993 or 1e400. */
-export function findRoundedNumber(source: string): string | null {
-  let found: string | null = null;
-  forEachToken(source, (start, end) => {
-    const text = source.slice(start, end);
-    if (numeral.test(text) && exactNumber(text) !== exactNumber(String(Number(text)))) found ??= text;
-  });
-  return found;
-}

@@ -6,7 +6,7 @@ import {
   type SchemaIssue,
   type StandardSchema,
 } from '@conclave/client';
-import { check, checkArgumentCount, standardSchema, unwrap } from '@conclave/client/internal';
+import { check, checkArgumentCount, parseJson, standardSchema, stringifyJson, unwrap } from '@conclave/client/internal';
 import { createDecrypt } from './secrets/encryption.ts';
 import { secretHolders } from './secrets/holders.ts';
 import { decryptSecrets } from './secrets/secret-text.ts';
@@ -44,7 +44,7 @@ export async function secretConfig<T>(
   const validate: (typeof schema)['~standard']['validate'] = async (stored) => {
     let document: unknown;
     try {
-      document = JSON.parse(await decryptSecrets(key, JSON.stringify(stored), decrypt));
+      document = parseJson(await decryptSecrets(key, stringifyJson(stored), decrypt));
     } catch (error) {
       return { issues: [{ message: (error as Error).message }] };
     }

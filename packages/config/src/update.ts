@@ -9,13 +9,19 @@ import {
   documentKey,
   invalidArgument,
   limits,
+  parseJson,
   pickCallOptions,
+  stringifyJson,
   writeRules,
 } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
+import { differences } from './difference.ts';
 import { replaceDocument } from './documents.ts';
-import { findRoundedNumber, pointer } from './json-text.ts';
+import { pointer } from './json-text.ts';
 import { configLimits } from './records.ts';
+
+/** A number with a fraction or an exponent keeps its value, unless it has over 15 digits or is near the limits. */
+const mayBeRounded = /[\d.]{16}|e[+-]?\d{3}/i;
 
 /** Options for `updateConfig`. */
 export interface UpdateOptions<T> extends WriteOptions {
@@ -36,13 +42,14 @@ export interface UpdateResult {
 /**
  * Changes part of a document, or proposes the change if its policy requires a release. `edit` modifies the parsed JSON
  * in place, and runs again after a conflict with another writer. Other fields and the indentation are kept, but the
- * text is printed anew. Nothing checks that the stored JSON is a `T`.
+ * text is printed anew. Nothing checks that the stored JSON is a `T`. A whole number that JavaScript would round is a
+ * `bigint`, and keeps its digits.
  *
  * `edit` gets the stable value. If it changes nothing, the call succeeds even while an open release is about to replace
  * that value. To stop the release, use `rollbackConfig`.
  * @throws `NOT_FOUND` if the document does not exist and there is no `default`.
  * @throws `INVALID_ARGUMENT` if the document or the result is not JSON, or has more than 100 levels, if the document
- * has a number that JavaScript would round, or if `edit` returns another value.
+ * has a fraction that JavaScript would round, or if `edit` returns another value.
  * @throws `POLICY_VIOLATION` if the result breaks the stored schema, or the document has an open release.
  * @throws `OVERLOADED` after 100 conflicts with other writers.
  */
@@ -61,13 +68,14 @@ export async function updateConfig<T extends object = Record<string, unknown>>(
     const entry = await client.get(key, pickCallOptions(attempt));
     const text = entry?.text() ?? initialText;
     if (text === undefined) throw new ConclaveError('NOT_FOUND', `${key} does not exist, and there is no default`);
-    const document = (entry === null ? JSON.parse(text) : entry.json()) as T;
-    const rounded = findRoundedNumber(text);
-    if (rounded !== null) {
-      const advice = 'Store it as a string, or replace the whole text with setConfigs()';
-      throw invalidArgument(`each number in ${key}`, 'one that JavaScript does not round', rounded, advice);
-    }
+    const document = (entry === null ? parseJson(text) : entry.json()) as T;
     const before = stringify(key, document);
+    const [rounded] = mayBeRounded.test(text) ? differences(text, before) : [];
+    if (rounded?.op === 'replace') {
+      const advice = 'Store it as a string, or replace the whole text with setConfigs()';
+      const label = `the number at "${rounded.path}" in ${key}`;
+      throw invalidArgument(label, 'one that JavaScript does not round', rounded.previousText, advice);
+    }
     const returned: unknown = await edit(document);
     // Storing it would replace the document with the result of an assignment, or drop unknown fields.
     if (returned !== undefined && returned !== document)
@@ -84,7 +92,7 @@ export async function updateConfig<T extends object = Record<string, unknown>>(
 function stringify(label: string, document: unknown): string {
   const { maxJsonDepth } = configLimits;
   const visit = (value: unknown, path: string, depth: number): void => {
-    if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return;
+    if (value === null || ['string', 'boolean', 'bigint'].includes(typeof value) || Number.isFinite(value)) return;
     const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
     if (type !== 'Array' && type !== 'Object') {
       const found = typeof value === 'number' ? value : type;
@@ -97,12 +105,12 @@ function stringify(label: string, document: unknown): string {
   };
   checkJsonSize(label, document, limits.maxValueBytes);
   visit(document, '', 0);
-  return JSON.stringify(document);
+  return stringifyJson(document);
 }
 
 /** Prints a document with the indentation, the line ends and the surrounding white space of `model`. */
 function formatLike(model: string, document: unknown): string {
-  const lines = JSON.stringify(document, null, /\n([ \t]+)/.exec(model.trim())?.[1]);
+  const lines = stringifyJson(document, /\n([ \t]+)/.exec(model.trim())?.[1]);
   const body = model.includes('\r\n') ? lines.replaceAll('\n', '\r\n') : lines;
   return model.replace(model.trim(), () => body);
 }

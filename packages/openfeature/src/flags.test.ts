@@ -63,3 +63,25 @@ test('`in` searches a string only for a short substring', () => {
   const search = (length: number): boolean => evaluate(withRule({ in: ['a'.repeat(length), 'a'.repeat(1_000)] }));
   assert.deepEqual([search(250), search(251)], [true, false]);
 });
+
+test('only an evaluation that needs a long whole number fails, and its error names the field', () => {
+  const id = 9007199254740993n;
+  const sized = { state: 'ENABLED', variants: { small: 1, large: id } };
+  const flags = loadFlags({
+    metadata: { id },
+    $evaluators: { chosen: { in: [{ var: 'user' }, [id]] } },
+    flags: {
+      small: { ...sized, defaultVariant: 'small' },
+      large: { ...sized, defaultVariant: 'large' },
+      ruled: { ...flag, targeting: { if: [{ $ref: 'chosen' }, 'true', 'false'] } },
+    },
+  });
+  const small = flags.resolve('number', 'small', 0);
+  assert.deepEqual([small.value, small.flagMetadata], [1, { id: String(id) }]);
+  const large = flags.resolve('number', 'large', 0);
+  assert.deepEqual([large.value, large.errorCode], [0, 'PARSE_ERROR']);
+  assert.match(large.errorMessage ?? '', /at \/flags\/large\/variants\/large:/);
+  const ruled = flags.resolve('boolean', 'ruled', false, { user: Number(id) });
+  assert.equal(ruled.value, false);
+  assert.match(ruled.errorMessage ?? '', /at \/\$evaluators\/chosen\/in\/1\/0:/);
+});

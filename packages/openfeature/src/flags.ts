@@ -1,5 +1,6 @@
 import type { StandardSchema } from '@conclave/client';
-import { FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
+import { type FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
+import { ExactFlags } from './exact-flags.ts';
 import { expandFlags } from './limits.ts';
 import { correctOperators } from './operators.ts';
 import { spellOutVersions } from './versions.ts';
@@ -23,7 +24,7 @@ export function loadFlags(stored: unknown): FlagdCore {
     throw new Error(`not a valid flags document${flag === undefined ? '' : ` at ${flag}`}`, { cause: error });
   }
   for (const flag of storage.getFlags().values()) correctOperators(flag);
-  return new FlagdCore(storage);
+  return new ExactFlags(storage, stored);
 }
 
 /** The parser's own way to insert evaluators has no bound. */

@@ -35,7 +35,7 @@ export function expandFlags(document: unknown): unknown {
     const { $ref } = Object(stored) as { readonly $ref: string };
     const value = evaluators.has($ref) && entriesOf(stored).length === 1 ? evaluators.get($ref) : stored;
     bytes += valueBytes + name.length + (typeof value === 'string' ? value.length : 0);
-    if (bytes <= maxExpandedBytes) return value;
+    if (bytes <= maxExpandedBytes) return withoutBigInt(name, value);
     throw new Error(`has more than ${maxExpandedBytes} bytes with its evaluators and metadata in every flag`);
   }
   // The parser copies the document's metadata into each flag.
@@ -49,6 +49,14 @@ export function expandFlags(document: unknown): unknown {
     if (steps > maxSteps) throw new Error(`has a flag ${key} that can take ${steps} steps, the limit is ${maxSteps}`);
   }
   return parts[0];
+}
+
+/** The engine knows only numbers. `ExactFlags` refuses each evaluation that would use a rounded one. */
+function withoutBigInt(name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return Number(value);
+  if (name !== 'metadata' || !entriesOf(value).some(([, part]) => typeof part === 'bigint')) return value;
+  // Metadata comes with every evaluation, and may have strings.
+  return Object.fromEntries(entriesOf(value).map(([key, part]) => [key, typeof part === 'bigint' ? `${part}` : part]));
 }
 
 function stringify(value: unknown, replacer: (name: string, value: unknown) => unknown): string {
@@ -86,6 +94,6 @@ function isOwnName(name: unknown): boolean {
   return typeof name === 'string' ? !name.startsWith('../') : !(name instanceof Object);
 }
 
-function entriesOf(value: unknown): [string, unknown][] {
+export function entriesOf(value: unknown): [string, unknown][] {
   return typeof value === 'object' && value !== null ? Object.entries(value) : [];
 }

@@ -169,6 +169,15 @@ test('an invalid or deleted document sets the error and keeps the last valid val
   await page.shows('[live true]');
 });
 
+test('a whole number is exact, or an error if the schema rounds it', async (context) => {
+  const { page, writer } = await start(context);
+  await writer.put('config/ids', '{"id":9007199254740993}');
+  const [exact, rounding] = [z.object({ id: z.bigint() }), z.object({ id: z.coerce.number() })];
+  const Ids = (): string => `[${useConfig('ids', exact).value?.id} ${useConfig('ids', rounding).error?.message}]`;
+  page.render(h(Ids));
+  await page.shows('[9007199254740993 config ids: id: is too long for a number: read it as a bigint]');
+});
+
 test('the hooks refuse an extra argument, and the provider an unknown prop', () => {
   const calls = [[useClient], [useConfig, 'flags', Flags, {}], [useKeys, 'a/', {}], [useLeader, 'e', {}]] as const;
   for (const [hook, ...values] of calls)

@@ -6,6 +6,7 @@ import {
   electionKey,
   formatIssues,
   freezeValue,
+  keepDigits,
   limits,
   parseDocument,
   shortText,
@@ -83,12 +84,13 @@ function validate<T>(
 ): T {
   if (entry === undefined) throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
   const document = parseDocument(entry.value);
-  const result = document.issues === null ? schema['~standard'].validate(document.value) : document;
-  if (result instanceof Promise) {
+  const output = document.issues === null ? schema['~standard'].validate(document.value) : document;
+  if (output instanceof Promise) {
     // Zod turns an exception into a rejection.
-    result.catch(report);
+    output.catch(report);
     throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: the schema must be synchronous and must not throw`);
   }
+  const result = document.issues === null ? keepDigits(document, output) : output;
   if (result.issues === undefined) return freezeValue(result.value);
   throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: ${formatIssues(result.issues)}`);
 }

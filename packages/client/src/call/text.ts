@@ -108,11 +108,6 @@ export function withoutByteOrderMark(text: string): string {
   return text.startsWith('\ufeff') ? text.slice(1) : text;
 }
 
-/** Parses JSON and ignores a leading byte order mark, as RFC 8259 allows. */
-export function parseJson(text: string): unknown {
-  return JSON.parse(withoutByteOrderMark(text));
-}
-
 /**
  * Returns one character per byte, so that the strings compare like the bytes. Truncates beyond the maximum key size.
  */

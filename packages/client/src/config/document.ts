@@ -1,13 +1,19 @@
 import { limits } from '@conclave/protocol';
 import { check, type Rule } from '../call/argument.ts';
-import { parseJson, toExactText } from '../call/text.ts';
+import { findBigInts, parseJson, readJson } from '../call/json.ts';
+import { toExactText } from '../call/text.ts';
 import { findShapeProblem } from './document-shape.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
 /** A validated document, or its validation issues. */
-export type Document =
-  | { readonly text: string; readonly value: unknown; readonly issues: null }
-  | { readonly issues: readonly SchemaIssue[] };
+export type Document = Parsed | { readonly issues: readonly SchemaIssue[] };
+
+interface Parsed {
+  readonly text: string;
+  readonly value: unknown;
+  readonly hasBigInt: boolean;
+  readonly issues: null;
+}
 
 export interface DocumentSpec {
   readonly name: string;
@@ -56,9 +62,9 @@ export function parseDocument(content: string | Uint8Array | null): Document {
   const text = typeof content === 'string' ? content : toExactText(content);
   if (text === null) return invalid('the document is not valid UTF-8');
   try {
-    const value = parseJson(text);
+    const { hasBigInt, value } = readJson(text);
     const problem = findShapeProblem(value);
-    return problem === null ? { text, value, issues: null } : invalid(`the document ${problem}`);
+    return problem === null ? { text, value, hasBigInt, issues: null } : invalid(`the document ${problem}`);
   } catch (error) {
     return invalid((error as Error).message);
   }
@@ -69,12 +75,26 @@ export async function readDocument(content: string | Uint8Array | null, { schema
   const document = parseDocument(content);
   if (document.issues !== null) return document;
   try {
-    const result = await schema['~standard'].validate(document.value);
+    const result = keepDigits(document, await schema['~standard'].validate(document.value));
     if (result.issues !== undefined) return { issues: result.issues.slice(0, maxIssues) };
     return { ...document, value: result.value };
   } catch (error) {
     return invalid(error instanceof Error ? error.message : 'validation failed');
   }
+}
+
+type Result<T> = Awaited<ReturnType<Validates<T>['~standard']['validate']>>;
+
+/** Turns a schema's result into issues if the schema has rounded a whole number, as `z.coerce.number()` does. */
+export function keepDigits<T>({ hasBigInt, text }: Parsed, result: Result<T>): Result<T> {
+  if (result.issues !== undefined || !hasBigInt) return result;
+  // The schema may have changed its input.
+  for (const [path, exact] of findBigInts(parseJson(text))) {
+    const output = path.reduce((part: unknown, name) => (Object(part) as Record<string, unknown>)[name], result.value);
+    if (output === Number(exact))
+      return { issues: [{ path, message: 'is too long for a number: read it as a bigint' }] };
+  }
+  return result;
 }
 
 function invalid(message: string): Document {

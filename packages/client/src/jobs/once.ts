@@ -197,7 +197,10 @@ async function readUnlessStopped(client: Client, name: string, call: CallOptions
 function toStoredResult(returned: unknown): { readonly result: unknown; readonly problem: string | null } {
   try {
     checkJsonSize('it', { result: returned }, maxResultBytes);
-    const text = JSON.stringify({ result: returned });
+    const text = JSON.stringify({ result: returned }, (name, part: unknown) => {
+      if (typeof part === 'bigint') throw new TypeError(`the field ${name} is a bigint: return it as a string`);
+      return part;
+    });
     toBytes(text, 'it', 0, maxResultBytes);
     const stored = JSON.parse(text) as { readonly result?: unknown };
     const problem = findShapeProblem(stored);
@@ -225,7 +228,15 @@ export function parseOnceInfo(entry: Entry): OnceInfo {
   if (state === 'failed' || state === 'stopped') return fields.failure();
   const lastFailure = fields.optional('lastFailure')?.failure() ?? null;
   if (state === 'running') return { state, ...fields.runStart(), lastFailure };
-  return { state, ...fields.runEnd(), result: fields.get('result'), lastFailure };
+  return { state, ...fields.runEnd(), result: withNumbers(fields.get('result')), lastFailure };
+}
+
+/** `JSON.stringify` wrote the result, so digits that it prints for a number stand for that number, however large. */
+function withNumbers(result: unknown): unknown {
+  if (typeof result === 'bigint') return String(Number(result)) === String(result) ? Number(result) : result;
+  if (typeof result !== 'object' || result === null) return result;
+  if (Array.isArray(result)) return result.map(withNumbers);
+  return Object.fromEntries(Object.entries(result).map(([name, part]) => [name, withNumbers(part)]));
 }
 
 /**

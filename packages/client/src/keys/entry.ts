@@ -1,8 +1,9 @@
 import type { KeyValue, Revision } from '@conclave/protocol';
 import { checkArgumentCount } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
+import { parseJson } from '../call/json.ts';
 import { makeLoggable } from '../call/loggable.ts';
-import { parseJson, toExactText, toText } from '../call/text.ts';
+import { toExactText, toText } from '../call/text.ts';
 import type { KeySpace } from './key-space.ts';
 
 /** A key and its metadata at one revision, without the value. */
@@ -27,7 +28,7 @@ export interface Entry extends KeyEntry {
   /** Decodes the value as UTF-8. */
   text(): string;
   /**
-   * Parses the value as JSON. Numbers that JavaScript cannot represent, such as integers above 2^53, are rounded.
+   * Parses the value as JSON. A whole number that JavaScript would round, such as 9007199254740993, is a `bigint`.
    * @throws `INVALID_ARGUMENT` if the value is not valid JSON.
    */
   json(): unknown;

@@ -1,6 +1,6 @@
 // The text of each event. Receivers are outside the access rules, so no event quotes a value, a schema or a report.
 import type { Revision } from '@conclave/client';
-import { describeAlarm, type Problem } from '@conclave/client/internal';
+import { describeAlarm, type Problem, stringifyJson } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
 import { type Change, type ReleaseRecord, requiresRelease, verifiedEndingOf } from '@conclave/config/internal';
 import { truncateUtf8 } from '@conclave/protocol';
@@ -80,7 +80,7 @@ export function policyEvent(key: string, change: DatedChange, document: 'put' | 
   const { author, entry, previous, revision, time } = change;
   const [before, after] = [previous, entry].map((item) => (item?.json() ?? {}) as Policy) as [Policy, Policy];
   const fields = (Object.keys({ ...before, ...after }) as (keyof Policy)[]).filter(
-    (field) => JSON.stringify(before[field]) !== JSON.stringify(after[field]),
+    (field) => stringifyJson(before[field]) !== stringifyJson(after[field]),
   );
   // A deletion writes the policy as it is.
   const isDeletion = document === 'delete' && entry !== null;

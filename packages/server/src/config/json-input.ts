@@ -7,12 +7,12 @@ import { createScanner } from '#json-scanner';
 const maxDepth = 100;
 
 /** Throws `InputError`, which never quotes a value. */
-export function parseJsonInput(text: string): unknown {
+export function parseJsonInput(text: string, parse: (text: string) => unknown = JSON.parse): unknown {
   if (scanJson(Buffer.from(text), Number.POSITIVE_INFINITY, maxDepth) === 'depth')
     throw new InputError('limit', `it has more than ${maxDepth} levels of nesting`);
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = parse(text);
   } catch {
     throw new InputError('content', `it is not valid JSON: ${explainSyntaxError(text)}`);
   }

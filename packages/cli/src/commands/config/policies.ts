@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { stringifyJson } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
   configLimits,
@@ -119,7 +120,7 @@ async function printSchema(flags: DocumentFlags, name: string): Promise<void> {
   const stored = (await readPolicy(flags, name))?.schema;
   if (stored === undefined) throw new NegativeResult(`${name} has no schema`);
   if (flags.json) printJson({ name, schema: stored });
-  else for (const line of JSON.stringify(stored, null, 2).split('\n')) printLine(line);
+  else for (const line of stringifyJson(stored, 2).split('\n')) printLine(line);
 }
 
 async function readPolicy(flags: DocumentFlags, name: string): Promise<Policy | null> {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';
-import { unwrap } from '@conclave/client/internal';
+import { stringifyJson, unwrap } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema } from '@conclave/config';
 import {
   createDecrypt,
@@ -112,7 +112,7 @@ export async function storeSchemaAndEncrypt(
     });
     if (value === stored.text && isDeepStrictEqual(schema, policy?.schema)) return { revision: revisions.policy };
     const then = [
-      { put: policyKey(key), value: JSON.stringify({ ...policy, schema }) },
+      { put: policyKey(key), value: stringifyJson({ ...policy, schema }) },
       { put: key, value },
     ];
     const conditions = [...recordsUnchanged(stored), isAt(key, revisions.text)];

@@ -1,4 +1,4 @@
-import { assessJob, type Job, skipCauses } from '@conclave/client/internal';
+import { assessJob, type Job, skipCauses, stringifyJson } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { sessionText } from '../../cluster/sessions.tsx';
@@ -189,7 +189,7 @@ function Run({ run }: { readonly run: Exclude<AnyRun, { state: 'skipped' }> }): 
 }
 
 function formatResult(result: unknown): string {
-  const text = JSON.stringify(result);
+  const text = stringifyJson(result);
   return text.length > maxResultLength ? `${text.slice(0, maxResultLength)}…` : text;
 }
 
