@@ -47,22 +47,28 @@ const principal = text(limits.maxPrincipalBytes);
 const recipient = z.string().refine(isRecipient, 'must be an age public key of the form age1…');
 const reason = text(limits.maxReasonBytes);
 
-const policyShape = z.strictObject({
+function settingsObject<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$strict> {
+  const valid = `The valid keys are ${Object.keys(shape).join(', ')}`;
+  return z.strictObject(shape, {
+    error: (issue) =>
+      issue.code === 'unrecognized_keys' ? `unknown key ${JSON.stringify(issue.keys[0])}. ${valid}` : undefined,
+  });
+}
+
+const policyShape = settingsObject({
   schema: z.custom(isSchema, 'must be a JSON Schema').optional(),
   approval: text(limits.maxRuleTextBytes, 1).optional(),
   people: text(limits.maxAuthorBytes, 1)
     .regex(/^[\w.@:+-]*$/, 'must be the name of an issuer')
     .optional(),
   allowedAuthors: list(principal, configLimits.maxAllowedAuthors, 'principals').optional(),
-  rollout: z
-    .strictObject({
-      steps: list(step, configLimits.maxSteps, 'steps')
-        .refine((steps) => steps.at(-1) === '100%', 'must end with 100%')
-        .refine(isAscending, 'must have increasing percentages'),
-      bakeMs,
-      maxFailedPercent: integer(0, 99),
-    })
-    .optional(),
+  rollout: settingsObject({
+    steps: list(step, configLimits.maxSteps, 'steps')
+      .refine((steps) => steps.at(-1) === '100%', 'must end with 100%')
+      .refine(isAscending, 'must have increasing percentages'),
+    bakeMs,
+    maxFailedPercent: integer(0, 99),
+  }).optional(),
   recipients: list(recipient, maxRecipients, 'recipients').optional(),
 });
 
@@ -139,7 +145,8 @@ function parseRecord(kind: string, key: string, shape: z.ZodType, parse: () => u
     throw violation('record', key, `the ${kind} of ${key} ${(error as Error).message}`);
   }
   const { data, error } = shape.safeParse(value);
-  const [issue] = error?.issues ?? [];
+  // A misspelled key also causes an issue about the missing one.
+  const issue = error?.issues.find(({ code }) => code === 'unrecognized_keys') ?? error?.issues[0];
   if (issue === undefined) return data;
   const path = issue.path.map((part) => `/${String(part)}`).join('');
   throw violation('record', key, `the ${kind} of ${key} is invalid${path && ` at ${path}`}: ${issue.message}`, path);

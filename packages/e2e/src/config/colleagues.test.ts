@@ -63,9 +63,12 @@ test("a revert fails until the release of anyone's earlier apply has ended", asy
   writeFileSync(file, '2');
   await runConclave(['config', 'apply', 'git', '--namespace', 'shop/'], { cwd, env: cluster.environment });
   writeFileSync(file, '1');
-  for (const flag of ['--dry-run', '--json'])
+  for (const [flag, code] of [
+    ['--dry-run', 0],
+    ['--json', 1],
+  ] as const)
     assert.match(
-      (await ann(`apply git ${flag}`, 1)).stderr,
+      (await ann(`apply git ${flag}`, code)).stderr,
       /^reverted: .*config rollback reverted --namespace shop\/$/,
     );
   await ann('rollback reverted');
@@ -74,7 +77,10 @@ test("a revert fails until the release of anyone's earlier apply has ended", asy
 
 test('a revert that removes the file fails too, but another directory only names the release', async () => {
   await manage('added', '1');
-  for (const directory of ['ours', 'theirs']) mkdirSync(join(cwd, directory, 'documents'), { recursive: true });
+  for (const directory of ['ours', 'theirs']) {
+    mkdirSync(join(cwd, directory, 'documents'), { recursive: true });
+    writeFileSync(join(cwd, directory, `documents/only-${directory}.json`), '0');
+  }
   const file = join(cwd, 'ours/documents/added.json');
   writeFileSync(file, '2');
   await ann('apply ours');
@@ -122,4 +128,32 @@ test('a refusal says who can delete a managed document, and hints at a forgotten
   await manage('kept', '1');
   assert.match((await ann('delete kept', 1)).stderr, /needs keys write on "conclave\/policy\/shop\/config\/kept"/);
   assert.match((await ann('get kept', 7, [])).stderr, /pass --namespace/);
+});
+
+test("a reader's dry run judges the files of a pull request while a release is open", async () => {
+  const schema = { properties: { batch: { type: 'number' } } };
+  await manage('checked', '{"batch":1}', { schema });
+  await setConfigs(cy, [{ name: 'checked', text: '{"batch":2}' }]);
+  const env = { ...cluster.environment, CONCLAVE_TOKEN: await tokenOf('checks', 'shop-reader') };
+  const check = async (text: string, settings: object = { approval: 'shop-reviewer' }): Promise<CommandResult> => {
+    for (const [folder, content] of Object.entries({
+      documents: text,
+      policies: JSON.stringify({ schema, ...settings }),
+    })) {
+      mkdirSync(join(cwd, 'pull', folder), { recursive: true });
+      writeFileSync(join(cwd, 'pull', folder, 'checked.json'), content);
+    }
+    return runConclave(['config', 'apply', 'pull', '--dry-run', '--namespace', 'shop/'], { cwd, env });
+  };
+  const valid = await check('{"batch":3}');
+  assert.equal(valid.code, 0, valid.stderr);
+  assert.match(valid.stdout, /^propose checked\n {2}~ \/batch {2}1 → 3\n/);
+  assert.match(valid.stderr, /^checked: it cannot be applied yet, because another release is open/m);
+  const invalid = await check('{"batch":"three"}');
+  assert.equal(invalid.code, 1);
+  assert.match(invalid.stderr, /^checked: .*\/batch/m);
+  const misspelled = await check('{"batch":2}', { rollout: { steps: ['100%'], bake: 1, maxFailedPercent: 0 } });
+  assert.equal(misspelled.code, 1);
+  assert.match(misspelled.stderr, /unknown key "bake". The valid keys are steps, bakeMs, maxFailedPercent/);
+  assert.match((await check('{"batch":2}', { approval: 'shop-reveiwer' })).stderr, /shop-reveiwer.*shop-reviewer/);
 });

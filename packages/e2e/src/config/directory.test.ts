@@ -89,13 +89,46 @@ test('export refuses names that are unsafe as paths before it writes anything', 
 
 test('export and apply delete nothing, and name what only one side has', async () => {
   await client.put('sides/config/stored', '1');
-  writeFiles('sides', { 'documents/filed.json': '2', 'documents/.gitkeep': '', 'documents/typo.jsn': '3' });
+  writeFiles('sides', { 'documents/filed.json': '2', 'documents/.gitkeep': '', 'documents/filed.json~': '3' });
   const { stderr, stdout } = await apply('sides', 0, ' --dry-run --json');
   assert.deepEqual(JSON.parse(stdout).missing, ['sides/documents/stored.json']);
-  assert.match(stderr, /^.*typo\.jsn is ignored.*$/);
+  assert.match(stderr, /^.*filed\.json~ is ignored.*$/);
   assert.match((await run('export sides --namespace sides/')).stderr, /filed\.json is not in the cluster/);
   assert.equal(existsSync(join(cwd, 'sides/documents/filed.json')), true);
-  assert.match((await run('apply sides/documents', 2)).stderr, /has no folder named documents or policies/);
+  assert.match((await run('apply sides/documents', 2)).stderr, /has no documents\/NAME\.json/);
+});
+
+test('apply refuses a directory with nothing to read, or with a file or folder that it would skip', async () => {
+  writeFiles('yaml', { 'documents/limits.yaml': 'a: 1' });
+  assert.match((await apply('yaml', 2)).stderr, /limits\.yaml is not named NAME\.json.*\n.*has no documents/);
+  writeFiles('empty', { 'documents/.gitkeep': '' });
+  await apply('empty', 2);
+  const strays = ['documents/b.yml', 'documents/b.JSON', 'policies/a.jsn', 'policy/a.json', 'polices/a.json'];
+  for (const [i, stray] of strays.entries()) {
+    writeFiles(`stray${i}`, { 'documents/a.json': '1', 'documents/README.md': '', 'docs/a': '', [stray]: '{}' });
+    assert.match((await apply(`stray${i}`, 1)).stderr, /^.* is not (named|read).*\n.*cannot be applied.*$/, stray);
+    assert.equal(await client.get(`stray${i}/config/a`), null);
+  }
+});
+
+test('reformatting changes nothing, before, during and after a release', async () => {
+  const schema = '{"type":"object","properties":{"n":{"maximum":100}}}';
+  const policy = (text: string): string => `{"schema":${text},"rollout":${JSON.stringify(rollout)}}`;
+  const write = (text: string): void => writeFiles('format', { 'documents/a.json': text });
+  writeFiles('format', { 'documents/a.json': '{"n":1,"s":"é"}', 'policies/a.json': policy(schema) });
+  await apply('format');
+  const before = await currentRevision();
+  write('{\r\n\t"s": "\\u00e9",\r\n\t"n": 1.0\r\n}\r\n');
+  writeFiles('format', { 'policies/a.json': policy('{ "properties": {"n": {"maximum": 1e2}},\r\n"type": "object" }') });
+  assert.equal((await apply('format')).stdout, 'no changes');
+  assert.equal(await currentRevision(), before);
+  write('{"o":{"a":1,"b":2}}');
+  await apply('format');
+  write('{ "o": { "b": 2, "a": 1 } }');
+  assert.match((await apply('format')).stdout, /^already proposed: a\n[^]*no changes/);
+  await setConfigs(client.namespace('format/'), [{ name: 'a', text: '{}' }], { force: true });
+  write('{ "o": { "b": 2, "a": 1 }, "more": 1 }');
+  assert.match((await apply('format', 1)).stderr, /^a: it undoes the change/);
 });
 
 test('apply lists the problems of all files, and then writes nothing', async () => {
@@ -111,7 +144,7 @@ test('apply lists the problems of all files, and then writes nothing', async () 
   const { stderr } = await run('apply broken --namespace broken/', 1);
   assert.match(
     stderr,
-    /^syntax: .*syntax\.json: it is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*\norphan: /,
+    /^syntax: .*syntax\.json: it is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*valid keys are schema, approval, .*\norphan: /,
   );
   assert.equal(await currentRevision(), before);
 });

@@ -36,14 +36,14 @@ export const apply: Command = command({
   details: [
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
     'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
-    'values. It deletes nothing, and is safe to run again after an interruption.',
+    'values. Formatting and the order of fields are no change. It deletes nothing, and is safe to run again.',
     'It refuses a file that would undo a rollback or a forced change. It never ends an open release,',
     'but exits with 1 if an earlier `apply` has proposed a value that DIR no longer has, as after a revert.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
   arguments: ['DIR'],
   flags: {
-    dryRun: toggle('print the plan and change nothing'),
+    dryRun: toggle('check the files and print the plan, even while a release is open'),
     wait: {
       ...toggle('wait for the end of the releases, and exit with 1 if one is rolled back'),
       conflicts: ['dryRun'],
@@ -55,13 +55,15 @@ export const apply: Command = command({
   async run(flags, directory) {
     const { makePlan } = await import('./plan.ts');
     return withDocuments(flags, async (connection) => {
-      const { changes, names } = await makePlan(connection, directory, flags.reapply);
+      const { changes, names } = await makePlan(connection, directory, flags);
       const missing = await findMissing(flags, connection, directory, names);
       const source = basename(directory);
       const reverted = await findReverted(flags, connection, source, { changes, names });
       if (!flags.json) printPlan(flags, changes, missing);
       const proposals = flags.dryRun ? [] : await carryOut(connection, source, changes);
       if (!flags.json) printLine(summarize(changes, flags.dryRun));
+      for (const { name, obstacle } of changes)
+        if (obstacle !== null) printError(`${name}: it cannot be applied yet, because ${obstacle}`);
       for (const name of reverted) {
         const problem = 'an earlier apply has proposed a value that the files do not have, and that release goes on';
         printError(`${name}: ${problem}. To stop it: ${formatCommand(flags, 'rollback', name)}`);
@@ -74,7 +76,8 @@ export const apply: Command = command({
       );
       if (flags.json) printJson({ changes: changes.map(jsonChange), missing, releases: releases.map(jsonRelease) });
       const hasFailed = reverted.length > 0 || releases.some(({ release }) => release.state === 'rolled-back');
-      return hasFailed ? exitCode.negative : exitCode.ok;
+      // A dry run judges only the files. The pull request that reverts a commit must be able to pass.
+      return hasFailed && !flags.dryRun ? exitCode.negative : exitCode.ok;
     });
   },
 });

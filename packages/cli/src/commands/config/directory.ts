@@ -1,11 +1,13 @@
 // The files of `export` and `apply`: DIR/documents/NAME.json and DIR/policies/NAME.json.
 import { readdir } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
-import { NegativeResult } from '../../exit.ts';
-import { warnOnce } from '../../output.ts';
+import { suggestName } from '@conclave/client/internal';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { printError, warnOnce } from '../../output.ts';
 
 export type Folder = 'documents' | 'policies';
 
+const folders: readonly Folder[] = ['documents', 'policies'];
 const extension = '.json';
 /** The limit of common file systems. */
 const maxFileNameBytes = 255;
@@ -14,22 +16,69 @@ export function fileOf(directory: string, folder: Folder, name: string): string 
   return join(directory, folder, name + extension);
 }
 
-/** Returns the names that have a file, or `null` if the folder does not exist. Hidden files do not count. */
-export async function namesIn(directory: string, folder: Folder): Promise<string[] | null> {
-  const root = join(directory, folder);
-  const entries = await readdir(root, { recursive: true, withFileTypes: true }).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
-  });
-  if (entries === null) return null;
-  const names: string[] = [];
-  for (const entry of entries) {
-    const parts = relative(root, join(entry.parentPath, entry.name)).split(sep);
-    if (entry.isDirectory() || parts.some((part) => part.startsWith('.'))) continue;
-    if (entry.name.endsWith(extension)) names.push(parts.join('/').slice(0, -extension.length));
-    else warnOnce(`${join(root, ...parts)} is ignored, because its name does not end in ${extension}`);
+/** Returns the names that have a file. */
+export async function namesIn(directory: string, folder: Folder): Promise<string[]> {
+  return toNames(await filesIn(directory, folder));
+}
+
+/** Like `namesIn` for both folders, but throws if `apply` would read nothing, or skip a file that is meant for it. */
+export async function namesToApply(directory: string): Promise<Record<Folder, Set<string>>> {
+  const problems = await findMisplaced(directory);
+  const names = { documents: new Set<string>(), policies: new Set<string>() };
+  for (const folder of folders) {
+    const files = await filesIn(directory, folder);
+    names[folder] = new Set(toNames(files));
+    for (const file of files.filter((each) => !/\.(?:json|md)$/.test(each))) {
+      const path = join(directory, folder, file);
+      // The source or the backup of a file that is read, such as limits.yaml or limits.json~ beside limits.json.
+      if (names[folder].has(file.replace(/\.json[^/]+$|\.[^./]*$/, '')))
+        warnOnce(`${path} is ignored, because its name does not end in ${extension}`);
+      else problems.push(`${path} is not named NAME${extension}, and only JSON is read: convert, rename or move it`);
+    }
   }
-  return names.toSorted();
+  for (const problem of problems) printError(problem);
+  if (names.documents.size + names.policies.size === 0)
+    throw new UsageError(
+      `${directory} has no documents/NAME.json or policies/NAME.json, as \`config export\` writes them`,
+    );
+  if (problems.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
+  return names;
+}
+
+/** Describes what lies beside the two folders, but seems to belong in one. */
+async function findMisplaced(directory: string): Promise<string[]> {
+  const entries = (await readdir(directory).catch(ignoreMissing)).filter((name) => !name.startsWith('.'));
+  // The root of a project has JSON and YAML files of its own.
+  if (!entries.includes('package.json'))
+    for (const file of entries.filter((name) => /\.(?:json|ya?ml)$/i.test(name)))
+      warnOnce(`${join(directory, file)} is ignored, because it is not in documents/ or policies/`);
+  return entries.flatMap((name) => {
+    const lower = name.toLowerCase().replace(/^policy$/, 'policies');
+    const meant = folders.find(
+      (folder) => name !== folder && (lower === folder || suggestName(lower, [folder]) !== ''),
+    );
+    return meant === undefined ? [] : `${join(directory, name)} is not read: the folder must be named ${meant}`;
+  });
+}
+
+/** Returns the paths inside a folder, with slashes. Hidden files do not count. */
+async function filesIn(directory: string, folder: Folder): Promise<string[]> {
+  const root = join(directory, folder);
+  const entries = await readdir(root, { recursive: true, withFileTypes: true }).catch(ignoreMissing);
+  return entries
+    .filter((entry) => !entry.isDirectory())
+    .map((entry) => relative(root, join(entry.parentPath, entry.name)).split(sep))
+    .filter((parts) => !parts.some((part) => part.startsWith('.')))
+    .map((parts) => parts.join('/'));
+}
+
+function ignoreMissing(error: unknown): never[] {
+  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+  throw error;
+}
+
+function toNames(files: readonly string[]): string[] {
+  return files.flatMap((file) => (file.endsWith(extension) ? file.slice(0, -extension.length) : [])).toSorted();
 }
 
 /** Throws unless each name has a file of its own inside the directory, from which `namesIn` gets the name back. */

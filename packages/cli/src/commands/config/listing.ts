@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import type { Entry } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { unwrap } from '@conclave/client/internal';
+import { stringifyJson, unwrap } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
 import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
 import { makeDirectory, openOutputFile } from '@conclave/trust/files';
@@ -120,10 +120,10 @@ async function saveFolder(
     await file.write(encode(entry));
     await file.commit();
   }
-  const stale = (await namesIn(directory, folder))?.filter((name) => !entries.has(name)) ?? [];
+  const stale = (await namesIn(directory, folder)).filter((name) => !entries.has(name));
   return { saved: [...entries.keys()].map(pathOf), stale: stale.map(pathOf) };
 }
 
 function indentJson(entry: Entry): Uint8Array {
-  return Buffer.from(`${JSON.stringify(entry.json(), null, 2)}\n`);
+  return Buffer.from(`${stringifyJson(entry.json(), 2)}\n`);
 }

@@ -1,7 +1,7 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
 
-import { limits } from '@conclave/client/internal';
+import { findRepeatedField, limits, stringifyJson } from '@conclave/client/internal';
 import { type Difference, inspectConfig, type Policy, type StoredDocument } from '@conclave/config';
 import { differences, findCopiedSecret, isOpen, requiresRelease, secretsIn } from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
@@ -10,9 +10,9 @@ import type { Connection } from '../../client.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type JsonInput, readJson } from '../../input.ts';
 import { formatError, printError } from '../../output.ts';
-import { type Folder, fileOf, namesIn } from './directory.ts';
-import { checkPolicyNames } from './policy-names.ts';
-import { findReversal } from './reversals.ts';
+import { type Folder, fileOf, namesToApply } from './directory.ts';
+import { checkPolicyNames, warnOfUncheckedNames } from './policy-names.ts';
+import { findReversal, isSame } from './reversals.ts';
 
 /**
  * How a value gets into the cluster. `create` and `migrate` write it in one transaction with its new policy, if it has
@@ -25,6 +25,8 @@ export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow' | 'ke
 export interface Change {
   readonly name: string;
   readonly stored: StoredDocument;
+  /** Why the change cannot be applied yet, although the files are valid. */
+  readonly obstacle: string | null;
   readonly policy: { readonly text: string; readonly differences: readonly Difference[] } | null;
   readonly value: {
     readonly action: Action;
@@ -47,12 +49,13 @@ interface Wanted {
 }
 
 /** Prints the problems of all files, and throws if there are any. */
-export async function makePlan(connection: Connection, directory: string, reapply: boolean): Promise<Plan> {
+export async function makePlan(
+  connection: Connection,
+  directory: string,
+  { dryRun, reapply }: Readonly<Record<'dryRun' | 'reapply', boolean>>,
+): Promise<Plan> {
   const { call, client } = connection;
-  const [documents, policies] = [await namesIn(directory, 'documents'), await namesIn(directory, 'policies')];
-  if (documents === null && policies === null)
-    throw new UsageError(`${directory} has no folder named documents or policies, as \`config export\` writes them`);
-  const names = { documents: new Set(documents), policies: new Set(policies) };
+  const names = await namesToApply(directory);
   const wanted: Wanted[] = [];
   const problems = new Map<string, string>();
   const all = new Set([...names.documents, ...names.policies]);
@@ -64,8 +67,8 @@ export async function makePlan(connection: Connection, directory: string, reappl
     };
     try {
       const [document, file] = [await read('documents'), await read('policies')];
-      const policy = file && parsePolicy(stored.key, Buffer.from(JSON.stringify(file.value)));
-      wanted.push({ name, stored, policy, text: document?.text ?? null });
+      const policy = file && toPolicy(stored.key, file.value);
+      wanted.push({ name, stored, policy, text: document && withStoredFormat(document.text, stored) });
     } catch (error) {
       problems.set(name, formatError(error));
     }
@@ -78,6 +81,8 @@ export async function makePlan(connection: Connection, directory: string, reappl
       if (reversal !== null) throw new Error(`${reversal}. Update the file, or pass --reapply`);
       const change = await planDocument(document);
       if (document.policy !== null) await checkPolicyNames(connection, document.name, document.stored, document.policy);
+      if (dryRun && document.policy !== null) await warnOfUncheckedNames(connection, document.stored, document.policy);
+      if (!dryRun && change.obstacle !== null) throw new Error(change.obstacle);
       if (change.policy !== null || change.value !== null) changes.push(change);
     } catch (error) {
       problems.set(document.name, formatError(error));
@@ -95,6 +100,21 @@ export async function makePlan(connection: Connection, directory: string, reappl
   return { changes, names };
 }
 
+/** Checks a policy as a member does, and orders its settings. Unlike `parsePolicy`, it keeps long numbers exact. */
+function toPolicy(key: string, value: unknown): Policy {
+  const policy = parsePolicy(key, Buffer.from(stringifyJson(value)));
+  const { schema } = value as Policy;
+  return schema === undefined ? policy : { ...policy, schema };
+}
+
+/** Returns the cluster's text if it has the same value as `text`, so that all later steps can compare texts. */
+function withStoredFormat(text: string, { release, text: stable }: StoredDocument): string {
+  const known = [isOpen(release) ? (release?.text ?? null) : null, stable];
+  if (known.includes(text)) return text;
+  // Programs disagree on the value of a text with a repeated field, so removing one is a change.
+  return known.find((other) => other !== null && isSame(other, text) && findRepeatedField(other) === null) ?? text;
+}
+
 /** Returns whether the value is part of the final transaction. */
 function isFinal({ value }: Change): boolean {
   return value?.action === 'write' || value?.action === 'propose';
@@ -103,16 +123,15 @@ function isFinal({ value }: Change): boolean {
 async function planDocument(wanted: Wanted): Promise<Change> {
   const { name, stored } = wanted;
   const [policy, text] = [wanted.policy ?? stored.policy, wanted.text ?? stored.text];
-  const policyText = JSON.stringify(policy);
-  const policyDifferences = policy ? differences(stored.policy && JSON.stringify(stored.policy), policyText) : [];
+  const policyText = stringifyJson(policy);
+  const policyDifferences = policy ? differences(stored.policy && stringifyJson(stored.policy), policyText) : [];
   const changesPolicy = policyDifferences.length > 0;
   const changesValue = text !== null && text !== stored.text;
   const bytes = Buffer.byteLength(text ?? '');
   if (bytes > limits.maxValueBytes) throw new Error(`it has ${bytes} bytes, the limit is ${limits.maxValueBytes}`);
   const hasRelease = isOpen(stored.release);
   const isProposed = hasRelease && stored.release?.text === text;
-  if (hasRelease && (changesPolicy || (changesValue && !isProposed)))
-    throw new Error('another release is open: wait for its end, or roll it back');
+  const obstacle = hasRelease && (changesPolicy || (changesValue && !isProposed)) ? describeRelease(stored) : null;
   const wasGuarded = requiresRelease(stored.policy);
   if (text === null && requiresRelease(policy) && !wasGuarded)
     throw new Error('its policy requires releases, so it needs a document');
@@ -124,12 +143,22 @@ async function planDocument(wanted: Wanted): Promise<Change> {
   if (copied !== null) throw new Error(`the value ${copied.message}`);
   const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text, stored) : null;
   if (problem !== null) throw new Error(problem);
-  const change = { name, stored, policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null };
-  if (hasRelease && !isProposed && wanted.text !== null)
+  const change = {
+    name,
+    stored,
+    obstacle,
+    policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null,
+  };
+  if (hasRelease && !isProposed && !changesValue && wanted.text !== null)
     return { ...change, value: { action: 'keep', text: wanted.text, differences: [] } };
   if (!changesValue) return { ...change, value: null };
   const action = isProposed ? 'follow' : await chooseAction(stored, changesPolicy ? policy : null);
   return { ...change, value: { action, text, differences: differences(stored.text, text) } };
+}
+
+function describeRelease({ release }: StoredDocument): string {
+  if (release?.emergency === 'rollback') return 'a rollback is under way: wait for its end';
+  return 'another release is open: wait for its end, or roll it back';
 }
 
 /** `policy` is `null` if it does not change. */
@@ -146,7 +175,7 @@ async function chooseAction(stored: StoredDocument, policy: Policy | null): Prom
 }
 
 async function findProblem(policy: Policy, text: string | null, stored: StoredDocument): Promise<string | null> {
-  const { recipients, schema = null } = policy;
+  const { recipients, schema = null } = parsePolicy(stored.key, Buffer.from(stringifyJson(policy)));
   const [value = null, previous = null] = [text, stored.text].map((one) => (one === null ? null : Buffer.from(one)));
   const problem = await validate({ schema, value, key: stored.key, recipients, previous });
   return problem && `the ${problem.in} ${problem.message}`;

@@ -1,5 +1,8 @@
+import { whoami } from '@conclave/client/admin';
+import { listNamespaces, suggestName } from '@conclave/client/internal';
 import type { Policy, StoredDocument } from '@conclave/config';
 import { checkApprovers, checkLabels } from '@conclave/config/internal';
+import { namespaceRoles } from '@conclave/operator';
 import type { Connection } from '../../client.ts';
 import { UsageError } from '../../exit.ts';
 import { warnOnce } from '../../output.ts';
@@ -30,6 +33,23 @@ export async function checkPolicyNames(
   for (const author of allowedAuthors) if (author.includes('/')) await checkPrincipal(connection, author);
   const steps = added(policy.rollout?.steps, before.rollout?.steps);
   for (const text of await checkLabels(client, name, steps, call)) warnOnce(text);
+}
+
+/** Members check the role and the issuer of a policy when it is written, which a dry run does not do. */
+export async function warnOfUncheckedNames(
+  { call, client }: Connection,
+  stored: StoredDocument,
+  { approval, people }: Policy,
+): Promise<void> {
+  const [role, issuer] = [approval !== stored.policy?.approval && approval, people !== stored.policy?.people && people];
+  if ((!role && !issuer) || (await whoami(client, call)).allows('admin')) return;
+  if (issuer) warnOnce(`only an admin can check that the issuer ${issuer} exists`);
+  if (!role) return;
+  const namespace = (await listNamespaces(client, call)).find(({ prefix }) => stored.key.startsWith(prefix));
+  const roles = namespace && namespaceRoles(namespace.rolePrefix);
+  const approvers = roles ? [roles.reviewer, roles.editor, roles.owner, roles.oncall] : [];
+  if (!approvers.includes(role))
+    warnOnce(`only an admin can check that the role ${role} can approve${suggestName(role, approvers)}`);
 }
 
 function added(now: readonly string[] = [], before: readonly string[] = []): string[] {

@@ -18,8 +18,7 @@ export async function findReversal(
   const { key, release } = stored;
   const text = texts.get(key) ?? null;
   if (text === null || text === stored.text || (isOpen(release) && text === release?.text)) return null;
-  if (isOpen(release) && release?.emergency === 'rollback') return 'a rollback is under way';
-  if (stored.text === null || isSame(text, stored.text)) return null;
+  if (stored.text === null) return null;
   if (release?.state === 'rolled-back' && isSame(text, release.text)) {
     // The fix for a release of several documents may be in just one of them.
     const released = await readReleased(unwrap(connection.client).root, stored, connection.call);
@@ -71,14 +70,16 @@ export function formatReason({ emergency, reason }: Pick<KeyRevision, 'emergency
   return emergency === null || !reason ? (emergency ?? reason) : `${emergency}: ${reason}`;
 }
 
-function isSame(a: string | null, b: string | null): boolean {
+/** Returns whether two texts have the same value, however they are formatted. */
+export function isSame(a: string | null, b: string | null): boolean {
   return a === b || differences(a, b).length === 0;
 }
 
 /** Returns whether `a` and `b` change some field of `base` in the same way. */
 function sharesChange(base: string | null, a: string, b: string): boolean {
-  const identify = (change: Difference): string =>
-    JSON.stringify([change.path, 'valueText' in change && change.valueText]);
-  const changes = new Set(differences(base, a).map(identify));
-  return differences(base, b).some((change) => changes.has(identify(change)));
+  const resultOf = (change: Difference): string | null => ('valueText' in change ? change.valueText : null);
+  const results = new Map<string, (string | null)[]>();
+  for (const change of differences(base, a))
+    results.set(change.path, [...(results.get(change.path) ?? []), resultOf(change)]);
+  return differences(base, b).some((change) => results.get(change.path)?.some((one) => isSame(one, resultOf(change))));
 }
