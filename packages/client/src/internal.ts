@@ -10,6 +10,7 @@ export {
   configKeys,
   describeAlarm,
   electionKey,
+  findRepeatedField,
   foldSubject,
   initialRevision,
   isJobLock,

@@ -201,7 +201,7 @@ test('a diff is exact, also for long numbers and for bytes that are not text', a
   const from = await write('diff', '\ufeff{"n": 9007199254740993}\r\n');
   assert.equal((await diffConfig(client, 'diff')).from, null);
   const to = await write('diff', '{"n":9007199254740992}');
-  const change = { op: 'replace', path: '/n', previous: 2 ** 53, value: 2 ** 53 };
+  const change = { op: 'replace', path: '/n', previous: 2n ** 53n + 1n, value: 2 ** 53 };
   const differences = [{ ...change, previousText: '9007199254740993', valueText: '9007199254740992' }];
   assert.deepEqual(await diffConfig(client, 'diff'), { from, to, differences });
   await write('diff', Uint8Array.of(0x22, 0xfe, 0x22), Uint8Array.of(0x22, 0xff, 0x22));

@@ -1,3 +1,4 @@
+import { parseJson } from '@conclave/client/internal';
 import { Aligner, type Gap } from './alignment.ts';
 import {
   childrenOf,
@@ -11,14 +12,14 @@ import {
 } from './json-text.ts';
 import { ValueIds } from './value-ids.ts';
 
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+export type Json = null | boolean | number | bigint | string | readonly Json[] | { readonly [name: string]: Json };
 
 /**
  * One change between two documents, usable as a JSON Patch operation (RFC 6902). `path` is a JSON Pointer (RFC 6901),
  * where `''` is the whole document.
  *
- * `value` and `previous` are parsed, so long numbers are rounded. `valueText` and `previousText` are the exact stored
- * JSON without whitespace.
+ * `value` and `previous` are parsed, with a `bigint` for a whole number that would be rounded. `valueText` and
+ * `previousText` are the exact stored JSON without whitespace.
  */
 export type Difference =
   | { readonly op: 'add'; readonly path: string; readonly value: Json; readonly valueText: string }
@@ -162,5 +163,5 @@ function oldValue(content: JsonNode | string): { readonly previous: Json; readon
 
 function newValue(content: JsonNode | string): { readonly value: Json; readonly valueText: string } {
   if (typeof content === 'string') return { value: content, valueText: content };
-  return { value: JSON.parse(textOf(content)) as Json, valueText: compactText(content) };
+  return { value: parseJson(textOf(content)) as Json, valueText: compactText(content) };
 }

@@ -1,3 +1,4 @@
+import { stringifyJson } from '@conclave/client/internal';
 import type { Difference } from '@conclave/config';
 import {
   abbreviateSecrets,
@@ -11,7 +12,7 @@ import { printLine } from '../../output.ts';
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
 export function jsonDifference(difference: Difference): object {
   try {
-    JSON.stringify({ differences: [difference] });
+    stringifyJson({ differences: [difference] });
     return difference;
   } catch {
     return { ...difference, previous: undefined, value: undefined };

@@ -1,5 +1,5 @@
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import { unwrap } from '@conclave/client/internal';
+import { parseJson, unwrap } from '@conclave/client/internal';
 import {
   abbreviateSecrets,
   type DocumentRevision,
@@ -92,7 +92,7 @@ function jsonRevision(item: KeyRevision | FailedRelease | PolicyChange): Readonl
 }
 
 function jsonChange(item: KeyRevision | FailedRelease | PolicyChange): object {
-  if ('policy' in item) return { type: 'policy', policy: JSON.parse(item.policy.after ?? 'null') as unknown };
+  if ('policy' in item) return { type: 'policy', policy: parseJson(item.policy.after ?? 'null') };
   if ('release' in item) {
     const { approver = null, comment, outcome, text } = item.release;
     return { type: 'rolled-back', value: text, approver, comment, outcome };

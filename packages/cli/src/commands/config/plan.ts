@@ -7,7 +7,7 @@ import { differences, findCopiedSecret, isOpen, requiresRelease, secretsIn } fro
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';
-import { NegativeResult, UsageError } from '../../exit.ts';
+import { NegativeResult } from '../../exit.ts';
 import { type JsonInput, readJson } from '../../input.ts';
 import { formatError, printError } from '../../output.ts';
 import { type Folder, fileOf, namesToApply } from './directory.ts';
