@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
+import { formatDocumentComparison, measureDocumentComparison } from './benchmarks/comparison.ts';
 import { formatContention, measureContention } from './benchmarks/contend.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
@@ -21,6 +22,7 @@ import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
 import { CannotRunError } from './harness/machine.ts';
 
 const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- comparison [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--rounds N] [--directory DIR] [--json] [--save]
@@ -69,6 +71,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const keys = parseInteger('keys', values.keys ?? '1000000', 1_000, 10_000_000);
     return toOutcome(await measureCompaction({ directory, progress, seconds, keys }), formatCompaction);
   },
+  comparison: async () => toOutcome(measureDocumentComparison(progress), formatDocumentComparison),
   contend: async (values) => {
     const { directory } = values;
     const clients = parseInteger('clients', values.clients ?? '50', 2, 1_000);

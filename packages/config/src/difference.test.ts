@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseJson } from '@conclave/client/internal';
 import * as fc from 'fast-check';
 import { type Difference, differences, type Json } from './difference.ts';
 
@@ -23,7 +24,7 @@ test('applied in order, differences turn one document into the other', () => {
     fc.property(fc.jsonValue(), fc.jsonValue(), (one, other) => {
       const [before, after] = [JSON.stringify(one), JSON.stringify(other)];
       const found = differences(before, after);
-      assert.deepEqual(applyPatch(JSON.parse(before) as Json, found), JSON.parse(after));
+      assert.deepEqual(applyPatch(parseJson(before) as Json, found), parseJson(after));
       assert.equal(found.length === 0, differences(after, before).length === 0);
       assert.deepEqual(differences(before, ` ${before}`), []);
     }),

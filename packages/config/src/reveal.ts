@@ -101,7 +101,7 @@ function isDistinct(character: string): boolean {
   return /[^ -~\P{L}]/u.test(character) && !isAmbiguous(character);
 }
 
-/** Each alphabet with letters that resemble Latin ones has a block of 128 or 256 code points, apart from Latin's own. */
+/** Identifies an alphabet by its block of 256 code points. A Latin letter or a symbol vouches for no other. */
 function blockOf(character: string): number {
   return /\p{Script=Latin}|\p{Script=Common}/u.test(character)
     ? -character.codePointAt(0)!

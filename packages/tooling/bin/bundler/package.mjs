@@ -27,7 +27,12 @@ const validatorProgram = '../config-server/src/validator-child.ts';
 export function readPackage(folder) {
   const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const isCommand = basename(folder) === 'cli';
-  const external = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies, ...manifest.imports });
+  // An entry of `imports` that names a library is only another name for it.
+  const ownImports = Object.entries(manifest.imports ?? {}).filter(([, to]) => (to.default ?? to).startsWith('./'));
+  const external = [
+    ...Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
+    ...ownImports.map(([name]) => name),
+  ];
   const inFolder = (paths) => paths.map((path) => join(folder, path));
   const exported = inFolder(sourcesIn(manifest.exports));
   const variants = inFolder(isCommand ? [validatorProgram] : sourcesIn(manifest.imports ?? {}));
