@@ -1,5 +1,5 @@
 // Finds what two sequences have in common, for the items of a list and for the lines of a text.
-import { diffArrays } from 'diff';
+import { type ChangeObject, diffArrays } from 'diff';
 
 /** A stretch in which two sequences differ, as the ranges from `start` up to `end` in each. */
 export interface Gap {
@@ -52,8 +52,10 @@ export class Aligner {
       return indexes;
     };
     const [old, current] = [shared(before, after), shared(after, before)];
+    const edits = this.#search(old, current, (a, b) => before[a] === after[b]);
+    if (edits === null) matchUniqueItems(before, after, old, current, keep);
     let [oldAt, at] = [0, 0];
-    for (const { added, count, removed } of this.#search(old, current, (a, b) => before[a] === after[b])) {
+    for (const { added, count, removed } of edits ?? []) {
       if (!added && !removed) for (let i = 0; i < count; i++) keep(old[oldAt + i]!, current[at + i]!);
       if (!added) oldAt += count;
       if (!removed) at += count;
@@ -61,12 +63,14 @@ export class Aligner {
     for (; tail > 0; tail--) keep(before.length - tail, after.length - tail);
   }
 
+  /** Returns `null` once the budget is used up. */
   #search(
     old: number[],
     current: number[],
     isSame: (a: number, b: number) => boolean,
-  ): ReturnType<typeof diffArrays<number>> {
-    if (old.length === 0 || this.#comparisonsLeft <= 0) return [];
+  ): ChangeObject<number[]>[] | null {
+    if (old.length === 0) return [];
+    if (this.#comparisonsLeft <= 0) return null;
     const comparator = (a: number, b: number): boolean => {
       if (--this.#comparisonsLeft < 0) throw new BudgetExhausted();
       return isSame(a, b);
@@ -74,10 +78,57 @@ export class Aligner {
     try {
       return diffArrays(old, current, { comparator });
     } catch (error) {
-      if (error instanceof BudgetExhausted) return [];
+      if (error instanceof BudgetExhausted) return null;
       throw error;
     }
   }
+}
+
+/**
+ * The cheaper method of patience diff. Among the positions `old` and `current`, it keeps the longest run of items that
+ * occur once on each side and in the same order, and the equal items that follow them.
+ */
+function matchUniqueItems<T>(
+  before: readonly T[],
+  after: readonly T[],
+  old: readonly number[],
+  current: readonly number[],
+  keep: (oldIndex: number, index: number) => void,
+): void {
+  const findUnique = (items: readonly T[], indexes: readonly number[]): Map<T, number> => {
+    const places = new Map<T, number>();
+    for (const [place, index] of indexes.entries()) places.set(items[index]!, places.has(items[index]!) ? -1 : place);
+    return places;
+  };
+  const oldPlaces = findUnique(before, old);
+  /** The last match of the best run of each length. */
+  const ends: Match[] = [];
+  for (const [item, at] of findUnique(after, current)) {
+    const oldAt = oldPlaces.get(item)!;
+    if (at === -1 || oldAt === -1) continue;
+    let [low, high] = [0, ends.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (ends[middle]!.oldAt < oldAt) low = middle + 1;
+      else high = middle;
+    }
+    ends[low] = { oldAt, at, previous: ends[low - 1] };
+  }
+  const run: Match[] = [];
+  for (let match = ends.at(-1); match !== undefined; match = match.previous) run.push(match);
+  for (let match = run.pop(); match !== undefined; match = run.pop()) {
+    const next = run.at(-1) ?? { oldAt: old.length, at: current.length };
+    for (let { at, oldAt } = match; oldAt < next.oldAt && at < next.at; oldAt++, at++) {
+      if (before[old[oldAt]!] !== after[current[at]!]) break;
+      keep(old[oldAt]!, current[at]!);
+    }
+  }
+}
+
+interface Match {
+  readonly oldAt: number;
+  readonly at: number;
+  readonly previous: Match | undefined;
 }
 
 /** Returns the number of changes that close a gap, if replacing an item is one change. */

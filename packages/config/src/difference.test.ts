@@ -76,6 +76,25 @@ test('an item that was edited is compared with its old self, also next to one th
   assert.equal(changes(routes.slice(1).map((route) => ({ ...route, timeoutMs: 5 }))).length, 200);
 });
 
+test('thousands of removals and moves in a long list stay as many changes', () => {
+  const lines = Array.from({ length: 20_000 }, (_, i) => (i % 3 === 2 ? '}' : `line ${i}`));
+  const fewer = lines.filter((_, i) => i % 15 !== 2);
+  const moved = [...lines.filter((_, i) => i % 15 === 0), ...lines.filter((_, i) => i % 15 !== 0)];
+  for (const [after, maxChanges] of [
+    [fewer, 1_334],
+    [moved, 2 * 1_334],
+  ] as const) {
+    const found = differences(JSON.stringify(lines), JSON.stringify(after));
+    assert.ok(found.length <= maxChanges, `${found.length} changes`);
+    assert.deepEqual(applyPatch(lines, found), after);
+  }
+});
+
+test('two notations of a number differ if readers get different types', () => {
+  assert.equal(differences('1e23', '100000000000000000000000').length, 1);
+  assert.deepEqual(differences('1e23', '10.0e22'), []);
+});
+
 test('a hostile pair of lists gets a coarser patch, which is still valid', () => {
   const shuffled = (step: number): number[] => Array.from({ length: 50_021 }, (_, i) => (i * step) % 50_021);
   const found = differences(JSON.stringify({ list: shuffled(7) }), JSON.stringify({ list: shuffled(7_919) }));

@@ -21,6 +21,9 @@ const ordinary = {
   Arabic: 'مرحبا بالعالم ١٥',
   Persian: 'می\u200cخواهم',
   Hebrew: 'שלום, זה דו״ח',
+  Uzbek: 'O\u02bbzbekiston',
+  'a mix of Latin and Russian': 'PDFфайл',
+  'wide forms': 'Ｑ＆Ａ 比例A：B',
   emoji: '❤\ufe0f 👨\u200d👩\u200d👧 1\ufe0f\u20e3 🇩🇪',
 } as const;
 
@@ -41,6 +44,11 @@ const deceptive = {
   'a Latin letter in a Cyrillic word': ['Привeт', 'Прив\\u0065т'],
   'a whole word that imitates another': ['\u0441\u043e\u0440', '\\u0441\\u043e\\u0440'],
   'such a word in a host name': ['Вход: \u0441\u043e.com', 'Вход: \\u0441\\u043e.com'],
+  'a Greek letter in a Cyrillic word': ['\u03a0ривет', '\\u03a0ривет'],
+  'a Cyrillic letter that imitates no ASCII': ['to\u043aen na\u0457ve', 'to\\u043aen na\\u0457ve'],
+  'a second dot': ['admi\u0307n', 'admi\\u0307n'],
+  'a radical': ['\u2f47本', '\\u2f47本'],
+  'a ninth accent': [`q${'\u0323\u0301'.repeat(4)}\u0302`, `q${'\\u0323\\u0301'.repeat(4)}\\u0302`],
   'a rare Latin letter': ['\u0261oogle', '\\u0261oogle'],
   'a mathematical letter': ['\u{1d5ba}dmin', '\\ud835\\uddbadmin'],
   'a look-alike slash': ['a.com\u2215b', 'a.com\\u2215b'],
@@ -54,6 +62,13 @@ for (const [name, [text, expected]] of Object.entries(deceptive))
 
 test('the letter of an escape is no part of the next word', () => {
   assert.equal(show('Да\nнет'), 'Да\\nнет');
+});
+
+test('words and texts that look alike are told apart, also beside another change', () => {
+  assert.deepEqual(revealTogether(['"microsoft v1"', '"mıcrosoft v2"']), ['"microsoft v1"', '"m\\u0131crosoft v2"']);
+  assert.deepEqual(revealTogether(['"カード v1"', '"力ード v2"']), ['"\\u30abード v1"', '"\\u529bード v2"']);
+  assert.deepEqual(revealTogether(['"plan א 1"', '"plan 1 א"']), ['"plan \\u05d0 1"', '"plan 1 \\u05d0"']);
+  assert.deepEqual(revealTogether(['"1 שלום 1"', '"2 שלום 2"']), ['"1 שלום 1"', '"2 שלום 2"']);
 });
 
 /** Each group has spellings that look the same. */

@@ -23,14 +23,26 @@ const needed = [
   /(?<=[\u094d\u09cd\u0a4d\u0acd\u0b4d\u0bcd\u0c4d\u0ccd\u0d4d\u0dca])[\u200c\u200d]/u,
 ];
 
-/** An accent without a letter, or on top of the same accent, does not show (UTS #39, section 5.4). */
-const strayMark = /^\p{M}|(?<mark>\p{Mn})(?<=\k<mark>{2})/u;
+/**
+ * An accent does not show without a letter, on top of the same accent, or as a second dot (UTS #39, section 5.4). The
+ * radicals of Chinese dictionaries look like characters.
+ */
+const strayMark = /^\p{M}|(?<mark>\p{Mn})(?<=\k<mark>{2})|(?<=[\p{Soft_Dotted}ıȷl])\u0307|\p{Radical}/u;
+
+/** No script has longer runs of marks, and normalizing them would take quadratic time. */
+const excessMarks = /(?<=[\p{M}\p{Default_Ignorable_Code_Point}\uff9e\uff9f]{8})[\p{M}\uff9e\uff9f]/gu;
 
 const suspicious = /* @__PURE__ */ (() =>
   new RegExp(`(?!${needed.map(({ source }) => source).join('|')})(?:${invisible.source}|${strayMark.source})`, 'gu'))();
 
-/** Punctuation that ordinary text has, although the table likens it to ASCII. */
-const typographic = /[\p{Pi}\p{Pf}‚–—…×\u05f3\u05f4]/u;
+/**
+ * Ordinary text has these, although the table likens them to ASCII: the letters of Europe's Latin alphabets, such as æ
+ * and ı, punctuation, emoji, and the wide forms of East Asian text other than the quote and the backslash.
+ */
+const ordinary = /[À-ž\p{Pi}\p{Pf}‚–—…\u02bb\u02bc\u05f3\u05f4\p{Extended_Pictographic}！＃-［］-～]/u;
+
+/** Many letters of these scripts look alike, so a word keeps to one. Units and formulas borrow three Greek ones. */
+const scripts = [/\p{Script=Latin}/gu, /\p{Script=Cyrillic}/gu, /(?![μΩΔ])\p{Script=Greek}/gu];
 
 /** These scripts mix with Latin in ordinary words (UTS #39, section 5.2). */
 const eastAsian = /[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{scx=Bopomofo}]/u;
@@ -42,7 +54,7 @@ export function reveal(text: string): string {
   const alphabets = new Set([...new Set(text)].filter(isDistinct).map(blockOf));
   // Words repeat, and a text can have a hundred thousand.
   const known = new Map<string, string>();
-  return spaced.replace(tokens, (token) => {
+  return spaced.replace(excessMarks, toEscape).replace(tokens, (token) => {
     if (!nonAscii.test(token)) return token;
     if (!known.has(token)) known.set(token, revealToken(token, alphabets));
     return known.get(token)!;
@@ -56,15 +68,15 @@ function revealToken(token: string, alphabets: ReadonlySet<number>): string {
     forEachMatch(text, /./gsu, (character, index) => isMarked(character) && marked.add(offset + index));
   forEachMatch(token, suspicious, (_, index) => marked.add(index));
   // In a Russian sentence, a word such as "сахар" imitates nothing.
-  const ordinary = /[a-z]/i.test(token) ? null : alphabets;
+  const context = /[a-z]/i.test(token) ? null : alphabets;
   forEachMatch(token, words, (word, index) => {
-    const imitates = findImitations(word, ordinary);
+    const imitates = findImitations(word, context);
     if (imitates !== null) markIf(word, index, imitates);
   });
   forEachMatch(token, /[^\p{L}\p{M}\p{N} -~]/gu, (sign, index) => {
     const isInWord = /^[a-z\d]{2}$/i.test(token.charAt(index - 1) + token.charAt(index + sign.length));
     const deceives = isInWord ? isAmbiguous(sign) : ["''", '\\'].includes(prototypes[sign] ?? '');
-    if (deceives && !typographic.test(sign)) marked.add(index);
+    if (deceives && !ordinary.test(sign)) marked.add(index);
   });
   // A sequence that is not in normal form looks like the one that is.
   if (token !== token.normalize()) {
@@ -85,16 +97,21 @@ function forEachMatch(text: string, pattern: RegExp, visit: (match: string, inde
 function findImitations(word: string, alphabets: ReadonlySet<number> | null): ((letter: string) => boolean) | null {
   const foreign = word.match(/[^ -~\p{M}]/gu) ?? [];
   if (!foreign.some(isDistinct)) return (letter) => isAmbiguous(letter) && alphabets?.has(blockOf(letter)) !== true;
-  const ascii = word.match(/[a-z]/gi)?.length ?? 0;
-  if (ascii === 0) return null;
-  const others = foreign.filter((letter) => !/\p{Script=Latin}/u.test(letter) && !eastAsian.test(letter)).length;
-  if (others > ascii) return (letter) => /[a-z]/i.test(letter);
-  return (letter) => isAmbiguous(letter) && !eastAsian.test(letter);
+  const counts = scripts.map((script) => word.match(script)?.length ?? 0);
+  const most = Math.max(...counts);
+  if (most === counts.reduce((sum, count) => sum + count)) {
+    const hasAscii = /[a-z]/i.test(word);
+    return hasAscii ? (letter) => isAmbiguous(letter) && !eastAsian.test(letter) : null;
+  }
+  const main = scripts[counts.indexOf(most)]!;
+  // Russian and Greek attach their endings to Latin names.
+  if (main !== scripts[0] && /^[a-z]{2,}[^ -~]+$/i.test(word)) return null;
+  return (letter) => letter.search(main) === -1 && scripts.some((script) => letter.search(script) === 0);
 }
 
-/** Returns whether a character can pass for ASCII. The letters of Europe's Latin alphabets, such as æ and ı, cannot. */
+/** Returns whether a character can pass for ASCII. */
 function isAmbiguous(character: string): boolean {
-  return nonAscii.test(character) && !/[À-ž]/.test(character) && /^[ -~]+$/.test(prototypes[character] ?? '');
+  return nonAscii.test(character) && /^[ -~]+$/.test(prototypes[character] ?? '') && !ordinary.test(character);
 }
 
 function isDistinct(character: string): boolean {
@@ -108,28 +125,49 @@ function blockOf(character: string): number {
     : character.codePointAt(0)! >> 8;
 }
 
+/** Longer texts are compared only as a whole. */
+const maxLengthByWords = 200_000;
+
 /**
- * Like `reveal`, for texts that are shown together. If two of them still look alike, such as 口 and 囗, the characters
- * in which they differ are escaped too.
+ * Like `reveal`, for texts that are shown together. If two of them, or two of their words, still look alike, such as 口
+ * and 囗, the characters in which they differ are escaped too.
  */
 export function revealTogether(texts: readonly string[]): string[] {
-  const shown = texts.map(reveal);
+  let shown = texts.map(reveal);
   if (!shown.some((text) => nonAscii.test(text))) return shown;
-  const skeletons = shown.map(skeletonOf);
+  if (shown.reduce((sum, { length }) => sum + length, 0) <= maxLengthByWords) {
+    // Shorter words of different languages look alike by chance.
+    const longWords = /\\u[\da-f]{4}|\\.|[\p{L}\p{M}]{3,}/gu;
+    const distinguish = findTwins(shown.flatMap((text) => text.match(longWords) ?? []));
+    shown = shown.map((text) => text.replace(longWords, distinguish));
+  }
+  return shown.map(findTwins(shown));
+}
+
+/** Returns a function that tells each of the texts apart from another one that looks the same. */
+function findTwins(texts: readonly string[]): (text: string) => string {
   const first = new Map<string, string>();
   const twins = new Map<string, string>();
-  for (const [index, text] of shown.entries()) {
-    const twin = first.get(skeletons[index]!) ?? text;
-    first.set(skeletons[index]!, twin);
-    if (twin !== text) twins.set(text, twin).set(twin, text);
+  for (const text of new Set(texts)) {
+    const skeleton = skeletonOf(text);
+    const twin = first.get(skeleton);
+    if (twin === undefined) first.set(skeleton, text);
+    else twins.set(text, twin).set(twin, text);
   }
-  return shown.map((text) => (twins.has(text) ? escapeDifference(text, twins.get(text)!) : text));
+  return (text) => (twins.has(text) ? escapeDifference(text, twins.get(text)!) : text);
 }
 
 /** Texts that look alike have the same skeleton (UTS #39, section 4). */
 function skeletonOf(text: string): string {
   const visible = text.normalize('NFKD').replace(/\p{Default_Ignorable_Code_Point}/gu, '');
-  return visible.replace(/[^ -~]|["%01I`m|]/gu, (character) => prototypes[character] ?? character).normalize('NFD');
+  const simplify = (part: string): string =>
+    part.replace(/[^ -~]|["%01I`m|]/gu, (character) => prototypes[character] ?? character);
+  const skeleton = simplify(visible);
+  if (!hasRightToLeft(text)) return skeleton;
+  // A display moves numbers and punctuation around right-to-left text, so their order must not count.
+  let sum = 0;
+  for (let index = 0; index < skeleton.length; index++) sum += skeleton.charCodeAt(index) ** 2;
+  return `${sum} ${simplify(visible.replace(/\P{L}/gu, ''))}`;
 }
 
 /** Escapes the characters outside ASCII from the first difference to the last. */

@@ -1,3 +1,4 @@
+import { parseJson } from '@conclave/client/internal';
 import { childrenOf, exactNumber, type JsonArray, type JsonNode, type JsonObject, textOf } from './json-text.ts';
 
 /**
@@ -35,8 +36,7 @@ export class ValueIds {
   #ofScalar(text: string): number {
     if (text[0] === '"') return this.#intern(text.includes('\\') ? `"${JSON.parse(text)}` : text.slice(0, -1));
     let id = this.#byNumeral.get(text);
-    if (id === undefined)
-      this.#byNumeral.set(text, (id = this.#intern(/^[-\d]/.test(text) ? exactNumber(text) : text)));
+    if (id === undefined) this.#byNumeral.set(text, (id = this.#intern(signatureOfLiteral(text))));
     return id;
   }
 
@@ -45,4 +45,10 @@ export class ValueIds {
     if (id === undefined) this.#bySignature.set(signature, (id = this.#bySignature.size));
     return id;
   }
+}
+
+/** The notation of a long number decides whether readers get a `number` or a `bigint`. */
+function signatureOfLiteral(text: string): string {
+  if (!/^[-\d]/.test(text)) return text;
+  return text.length > 15 && typeof parseJson(text) === 'bigint' ? `${exactNumber(text)}n` : exactNumber(text);
 }

@@ -42,6 +42,7 @@ const pairs: Readonly<Record<string, () => string[]>> = {
     ),
   'a Russian text replaced': () => asJson(russian(), russian()),
   'a Chinese text replaced': () => asJson(letters(330_000, 0x4e00, 5_000), letters(330_000, 0x4e00, 5_000)),
+  'a letter with 500,000 accents': () => asJson('a', `a${'\u0301\u0323'.repeat(250_000)}`),
   'two lists of random bits': () => asJson(bits(), bits()),
   'lists nested 500,000 deep': () => [nested(1), nested(2)],
 };

@@ -47,3 +47,8 @@ test('a bigint is written as its digits', () => {
   const text = '{\n "0": [\n  0,\n  9007199254740993,\n  "0",\n  1\n ],\n "b": -10000000000000001\n}';
   assert.equal(stringifyJson(parseJson(text), 1), text);
 });
+
+test('a large number stays a number when it is printed and parsed again', () => {
+  const value = { cap: 9.223372036854776e18, id: 9223372036854776000n, small: 1 };
+  assert.deepEqual(parseJson(stringifyJson(value)), value);
+});

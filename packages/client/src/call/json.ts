@@ -82,21 +82,23 @@ function toWhole(text: string): bigint | null {
   return /[1-9]/.test(digits.slice(length)) ? null : BigInt(digits.slice(0, length).padEnd(length, '0'));
 }
 
-/** Like `JSON.stringify`, but writes a `bigint` as its digits. */
+/** Like `JSON.stringify`, but `parseJson` returns each large `number` and each `bigint` as it was. */
 export function stringifyJson(value: unknown, indent?: number | string): string {
-  const found: bigint[] = [];
+  const found: string[] = [];
+  const takeLarge = (part: unknown): boolean => {
+    if (typeof part === 'bigint') return found.push(String(part)) > 0;
+    const isMisread =
+      typeof part === 'number' && Number.isFinite(part) && typeof toExact(part, String(part)) === 'bigint';
+    return isMisread && found.push(part.toExponential()) > 0;
+  };
   const print = (digit: number): string =>
-    JSON.stringify(
-      value,
-      (_name, part: unknown) => (typeof part === 'bigint' && found.push(part) ? digit : part),
-      indent,
-    );
+    JSON.stringify(value, (_name, part: unknown) => (takeLarge(part) ? digit : part), indent);
   const zeros = print(0);
   if (found.length === 0) return zeros;
-  // The two texts differ exactly where a bigint belongs, so no string can pass for a placeholder.
+  // The two texts differ exactly where such a number belongs, so no string can pass for a placeholder.
   const ones = print(1);
   let next = 0;
-  return zeros.replace(/0/g, (digit, at: number) => (ones[at] === digit ? digit : String(found[next++])));
+  return zeros.replace(/0/g, (digit, at: number) => (ones[at] === digit ? digit : found[next++]!));
 }
 
 /** Yields each `bigint` in parsed JSON with its path. The caller must have limited the depth. */

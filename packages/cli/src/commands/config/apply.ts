@@ -206,7 +206,7 @@ function summarize(changes: readonly Change[], isDryRun: boolean): string {
   const phrases = Object.entries({ change: actions.length - proposed, propose: proposed })
     .filter(([, count]) => count > 0)
     .map(([verb, count]) => `${isDryRun ? `would ${verb}` : `${verb}d`} ${formatCount(count, 'document')}`);
-  return phrases.join(' and ') || 'no changes';
+  return phrases.join(' and ') || (changes.some(({ policy }) => policy) ? 'no changes to documents' : 'no changes');
 }
 
 function jsonChange({ name, policy, value }: Change): object {

@@ -61,14 +61,14 @@ async function findMisplaced(directory: string): Promise<string[]> {
   });
 }
 
-/** Returns the paths inside a folder, with slashes. Hidden files do not count. */
+/** Returns the paths inside a folder, with slashes. Hidden files do not count, nor do those that Windows hides. */
 async function filesIn(directory: string, folder: Folder): Promise<string[]> {
   const root = join(directory, folder);
   const entries = await readdir(root, { recursive: true, withFileTypes: true }).catch(ignoreMissing);
   return entries
     .filter((entry) => !entry.isDirectory())
     .map((entry) => relative(root, join(entry.parentPath, entry.name)).split(sep))
-    .filter((parts) => !parts.some((part) => part.startsWith('.')))
+    .filter((parts) => !parts.some((part) => /^\.|^(?:thumbs\.db|desktop\.ini)$/i.test(part)))
     .map((parts) => parts.join('/'));
 }
 

@@ -42,7 +42,7 @@ export function JobsPage(): JSX.Element {
       {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
           <JobList
-            key={`${kind} ${namespaces.join()}`}
+            key={JSON.stringify([kind, namespaces])}
             namespaces={namespaces}
             isSearching={!isDone}
             kind={kind}

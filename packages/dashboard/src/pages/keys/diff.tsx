@@ -67,7 +67,11 @@ function Rows({ rows }: { readonly rows: readonly Row[] }): JSX.Element {
 /** Keeps right-to-left text from changing the order of the strings around it. */
 function inOrder(line: string): string | JSX.Element[] {
   if (!hasRightToLeft(line)) return line;
-  return line.split(/(?<!\\)(")/).map((part, index) => <bdi key={index}>{part}</bdi>);
+  return line.split(/(?<!\\)(")/).map((part, index) => (
+    <bdi key={index} dir="ltr">
+      {part}
+    </bdi>
+  ));
 }
 
 function isEqual(before: Uint8Array | null, after: Uint8Array | null): boolean {
