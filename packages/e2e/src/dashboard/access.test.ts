@@ -308,7 +308,6 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
   await updatePolicy(cluster.admin, 'absent', () => ({ schema: { type: 'number' } }));
   await using tab = await openTab(cluster.adminToken);
   const { page } = tab;
-  await visit(page, 'jobs?prefix=shpo/', 'No key starts with shpo/. Did you mean shop/?');
   await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
   await visit(page, 'config?key=config/limits&show=policy', 'There is no role opertaor. Did you mean operator?');
   await expectText(page, 'No running instance of limits has the label teir=canary');

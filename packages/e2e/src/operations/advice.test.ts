@@ -20,7 +20,7 @@ import type { ClusterSettings } from '@conclave/member/testing/cluster.ts';
 import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
 import { stubMemory } from '@conclave/member/testing/stubs.ts';
 import { until } from '@conclave/member/testing/until.ts';
-import { type AlarmKind, alarmDescriptions, decodeJoinToken } from '@conclave/protocol';
+import { type AlarmKind, alarmDescriptions, decodeJoinToken, supportedLevels } from '@conclave/protocol';
 import { type FoundingOptions, issueCertificate } from '@conclave/server';
 import { hash } from '@conclave/server/src/hashes.ts';
 import { clock } from '@conclave/server/src/system-time.ts';
@@ -235,7 +235,7 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
 
   upgradePending: inVirtualTime(async ({ client, cluster, harness, operator }) => {
     for (const id of cluster.ids) {
-      cluster.levels.set(id, { minLevel: 1, maxLevel: 2 });
+      cluster.levels.set(id, { minLevel: 1, maxLevel: supportedLevels.maxLevel + 1 });
       await cluster.kill(id).then(async () => cluster.restart(id));
       await operator.findsHealth([]);
     }

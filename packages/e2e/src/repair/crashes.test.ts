@@ -27,8 +27,6 @@ const steps = [
   /stopped after saving member\.json$/,
   /stopped after saving identity\.key/,
   /recording the key of a member/,
-  // The new member records the level of the cluster.
-  /stopped after saving member\.json$/,
   /stopped after saving roster\.json/,
 ];
 

@@ -1,5 +1,5 @@
 // Preloaded into a member. It stops the process after each change that a repair makes to the data directory.
-import { writeSync } from 'node:fs';
+import { existsSync, writeSync } from 'node:fs';
 import promises from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
@@ -12,6 +12,8 @@ function stop(step) {
 }
 
 promises.rename = async (from, to) => {
+  // A running member replaces this file to record the cluster's level, which is no step of a repair.
+  if (basename(to) === 'member.json' && existsSync(to)) return rename(from, to);
   await rename(from, to);
   stop(`${to.includes('/damaged/') ? 'keeping' : 'saving'} ${basename(to)}`);
 };

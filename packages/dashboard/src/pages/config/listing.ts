@@ -4,7 +4,7 @@ import type { Release } from '@conclave/config';
 import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { findNamespacesInUse } from '../../namespaces/coverage.ts';
+import { findNamespacesInUse, isCovered } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 import { type Document, documentAt } from './document.ts';
@@ -56,10 +56,16 @@ async function listRevisions(signal: AbortSignal): Promise<Map<string, number>> 
         entry.modRevision,
       ]),
     );
-  const [prefixes, releases] = await Promise.all([
+  const [used, releases] = await Promise.all([
     findNamespacesInUse('documents', signal),
     listRecords(configKeys.release),
   ]);
+  // The cluster names only the namespaces in which the user may read every document.
+  const granted = may
+    .peek()
+    .readableRanges('')
+    .flatMap(({ from }) => documentAt(formatKey(from))?.namespace ?? []);
+  const prefixes = [...new Set([...used, ...granted.filter(isCovered)])];
   const documents = await Promise.all(prefixes.map(async (prefix) => list(prefix + configKeys.document)));
   return new Map(
     documents.flat().map(({ keyBytes, modRevision }) => {
