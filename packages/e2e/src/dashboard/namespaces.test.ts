@@ -95,14 +95,11 @@ test('a dialog names the namespace of its target, also if another is chosen', op
   }
 });
 
-test('a document under a plain prefix is listed, with a warning until that is a namespace', options, async () => {
+test('a document in a namespace that nobody created is listed', options, async () => {
   await switcher(admin).selectOption('');
   await goTo(admin, 'Config');
   await admin.getByRole('link', { name: 'legacy/config/pool' }).click();
-  await expectText(admin, 'conclave namespace create legacy/');
-  await checkAppearance(admin, 'namespaces-short-history');
-  await createNamespace(team.cluster.admin, 'legacy/');
-  await admin.getByText('conclave namespace create').waitFor({ state: 'detached' });
+  await admin.getByRole('heading', { level: 2, name: 'legacy/config/pool' }).waitFor();
 });
 
 test('on call sees health, jobs, hosts and history, and revokes and rolls back', options, async () => {

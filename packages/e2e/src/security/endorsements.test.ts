@@ -10,7 +10,7 @@ import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { encodeHello, endorsementMessage, type MemberId, type PeerHello } from '@conclave/member';
 import { until } from '@conclave/member/testing/until.ts';
-import { type Endorsement, limits } from '@conclave/protocol';
+import { type Endorsement, limits, supportedLevels } from '@conclave/protocol';
 import { createAuthority, type RunningMember, startMember } from '@conclave/server';
 import { WebSocket } from 'ws';
 
@@ -78,8 +78,7 @@ async function introduce({ member, pem }: Identity, endorsements: readonly Endor
     storeUuid: '00000000-0000-4000-8000-000000000000',
     bootId: 1,
     acknowledged: { term: 0, index: 0 } as PeerHello['acknowledged'],
-    minLevel: 1,
-    maxLevel: 1,
+    ...supportedLevels,
     peerUrl: 'ws://127.0.0.1:1',
     proof: null,
     endorsements,

@@ -11,6 +11,7 @@ import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { decodeHello, encodeHello, type MemberId, type PeerHello } from '@conclave/member';
 import { until } from '@conclave/member/testing/until.ts';
+import { supportedLevels } from '@conclave/protocol';
 import { type FoundingOptions, type RunningMember, startMember } from '@conclave/server';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 
@@ -69,8 +70,7 @@ function helloAs(id: number, proof: Uint8Array | null = null): Uint8Array {
     storeUuid: existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as PeerHello).storeUuid : randomUUID(),
     bootId: 1,
     acknowledged: { term: 1_000, index: 1_000 } as PeerHello['acknowledged'],
-    minLevel: 1,
-    maxLevel: 1,
+    ...supportedLevels,
     peerUrl: '',
     proof,
     endorsements: [],
