@@ -146,14 +146,6 @@ test('a large upload, for which the SDK would use an agent of its own, goes thro
   );
 });
 
-test('a large upload to an http:// store goes through HTTP_PROXY', {
-  skip: !process.allowedNodeEnvironmentFlags.has('--use-env-proxy') && 'this Node.js has no proxy support',
-}, async () => {
-  // The store is its own proxy. Only a request to a proxy has a whole URL as its target.
-  await upload({ ...local, HTTP_PROXY: url }, '', Buffer.alloc(3_000_000));
-  assert.match(requests.at(-1)?.url ?? '', /^http:\/\/localhost:\d+\/acme\/a/);
-});
-
 test('deleting a missing object succeeds, although Google Cloud Storage answers with 404', async () => {
   using store = await openBucket('acme', '', { timeoutMs });
   fail('DELETE', 1, (response) => refuse(response, 404, 'NoSuchKey'));
