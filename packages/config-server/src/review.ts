@@ -105,7 +105,7 @@ function checkLifetime({ document, key, policy, release }: DocumentChanges, requ
       key,
       `a policy outlives its document, so remove the policy of ${key} in a separate write`,
     );
-  // Whoever may compact can end the old value in a release too, once the history that led to it is gone.
+  // A principal that may compact may also delete an ended release whose earlier history is compacted.
   const endsHistory =
     deletesRelease &&
     release.before !== null &&

@@ -114,7 +114,7 @@ async function reportRevocation(
 function reportUnenforced({ now }: RevocationFlags, { lost, needsEnforcement }: Revocation): void {
   const explain = (effect: string): string =>
     `the access rules are not enforced, so ${effect} until you run \`conclave auth enforce\``;
-  if (now && lost === 'permissions') throw new NegativeResult(explain('no hold was ended. Roles limit nobody'));
+  if (now && lost === 'permissions') throw new NegativeResult(explain('no hold was ended. Roles do not apply'));
   const message = explain('any client can read and write everything, even without credentials,');
   if (needsEnforcement === true) throw new NegativeResult(message);
   warnOnce(message);
