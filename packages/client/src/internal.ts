@@ -103,6 +103,7 @@ export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
+export { CallGroup } from './exchange/call-group.ts';
 export { describeSkipped, skipCauses } from './jobs/cron-history.ts';
 export { type CronAction, controlCron, findHeldUp } from './jobs/cron-state.ts';
 export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-reader.ts';

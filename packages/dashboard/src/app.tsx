@@ -4,9 +4,11 @@ import { AccountBanner } from './auth/account.tsx';
 import { NoPermission } from './auth/no-permission.tsx';
 import { SignInPage } from './auth/sign-in.tsx';
 import { isRefused, user } from './auth/user.ts';
+import { outage } from './cluster/freshness.ts';
 import { OutageBanner } from './connection-status.tsx';
 import { Callout, Empty, Notices } from './design/feedback.tsx';
 import { formatError } from './design/format.ts';
+import { StoppedAt } from './design/time.tsx';
 import { lazyPage, preloadPages } from './lazy-pages.tsx';
 import { UnknownNamespace } from './namespaces/switcher.tsx';
 import { findMissingGrant, startPage } from './page-permissions.ts';
@@ -59,7 +61,9 @@ function Dashboard(): JSX.Element {
         <OutageBanner hasVerdict={page === 'cluster'} />
         <AccountBanner />
         <UnknownNamespace />
-        <Page key={`${page} ${namespace}`} page={page} />
+        <StoppedAt.Provider value={outage.value?.stoppedMs ?? null}>
+          <Page key={`${page} ${namespace}`} page={page} />
+        </StoppedAt.Provider>
       </main>
       <Notices />
       <Shortcuts />
@@ -70,7 +74,7 @@ function Dashboard(): JSX.Element {
 function Page({ page }: { readonly page: PageName }): JSX.Element {
   const View = views[page];
   // Without a boundary, an error in one page would also stop the navigation from rendering.
-  const [error, retry] = useErrorBoundary(reportError) as [unknown, () => void];
+  const [error, retry] = useErrorBoundary((thrown) => reportError(thrown)) as [unknown, () => void];
   useEffect(retry, [route.value]);
   if (error !== undefined) return <Callout tone="bad">This page cannot be shown: {formatError(error)}</Callout>;
   if (user.value === null) return <Empty title="Connecting…">Waiting for a member to respond.</Empty>;

@@ -1,11 +1,15 @@
+import { compareBytes } from '@conclave/client/internal';
 import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
 import { useEdit } from './auth/kept-edits.ts';
-import { refreshNow } from './cluster/polling.ts';
 import { ReasonField, toReasonOption } from './design/controls.tsx';
-import { Dialog, type DialogProps } from './design/dialog.tsx';
+import { Dialog, type DialogProps, Modal } from './design/dialog.tsx';
+import { Callout } from './design/feedback.tsx';
 import { TargetNamespace, type TargetProps } from './namespaces/target-namespace.tsx';
+import { Diff, type DiffProps } from './pages/keys/diff.tsx';
+import { useChange } from './use-change.tsx';
 
-/** Names the namespace of its target. Every dialog that changes something in the cluster is one. */
+/** Names the namespace of its target. It asks for a step that writes nothing yet, such as the name of a new key. */
 export function TargetDialog({ children, target, ...dialog }: DialogProps & TargetProps): JSX.Element {
   return (
     <Dialog {...dialog}>
@@ -15,23 +19,68 @@ export function TargetDialog({ children, target, ...dialog }: DialogProps & Targ
   );
 }
 
+/** Pass these to every call of a change. */
+export interface ChangeOptions {
+  readonly signal: AbortSignal;
+  readonly reason?: string;
+}
+
 export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'>, TargetProps {
-  readonly change: (options: { readonly reason?: string }) => Promise<unknown>;
-  readonly needsReason?: boolean;
+  /**
+   * What the change depends on, as it is now and in a form that a person can read. `null` if it does not exist. If
+   * this changes while the dialog is open, the user must look at the difference before confirming.
+   */
+  readonly basis: string | Uint8Array | null;
+  /** Must write on the condition that the state from which `basis` was rendered still holds, and throw otherwise. */
+  readonly change: (options: ChangeOptions) => Promise<unknown>;
+  /** Default: `optional`. */
+  readonly reason?: 'required' | 'optional' | 'none';
 }
 
 /** Confirms a change to the cluster, and asks for the reason to record with it. */
 export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
-  const { change, children, disabled = false, needsReason = false, ...dialog } = props;
-  const [reason, setReason] = useEdit(`reason ${location.hash} ${dialog.title}`, '');
-  const submit = async (): Promise<void> => {
-    await change(toReasonOption(reason));
-    refreshNow();
-  };
+  const { action, basis, change, children, danger, onClose, onDone = onClose, reason: asked, target, title } = props;
+  const [reason, setReason] = useEdit(`reason ${location.hash} ${title}`, '');
+  const current = useMemo(() => (typeof basis === 'string' ? new TextEncoder().encode(basis) : basis), [basis]);
+  const [seen, setSeen] = useState(current);
+  const write = async (signal: AbortSignal): Promise<void> =>
+    change({ signal, ...toReasonOption(reason) }).then(onDone);
+  const { canSubmit, cancel, feedback, isBusy, isOver, submit } = useChange(title.replace(/\?$/, ''), write, onClose);
+  const hasChanged = seen !== current && (seen === null || current === null || compareBytes(seen, current) !== 0);
+  const disabled = !canSubmit || hasChanged || props.disabled === true || (asked === 'required' && !reason.trim());
   return (
-    <TargetDialog {...dialog} disabled={disabled || (needsReason && reason.trim() === '')} onSubmit={submit}>
+    <Modal title={title} onCancel={cancel} onClose={onClose} onSubmit={submit}>
+      <TargetNamespace target={target} />
       {children}
-      <ReasonField value={reason} onInput={setReason} />
-    </TargetDialog>
+      {asked === 'none' ? null : <ReasonField value={reason} onInput={setReason} />}
+      {hasChanged && !isBusy && !isOver ? (
+        <Conflict before={seen} after={current} onAccept={() => setSeen(current)} />
+      ) : (
+        feedback
+      )}
+      <div class="dialog-buttons">
+        <button type="button" class="button" onClick={cancel}>
+          {isOver ? 'Close' : 'Cancel'}
+        </button>
+        <button class={`button ${danger === true ? 'danger' : 'primary'}`} disabled={disabled}>
+          {isBusy ? 'Working…' : action}
+        </button>
+      </div>
+    </Modal>
+  );
+}
+
+/** Shows what has changed since a form was opened. */
+export function Conflict({ onAccept, ...diff }: DiffProps & { readonly onAccept: () => void }): JSX.Element {
+  return (
+    <Callout tone="warn">
+      <div class="stack">
+        <strong>This has changed since you opened it. Nothing was written.</strong>
+        <Diff {...diff} />
+        <button type="button" class="button" onClick={onAccept}>
+          Continue with my change
+        </button>
+      </div>
+    </Callout>
   );
 }

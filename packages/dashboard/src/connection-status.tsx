@@ -1,46 +1,18 @@
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { user } from './auth/user.ts';
-import { connection, lacksQuorum } from './cluster/connection.ts';
-import { status } from './cluster/status.ts';
+import { connectedTo, outage } from './cluster/freshness.ts';
 import { Callout, Empty } from './design/feedback.tsx';
 import { Clock } from './design/time.tsx';
 
-/** Failing over to another member is normally faster than this, and should not flash a warning. */
-const graceMs = 700;
-
-function useDisconnected(): boolean {
-  const { sinceMs, state } = connection.value;
-  const [isPastGrace, setPastGrace] = useState(false);
-  useEffect(() => {
-    setPastGrace(false);
-    if (state === 'ready') return undefined;
-    const timer = setTimeout(() => setPastGrace(true), graceMs);
-    return () => clearTimeout(timer);
-  }, [state, sinceMs]);
-  return isPastGrace && state !== 'ready';
-}
-
 export function ConnectionStatus(): JSX.Element {
-  const { member, state } = connection.value;
-  const isDisconnected = useDisconnected();
-  const [tone, text] = isDisconnected
-    ? ['bad', 'Disconnected']
-    : state === 'ready'
-      ? ['', `Connected to member ${member}`]
-      : ['warn', 'Connecting'];
+  const [kind, member] = [outage.value?.kind, connectedTo.value];
+  const connected = member === null ? ['warn', 'Connecting'] : ['', `Connected to member ${member}`];
+  const [tone, text] = kind === undefined ? connected : ['bad', kind === 'no leader' ? 'No leader' : 'Disconnected'];
   return (
     <output class="connection-status" id="link">
       <span class={`status-dot ${tone}`} />
       <span>{text}</span>
     </output>
   );
-}
-
-/** Returns why the page cannot get current data, or `null` if it can. */
-export function useOutage(): 'disconnected' | 'no leader' | null {
-  if (useDisconnected() && !lacksQuorum.value) return 'disconnected';
-  return lacksQuorum.value || status.value?.hasQuorum === false ? 'no leader' : null;
 }
 
 /** Stands in for data that has not arrived. During an outage, it says why. */
@@ -54,9 +26,8 @@ export function Loading(): JSX.Element {
 
 /** Replaces a placeholder with the reason why the page cannot get data, if there is one. */
 export function UnlessOutage({ children }: { readonly children: JSX.Element }): JSX.Element {
-  const outage = useOutage();
-  if (outage === 'disconnected') return <Empty title="Unknown until the page reconnects" />;
-  if (outage === null) return children;
+  if (outage.value?.kind === 'disconnected') return <Empty title="Unknown until the page reconnects" />;
+  if (outage.value === null) return children;
   return (
     <Empty title="Unknown while the cluster has no leader">This loads once a majority of the voters is back.</Empty>
   );
@@ -64,26 +35,18 @@ export function UnlessOutage({ children }: { readonly children: JSX.Element }): 
 
 /** Warns that the page is disconnected or the cluster has no leader, so stale data is not mistaken for health. */
 export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): JSX.Element | null {
-  const { sinceMs } = connection.value;
-  const outage = useOutage();
-  if (outage === 'disconnected') {
-    return (
-      <Callout tone="bad">
-        <strong>
-          Disconnected since <Clock timeMs={sinceMs} />.
-        </strong>{' '}
-        No member is reachable. Reconnecting automatically.{' '}
-        {user.value === null ? '' : 'The data below may be out of date.'}
-      </Callout>
-    );
-  }
-  if (outage === 'no leader' && !hasVerdict) {
-    return (
-      <Callout tone="bad">
-        <strong>No leader.</strong> Writes, locks and linearizable reads wait until a majority of the voters can reach
-        each other.
-      </Callout>
-    );
-  }
-  return null;
+  if (outage.value === null) return null;
+  const { kind, sinceMs } = outage.value;
+  if (kind === 'no leader' && hasVerdict) return null;
+  return (
+    <Callout tone="bad">
+      <strong>
+        {kind === 'no leader' ? 'No leader' : 'Disconnected'}
+        {sinceMs === null ? null : [' since ', <Clock key="since" timeMs={sinceMs} />]}.
+      </strong>{' '}
+      {kind === 'no leader'
+        ? 'Nothing can be confirmed or changed until a majority of the voters can reach each other.'
+        : 'No member is reachable. Reconnecting automatically.'}
+    </Callout>
+  );
 }

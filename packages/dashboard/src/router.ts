@@ -29,7 +29,8 @@ export interface Route {
 export function parseRoute(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split(/\?(.*)/s);
   const page = Object.hasOwn(pages, path) ? (path as PageName) : null;
-  return { page, query: Object.fromEntries(new URLSearchParams(search)) };
+  // An empty parameter counts as missing, so that no page has to handle both.
+  return { page, query: Object.fromEntries([...new URLSearchParams(search)].filter(([, value]) => value !== '')) };
 }
 
 /** Builds a link to a page, omitting `null` parameters. It keeps the chosen namespace unless `query` has one. */
@@ -55,3 +56,29 @@ if (typeof addEventListener === 'function') {
 export function navigate(page: PageName, query: Readonly<Record<string, string | null>> = {}): void {
   location.hash = hrefTo(page, query);
 }
+
+/** Builds a link to the current view with some parameters changed, so that it keeps its search and filters. */
+export function hrefWith(changes: Readonly<Record<string, string | null>>): string {
+  const { page, query } = current.value;
+  return hrefTo(page ?? 'overview', { ...query, ...changes });
+}
+
+/** Changes a search, filter or order of the current view. Back skips these steps. */
+export function setParameter(name: string, value: string | null): void {
+  history.replaceState(null, '', hrefWith({ [name]: value }));
+  current.value = parseRoute(location.hash);
+}
+
+/** Returns a parameter that is one of the keys of `options`, and its setter. The URL omits the default. */
+export function choiceOf<T extends string>(
+  name: string,
+  options: Readonly<Record<T, unknown>>,
+  fallback: NoInfer<T> = Object.keys(options)[0] as T,
+): [T, (value: T) => void] {
+  const given = current.value.query[name] ?? '';
+  const value = Object.hasOwn(options, given) ? (given as T) : fallback;
+  return [value, (next) => setParameter(name, next === fallback ? null : next)];
+}
+
+/** The text of the page's `SearchBox`, without surrounding spaces. */
+export const searchText: ReadonlySignal<string> = computed(() => current.value.query['search']?.trim() ?? '');

@@ -75,7 +75,7 @@ const servicesIdleMs = 30_000;
 function useHasServices(): boolean {
   const maySee = offeredPages.value.includes('services');
   const findAny = async (): Promise<boolean> => maySee && (await listAnnounced().next()).done !== true;
-  return useQuery(`${maySee} ${chosenNamespace.value}`, findAny, servicesIdleMs).value ?? false;
+  return useQuery(`${maySee} ${chosenNamespace.value}`, findAny, { idleMs: servicesIdleMs }).value ?? false;
 }
 
 /** The sections of the inbox that each page's badge counts. */

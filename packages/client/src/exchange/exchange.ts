@@ -85,6 +85,8 @@ export interface MutateOptions extends RequestOptions {
    * it is retried after any error that did not come from the log.
    */
   readonly retryWhile?: () => boolean;
+  /** The idempotency key. Default: a random one. */
+  readonly key?: Uint8Array;
 }
 
 export interface ControlOptions extends RequestOptions {
@@ -128,6 +130,8 @@ const idempotencyKeyBytes = 16;
  * for pushes, such as lock grants, before its request is sent.
  */
 export class Exchange implements LinkListener {
+  /** Each function learns of the requests that are made with its signal. */
+  readonly observers: WeakMap<AbortSignal, (request: OutgoingRequest) => void> = new WeakMap();
   readonly #environment: Environment;
   readonly #link: Link;
   readonly #onRequest: () => void;
@@ -182,7 +186,7 @@ export class Exchange implements LinkListener {
    */
   mutate<T extends string>(
     { bytes: operation, type }: Encoded<T>,
-    { deadline, emergency, label, reason, retryWhile }: MutateOptions,
+    { deadline, emergency, key, label, reason, retryWhile }: MutateOptions,
     session?: MutationSession,
     slot: SequenceSlot = { sequence: null },
   ): Promise<Reply<ResultOf<T>>> {
@@ -191,7 +195,6 @@ export class Exchange implements LinkListener {
       // Stop retrying well before the cluster forgets the key, or the mutation could apply twice.
       deadline = { ...deadline, atMs: Math.min(deadline.atMs, clock.nowMs() + limits.idempotencyTtlMs / 2) };
     }
-    let key: Uint8Array | undefined;
     return this.#submit(deadline, {
       label,
       queue: session?.queue ?? this.#defaultQueue,
@@ -363,6 +366,7 @@ export class Exchange implements LinkListener {
     const { report, tracer } = this.#environment;
     const trace = tracer === undefined || isUrgent ? null : new RequestSpan(tracer, label, report);
     const request = new OutgoingRequest(spec, deadline, this.#timer, trace);
+    if (deadline.signal !== undefined) this.observers.get(deadline.signal)?.(request);
     if (this.#hasRoom(request) && queue.canBypass(request)) {
       this.#send(request);
       this.#onRequest();

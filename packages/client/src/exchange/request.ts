@@ -90,7 +90,7 @@ const transientErrors: ReadonlySet<ErrorCode> = new Set([
 ] as const);
 
 /** Errors that a member generates itself, as opposed to results from the log. They cover only the current attempt. */
-const memberErrors: ReadonlySet<ErrorCode> = new Set([
+export const memberErrors: ReadonlySet<string> = new Set([
   ...transientErrors,
   'OUTCOME_UNKNOWN',
   'FENCED',
@@ -114,10 +114,10 @@ export class OutgoingRequest {
   attempts = 0;
   rejections = 0;
   sentMs = 0;
+  firstSentMs = 0;
   isSettled = false;
   /** Ends the latest backoff. There is only one slot, because a request can be retried without limit. */
   onSettled: Cancel | null = null;
-  #firstSentMs = 0;
   /** Attempts that may have been applied. */
   #attemptsInDoubt = 0;
   #lastError: ConclaveError | null = null;
@@ -154,7 +154,7 @@ export class OutgoingRequest {
   }
 
   markSent(id: number, nowMs: number): void {
-    if (this.attempts++ === 0) this.#firstSentMs = nowMs;
+    if (this.attempts++ === 0) this.firstSentMs = nowMs;
     this.#attemptsInDoubt++;
     this.id = id;
     this.sentMs = nowMs;
@@ -179,7 +179,7 @@ export class OutgoingRequest {
   complete(result: unknown, bytes: number, stalenessMs: number | null): void {
     if (!this.#settle()) return;
     this.trace?.end(null);
-    this.#resolve({ result, bytes, stalenessMs, sentMs: this.sentMs, firstSentMs: this.#firstSentMs });
+    this.#resolve({ result, bytes, stalenessMs, sentMs: this.sentMs, firstSentMs: this.firstSentMs });
   }
 
   /** Fails the request with the member's error. The reported outcome covers all attempts (P4). */

@@ -1,7 +1,7 @@
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import { client } from '../cluster/connection.ts';
-import { skipWhileRunning, tick } from '../cluster/polling.ts';
+import { poll } from '../cluster/polling.ts';
 import { type Abilities, toAbilities } from './abilities.ts';
 import { forgetProvider } from './provider.ts';
 import { credentials, forgetToken } from './token.ts';
@@ -17,7 +17,7 @@ export const refusal: ReadonlySignal<Error | null> = refused;
 
 export const isRefused: ReadonlySignal<boolean> = computed(() => refused.value !== null);
 
-/** Follows changes to the user's roles within a second. Allows nothing until the user is known. */
+/** Follows changes to the user's roles within seconds. Allows nothing until the user is known. */
 export const may: ReadonlySignal<Abilities> = computed(() =>
   toAbilities((isRefused.value ? null : current.value) ?? { ranges: () => [] }),
 );
@@ -30,13 +30,10 @@ client.on('unauthenticated', (error) => {
   void client.close();
 });
 
-const refreshUser = skipWhileRunning(async () => {
-  try {
-    const next = await whoami(client);
+poll(
+  async (stopped) => {
+    const next = await whoami(client, { signal: stopped });
     if (JSON.stringify(next) !== JSON.stringify(current.peek())) current.value = next;
-  } catch {
-    // Keep the last result. The outage banner reports a lost connection.
-  }
-});
-
-tick.subscribe(refreshUser);
+  },
+  { isDirect: true },
+);

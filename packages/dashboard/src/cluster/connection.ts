@@ -1,14 +1,5 @@
-import { type Client, type ClientState, connect } from '@conclave/client';
-import { getCore } from '@conclave/client/internal';
-import { type ReadonlySignal, signal } from '@preact/signals';
+import { type Client, connect } from '@conclave/client';
 import { credentials } from '../auth/token.ts';
-
-export interface Connection {
-  readonly state: ClientState;
-  /** ID of the connected member, or `null` while disconnected. */
-  readonly member: number | null;
-  readonly sinceMs: number;
-}
 
 const authorStorageKey = 'conclave.author';
 
@@ -42,40 +33,3 @@ export const client: Client = await connect({
 export function clientIn(namespace: string): Client {
   return namespace === '' ? client : client.namespace(namespace);
 }
-
-const { link } = getCore(client);
-const current = signal(readConnection());
-link.addListener({ connected: update });
-client.on('state', update);
-
-/** Unlike `client.state`, this is `ready` without a quorum, when the pages still have much to show. */
-function readConnection(): Connection {
-  const member = link.welcome?.memberId ?? null;
-  return { state: member === null ? link.state : 'ready', member, sinceMs: Date.now() };
-}
-
-function update(): void {
-  const [next, { member, state }] = [readConnection(), current.peek()];
-  if (next.member !== member || next.state !== state) current.value = next;
-}
-
-export const connection: ReadonlySignal<Connection> = current;
-
-const quorumCheckMs = 1_000;
-const pingTimeoutMs = 5_000;
-const isWithoutQuorum = signal(false);
-setInterval(() => void checkQuorum(), quorumCheckMs);
-
-/** The client checks for a quorum only while it waits, and a page with only local reads never does. */
-async function checkQuorum(): Promise<void> {
-  const core = getCore(client);
-  // A client that is already looking for a quorum has no event for the loss of its member.
-  update();
-  const pong = link.isAnswering
-    ? await core.control('ping', 'ping', {}, { timeoutMs: pingTimeoutMs }, { retry: false }).catch(() => null)
-    : null;
-  isWithoutQuorum.value = link.lacksQuorum || pong?.hasQuorum === false;
-}
-
-/** Needs no permission, and stays true while the client looks for a member that has a quorum. */
-export const lacksQuorum: ReadonlySignal<boolean> = isWithoutQuorum;

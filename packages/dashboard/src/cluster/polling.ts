@@ -1,166 +1,140 @@
-import { type ReadonlySignal, signal } from '@preact/signals';
+// Every repeated request of the page goes through `poll`, which keeps all of them within one budget.
+import { CallGroup } from '@conclave/client/internal';
+import { computed, effect } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import { connection } from './connection.ts';
+import { client } from './connection.ts';
+import { outage } from './freshness.ts';
 
-const count = signal(0);
-
-/** The refresh clock. It advances once a second, and pauses while the page is disconnected. */
-export const tick: ReadonlySignal<number> = count;
-
-const periodMs = 1_000;
+/** The requests per second that the polls of one tab share equally. */
+const budget = 7;
+const checkMs = 100;
+const polls = new Set<(isUrgent: boolean) => void>();
 
 setInterval(() => {
-  if (connection.peek().state === 'ready') count.value++;
-}, periodMs);
+  for (const check of polls) check(false);
+}, checkMs);
 
-let requestedMs = 0;
+/** Refreshes everything at once, for example after the user has changed something. */
+export function refreshNow(): void {
+  for (const check of polls) check(true);
+}
 
-connection.subscribe(({ state }) => {
-  if (state === 'ready') refreshNow();
+const hasOutage = computed(() => outage.value !== null);
+effect(() => {
+  if (!hasOutage.value) queueMicrotask(refreshNow);
 });
 
-/** Refreshes all live queries and scans immediately, for example after a user action. */
-export function refreshNow(): void {
-  requestedMs = performance.now();
-  count.value++;
-}
-
-/** Returns true if a scan that started at this time may have missed what `refreshNow` was called for. */
-export function isOutdated(startedMs: number): boolean {
-  return startedMs <= requestedMs;
-}
-
-/** Wraps `work` so that a call does nothing while an earlier one is still running. `work` must not reject. */
-export function skipWhileRunning(work: () => Promise<void>): () => void {
-  let isRunning = false;
-  return () => {
-    if (isRunning) return;
-    isRunning = true;
-    void work().finally(() => {
-      isRunning = false;
-    });
-  };
-}
-
-/** Calls `refresh` on every `tick` while the tab is visible, one call at a time. Returns a function that aborts it. */
-export function poll(refresh: (signal: AbortSignal) => Promise<void>): () => void {
-  const abort = new AbortController();
-  const stop = tick.subscribe(skipWhileRunning(async () => (document.hidden ? undefined : refresh(abort.signal))));
-  return () => {
-    stop();
-    abort.abort();
-  };
-}
-
-export interface QueryResult<T> {
-  /** The latest result for the current query key, or `undefined` while loading. */
-  readonly value: T | undefined;
-  /** The error of the latest attempt, or `null` if it succeeded. */
-  readonly error: unknown;
+export interface PollOptions {
+  /** The shortest pause after a success. Default: one second. */
+  readonly idleMs?: number;
+  /** Set if a member answers from its own view, so that the poll is worth repeating without a leader. */
+  readonly isDirect?: boolean;
 }
 
 /**
- * Runs a query on every `tick` while the tab is visible, with at most one request in flight. `queryKey` must change
- * whenever an input of `fetchValue` does. After a success, it pauses for `idleMs` or until `refreshNow`.
+ * Calls `refresh` now, and then repeatedly while the tab is visible. The more requests it makes with its signal, the
+ * longer the pause. A failure is retried. Returns a function that stops the poll.
  */
-export function useQuery<T>(
-  queryKey: string,
-  fetchValue: (signal: AbortSignal) => Promise<T>,
-  idleMs = 0,
-): QueryResult<T> {
-  const [result, setResult] = useState<QueryResult<T> & { readonly queryKey: string }>({
-    value: undefined,
-    error: null,
-    queryKey,
-  });
-  useEffect(() => {
-    let [startedMs, dueMs] = [0, 0];
-    return poll(async (stopped) => {
-      if (performance.now() < dueMs && !isOutdated(startedMs)) return;
-      startedMs = performance.now();
-      try {
-        const value = await fetchValue(stopped);
-        dueMs = performance.now() + idleMs;
-        if (!stopped.aborted) setResult({ value, error: null, queryKey });
-      } catch (error) {
-        if (!stopped.aborted) {
-          setResult((last) => ({ value: last.queryKey === queryKey ? last.value : undefined, error, queryKey }));
-        }
-      }
-    });
-  }, [queryKey]);
-  return result.queryKey === queryKey ? result : { value: undefined, error: null };
+export function poll(refresh: (signal: AbortSignal) => Promise<void>, options: PollOptions = {}): () => void {
+  const { idleMs = 1_000, isDirect = false } = options;
+  const calls = new CallGroup(client);
+  let [dueMs, isRunning, isWanted] = [0, true, false];
+  const run = async (): Promise<void> => {
+    [isRunning, isWanted] = [true, false];
+    const [startedMs, before] = [performance.now(), calls.requests];
+    const pauseMs = await refresh(calls.signal).then(
+      () => idleMs,
+      () => Math.min(idleMs, 1_000),
+    );
+    dueMs = startedMs + Math.max(pauseMs, ((calls.requests - before) * polls.size * 1_000) / budget);
+    isRunning = false;
+  };
+  const check = (isUrgent: boolean): void => {
+    isWanted ||= isUrgent || (!isRunning && performance.now() >= dueMs);
+    if (isWanted && !isRunning && !document.hidden && (isDirect || !hasOutage.peek())) void run();
+  };
+  polls.add(check);
+  // The caller may be an effect, which must not come to depend on the signals that `refresh` reads.
+  queueMicrotask(() => void run());
+  return () => {
+    polls.delete(check);
+    calls.abort();
+  };
 }
 
-export interface Scan<T> {
+/** How fresh some data is. A `Panel` shows it. */
+export interface Reading {
+  /** The error of the latest attempt, or `null` if it succeeded. */
+  readonly error: unknown;
+  /** When the data arrived, or `null` if it has not. */
+  readonly readMs: number | null;
+}
+
+export interface QueryResult<T> extends Reading {
+  /** The latest result for the current query key, or `undefined` while loading. */
+  readonly value: T | undefined;
+}
+
+const loading = { value: undefined, error: null, readMs: null } as const;
+
+/**
+ * Polls a query. `queryKey` must change whenever an input of `fetchValue` does, and `null` disables the query.
+ * `fetchValue` must pass its signal to every call. It can `show` a part of the first result.
+ */
+export function useQuery<T>(
+  queryKey: string | null,
+  fetchValue: (signal: AbortSignal, show: (part: T) => void) => Promise<T>,
+  options: PollOptions = {},
+): QueryResult<T> {
+  const [[key, result], setResult] = useState<readonly [string | null, QueryResult<T>]>([queryKey, loading]);
+  useEffect(() => {
+    if (queryKey === null) return undefined;
+    let latest: QueryResult<T> = loading;
+    return poll(async (stopped) => {
+      const update = (change: Partial<QueryResult<T>>): void => {
+        latest = { ...latest, ...change };
+        if (!stopped.aborted) setResult([queryKey, latest]);
+      };
+      try {
+        const value = await fetchValue(stopped, (part) => latest.readMs === null && update({ value: part }));
+        update({ value, error: null, readMs: Date.now() });
+      } catch (error) {
+        update({ error });
+        throw error;
+      }
+    }, options);
+  }, [queryKey]);
+  return key === queryKey ? result : loading;
+}
+
+export interface Scan<T> extends Reading {
   readonly found: readonly T[];
   readonly scanned: number;
   /** False until the first pass completes. */
   readonly isDone: boolean;
-  /** The error of the latest pass, or `null` if it succeeded. */
-  readonly error: unknown;
 }
 
 export const maxMatches = 1_000;
-const debounceMs = 200;
 const progressInterval = 5_000;
-/** After a pass, the scan idles for this multiple of its duration, so it loads the cluster about 10% of the time. */
-const idleFactor = 9;
 
-const initialState = { found: [], scanned: 0, isDone: false, error: null } as const;
-
-/**
- * Filters a full listing in the browser, and repeats the scan to stay current. `queryKey` must change whenever an input
- * of the callbacks does. `null` disables the scan. With `once`, only a failed scan is repeated.
- */
+/** A query that filters a full listing in the browser, up to `maxMatches`. */
 export function useScan<T>(
   queryKey: string | null,
   listAll: (signal: AbortSignal) => AsyncIterable<T> | Promise<readonly T[]>,
   predicate: (item: T) => boolean,
-  { once = false }: { readonly once?: boolean } = {},
+  options: PollOptions = {},
 ): Scan<T> {
-  const [scan, setScan] = useState<Scan<T> & { readonly queryKey: string | null }>({ ...initialState, queryKey });
-  useEffect(() => {
-    if (queryKey === null) return undefined;
-    const abort = new AbortController();
-    let isFirst = true;
-    let previousDurationMs = periodMs;
-    let dueMs = Number.POSITIVE_INFINITY;
-    let startedMs = 0;
-    const runScan = async (): Promise<void> => {
-      startedMs = performance.now();
-      dueMs = Number.POSITIVE_INFINITY;
-      const found: T[] = [];
-      let scanned = 0;
-      const show = (isDone: boolean): void => setScan({ queryKey, found: [...found], scanned, isDone, error: null });
-      try {
-        for await (const item of await listAll(abort.signal)) {
-          if (abort.signal.aborted) return;
-          if (predicate(item)) found.push(item);
-          if (++scanned % progressInterval === 0 && isFirst) show(false);
-          if (found.length === maxMatches) break;
-        }
-        if (!abort.signal.aborted) show(true);
-        isFirst = false;
-      } catch (error) {
-        if (!abort.signal.aborted)
-          setScan((last) => ({ ...(last.queryKey === queryKey ? last : initialState), queryKey, error }));
-      }
-      // A single slow pass usually means an outage rather than a long listing, and should not delay the next one.
-      const durationMs = performance.now() - startedMs;
-      dueMs = performance.now() + idleFactor * Math.min(durationMs, previousDurationMs);
-      previousDurationMs = durationMs;
-    };
-    const timer = setTimeout(() => void runScan(), debounceMs);
-    const stop = tick.subscribe(() => {
-      const isDue = performance.now() >= dueMs || (Number.isFinite(dueMs) && isOutdated(startedMs));
-      if ((!once || isFirst) && isDue && !document.hidden) void runScan();
-    });
-    return () => {
-      abort.abort();
-      clearTimeout(timer);
-      stop();
-    };
-  }, [queryKey]);
-  return scan.queryKey === queryKey ? scan : initialState;
+  type Pass = Pick<Scan<T>, 'found' | 'scanned'>;
+  const scan = async (signal: AbortSignal, show: (part: Pass) => void): Promise<Pass> => {
+    const found: T[] = [];
+    let scanned = 0;
+    for await (const item of await listAll(signal)) {
+      if (predicate(item)) found.push(item);
+      if (++scanned % progressInterval === 0) show({ found: [...found], scanned });
+      if (found.length === maxMatches || signal.aborted) break;
+    }
+    return { found, scanned };
+  };
+  const { value = { found: [], scanned: 0 }, ...reading } = useQuery(queryKey, scan, options);
+  return { ...value, ...reading, isDone: reading.readMs !== null };
 }

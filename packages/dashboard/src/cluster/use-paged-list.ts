@@ -1,15 +1,13 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type ListFrom, PagedList } from './paged-list.ts';
-import { poll } from './polling.ts';
+import { poll, type Reading } from './polling.ts';
 
 const prefetchRows = 500;
 
-export interface LivePagedList<T> {
+export interface LivePagedList<T> extends Reading {
   /** `undefined` until the first page has loaded. */
   readonly rows: readonly T[] | undefined;
   readonly isComplete: boolean;
-  /** The error of the latest load, or `null` if it succeeded. */
-  readonly error: unknown;
   /** Reports the visible rows, which drives refreshing and prefetching. */
   readonly onViewportChange: (first: number, last: number) => void;
 }
@@ -21,21 +19,21 @@ export function usePagedList<T>(listFrom: ListFrom<T>, order: (a: T, b: T) => nu
 }
 
 /**
- * Loads a list ahead of the viewport, and calls `refresh` with the visible rows on every `tick`. Only the arguments of
+ * Loads a list ahead of the viewport, and calls `refresh` with the visible rows in a `poll`. Only the arguments of
  * the first render are used.
  */
 export function useLiveList<T>(
   list: Pick<PagedList<T>, 'rows' | 'isComplete' | 'readTo'>,
   refresh: (first: number, last: number, signal: AbortSignal) => Promise<void>,
 ): LivePagedList<T> {
-  const [outcome, setOutcome] = useState<{ readonly error: unknown }>({ error: null });
+  const [outcome, setOutcome] = useState<Reading>({ error: null, readMs: null });
   const viewport = useRef({ first: 0, last: 0 });
   const attempt = async (work: () => Promise<void>): Promise<void> => {
     try {
       await work();
-      setOutcome({ error: null });
+      setOutcome({ error: null, readMs: Date.now() });
     } catch (error) {
-      setOutcome({ error });
+      setOutcome(({ readMs }) => ({ error, readMs }));
     }
   };
   const loadMore = async (): Promise<void> => {

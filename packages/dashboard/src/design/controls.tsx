@@ -1,6 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useContext, useEffect, useState } from 'preact/hooks';
+import { route, setParameter } from '../router.ts';
 import { Icon } from './icon.tsx';
+import { StoppedAt } from './time.tsx';
 
 export interface FieldProps {
   readonly label: string;
@@ -53,23 +55,30 @@ export interface SearchBoxProps {
   readonly label: string;
   readonly placeholder?: string;
   readonly class?: string;
-  /** Receives the text without surrounding spaces. */
-  readonly onSearch: (text: string) => void;
 }
 
-export function SearchBox({
-  class: className = '',
-  label,
-  onSearch,
-  placeholder = label,
-}: SearchBoxProps): JSX.Element {
+/** Each keystroke would otherwise start a scan. Browsers also limit how often a page may change its URL. */
+const debounceMs = 200;
+
+/** Edits the URL's `searchText`. Enter applies it at once, before a surrounding form is submitted. */
+export function SearchBox({ class: className = '', label, placeholder = label }: SearchBoxProps): JSX.Element {
+  const stored = route.value.query['search'] ?? '';
+  const [text, setText] = useState(stored);
+  const store = (): void => setParameter('search', text || null);
+  useEffect(() => setText(stored), [stored]);
+  useEffect(() => {
+    const timer = text === stored ? undefined : setTimeout(store, debounceMs);
+    return () => clearTimeout(timer);
+  }, [text]);
   return (
     <input
       class={`input ${className}`}
       type="search"
       placeholder={placeholder}
       aria-label={label}
-      onInput={({ currentTarget }) => onSearch(currentTarget.value.trim())}
+      value={text}
+      onInput={({ currentTarget }) => setText(currentTarget.value)}
+      onKeyDown={({ key }) => key === 'Enter' && store()}
     />
   );
 }
@@ -94,6 +103,12 @@ export function Segments<T extends string>({ label, onChange, options, value }: 
   );
 }
 
+/** A button that leads to a change of the cluster. It is off while the data around it is old. */
+export function ActionButton({ class: className = '', ...button }: JSX.IntrinsicElements['button']): JSX.Element {
+  const disabled = useContext(StoppedAt) !== null || button.disabled === true;
+  return <button type="button" {...button} class={`button action ${className as string}`} disabled={disabled} />;
+}
+
 export interface RowActionProps {
   readonly text: string;
   /** Names the row for screen readers. */
@@ -104,9 +119,9 @@ export interface RowActionProps {
 /** A button that acts on one row of a list. */
 export function RowAction({ onClick, subject, text }: RowActionProps): JSX.Element {
   return (
-    <button type="button" class="button quiet" aria-label={`${text}: ${subject}`} onClick={onClick}>
+    <ActionButton class="quiet" aria-label={`${text}: ${subject}`} onClick={onClick}>
       {text}
-    </button>
+    </ActionButton>
   );
 }
 

@@ -9,15 +9,21 @@ export interface ModalProps {
   readonly onClose: () => void;
   /** Without a handler, submitting the form closes the dialog. */
   readonly onSubmit?: (event: Event) => void;
+  /** Called for Escape, instead of closing the dialog. Browsers close it at the second press. */
+  readonly onCancel?: () => void;
   readonly children: ComponentChildren;
 }
 
 /** A form in a modal dialog that is open while it is mounted. */
-export function Modal({ children, onClose, onSubmit, title }: ModalProps): JSX.Element {
+export function Modal({ children, onClose, onCancel = onClose, onSubmit, title }: ModalProps): JSX.Element {
   const element = useRef<HTMLDialogElement>(null);
   useEffect(() => element.current?.showModal(), []);
+  const cancel = (event: Event): void => {
+    event.preventDefault();
+    onCancel();
+  };
   return (
-    <dialog ref={element} aria-label={title} onClose={onClose}>
+    <dialog ref={element} aria-label={title} onCancel={cancel} onClose={onClose}>
       <form method="dialog" onSubmit={onSubmit}>
         <h2>{title}</h2>
         {children}
@@ -37,7 +43,7 @@ export interface DialogProps extends Omit<ModalProps, 'onSubmit'> {
   readonly onDone?: () => void;
 }
 
-/** A modal confirmation dialog. */
+/** Confirms a step that changes only the browser. A change of the cluster needs a `ChangeDialog`. */
 export function Dialog(props: DialogProps): JSX.Element {
   const { action, children, danger, disabled, onClose, onDone = onClose, onSubmit, title } = props;
   const { error, isBusy, submit } = useSubmit(async () => onSubmit().then(onDone));

@@ -1,6 +1,6 @@
-import { signal } from '@preact/signals';
+import { type ReadonlySignal, signal } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
-import { formatError } from './format.ts';
+import { formatAtLeast, formatCount, formatError } from './format.ts';
 import { Icon, type IconName } from './icon.tsx';
 
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
@@ -44,31 +44,63 @@ export function Empty({
   );
 }
 
-interface Notice {
-  readonly id: number;
+export interface CutProps {
+  readonly shown: number;
+  /** How many rows are known. */
+  readonly total: number;
+  /** Set if there may be more than `total`. */
+  readonly more?: boolean;
+  /** How to see the others. */
+  readonly children?: ComponentChildren;
+}
+
+/** Ends every list that can be cut short, and says "100 of 500" if it is. */
+export function Cut({ children, more = false, shown, total }: CutProps): JSX.Element | null {
+  if (shown >= total && !more) return null;
+  return (
+    <footer class="list-footer muted">
+      Showing {formatCount(shown)} of {formatAtLeast(total, more)}. {children}
+    </footer>
+  );
+}
+
+export interface Message {
+  readonly tone: Tone;
   readonly text: string;
 }
 
+type Notice = ReadonlySignal<Message>;
+
 const notices = signal<readonly Notice[]>([]);
 const durationMs = 6_000;
-const maxNotices = 4;
-let lastId = 0;
 
 /** Shows a brief success message. Errors belong next to the failed action, where they stay visible. */
 export function notify(text: string): void {
-  const id = ++lastId;
-  notices.value = [...notices.value, { id, text }].slice(-maxNotices);
-  setTimeout(() => {
-    notices.value = notices.value.filter((notice) => notice.id !== id);
-  }, durationMs);
+  const notice = signal<Message>({ tone: 'good', text });
+  keepNotice(notice);
+  setTimeout(() => dismiss(notice), durationMs);
+}
+
+/** Shows a message, which may change, on every page until the user dismisses it. */
+export function keepNotice(notice: Notice): void {
+  notices.value = [...notices.value, notice];
+}
+
+function dismiss(notice: Notice): void {
+  notices.value = notices.value.filter((other) => other !== notice);
 }
 
 export function Notices(): JSX.Element {
   return (
     <div class="notices" aria-live="polite">
-      {notices.value.map(({ id, text }) => (
-        <Callout key={id} tone="good">
-          {text}
+      {notices.value.map((notice) => (
+        <Callout key={notice} tone={notice.value.tone}>
+          {notice.value.text}{' '}
+          {notice.value.tone === 'good' ? null : (
+            <button type="button" class="button" onClick={() => dismiss(notice)}>
+              Dismiss
+            </button>
+          )}
         </Callout>
       ))}
     </div>

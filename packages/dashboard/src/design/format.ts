@@ -1,5 +1,3 @@
-import { ConclaveError } from '@conclave/client';
-
 export { formatAge, formatDuration } from '@conclave/operator';
 
 const grouped = new Intl.NumberFormat('en-US');
@@ -14,6 +12,11 @@ export function formatCount(count: number): string {
 /** Formats a count with a noun that has a regular plural: 1 key, 12,345 keys. */
 export function formatCountOf(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Formats a count that a limit may have cut short: at least 120. */
+export function formatAtLeast(count: number, isCut: boolean): string {
+  return `${isCut ? 'at least ' : ''}${formatCount(count)}`;
 }
 
 /** Formats a number with up to three digits: 0.5, 12, 1.23k, 45.6M. */
@@ -43,9 +46,6 @@ function threeDigits(value: number): string {
   return size >= 99.95 ? value.toFixed(0) : `${Number(value.toFixed(size >= 9.995 ? 1 : 2))}`;
 }
 
-/** Formats an error for display, with a warning if the outcome of a write is unknown. */
 export function formatError(error: unknown): string {
-  if (!(error instanceof ConclaveError)) return error instanceof Error ? error.message : String(error);
-  if (error.outcome !== 'unknown') return error.message;
-  return `${error.message}. The change may still have been applied, so check before you retry.`;
+  return error instanceof Error ? error.message : String(error);
 }

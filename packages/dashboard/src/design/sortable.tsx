@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { route, setParameter } from '../router.ts';
 
 type Direction = 'ascending' | 'descending';
 
@@ -19,13 +19,23 @@ export interface Sort<K extends string> {
 
 const collator = new Intl.Collator('en', { numeric: true });
 
-/** Keeps the order that the user has chosen in a `SortHeader`. Text starts with A, and numbers with the largest. */
-export function useSortOrder<K extends string>(isText: (by: K) => boolean, initial: K | null = null): Sort<K> {
-  const [{ by, isReversed }, setChoice] = useState({ by: initial, isReversed: false });
+/**
+ * Keeps the order that the user has chosen in a `SortHeader`, in a parameter of the URL that is unique on the page. Text
+ * starts with A, and numbers with the largest.
+ */
+export function useSortOrder<K extends string>(
+  names: readonly K[],
+  isText: (by: K) => boolean,
+  initial: K | null = null,
+  parameter = 'sort',
+): Sort<K> {
+  const given = route.value.query[parameter] ?? '';
+  const isReversed = given.startsWith('-');
+  const by = names.find((name) => name === given.replace(/^-/, '')) ?? initial;
   return {
     by,
     direction: by !== null && isText(by) === isReversed ? 'descending' : 'ascending',
-    choose: (next) => setChoice({ by: next, isReversed: next === by && !isReversed }),
+    choose: (next) => setParameter(parameter, next === by && !isReversed ? `-${next}` : next),
   };
 }
 
@@ -34,8 +44,10 @@ export function useSort<T, K extends string>(
   rows: readonly T[],
   columns: SortColumns<T, K>,
   initial: NoInfer<K> | null = null,
+  parameter?: string,
 ): Sort<K> & { readonly rows: readonly T[] } {
-  const sort = useSortOrder<K>((by) => rows.some((row) => typeof columns[by](row) === 'string'), initial);
+  const isText = (by: K): boolean => rows.some((row) => typeof columns[by](row) === 'string');
+  const sort = useSortOrder(Object.keys(columns) as K[], isText, initial, parameter);
   return { ...sort, rows: sortRows(rows, columns, sort) };
 }
 

@@ -1,5 +1,6 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
-import type { JSX } from 'preact';
+import { type Context, createContext, type JSX } from 'preact';
+import { useContext } from 'preact/hooks';
 import { formatAge, formatDuration } from './format.ts';
 
 const now = signal(Date.now());
@@ -10,9 +11,12 @@ setInterval(() => {
 /** The browser's wall-clock time, updated every second. */
 export const nowMs: ReadonlySignal<number> = now;
 
-/** Subscribes to `nowMs`, which can be a second old, but returns the exact time. */
-function exactNowMs(): number {
-  return Math.max(nowMs.value, Date.now());
+/** The time at which the counters below have stopped, because their data is old. `null` while they run. */
+export const StoppedAt: Context<number | null> = createContext<number | null>(null);
+
+/** Returns the time with which to compare the cluster's data. The component renders again as it advances. */
+export function useNow(): number {
+  return useContext(StoppedAt) ?? Math.max(nowMs.value, Date.now());
 }
 
 /** Absorbs small clock differences between the browser and the cluster. */
@@ -20,7 +24,7 @@ const justNowMs = 2_000;
 
 /** Shows a relative time, such as "3 min ago". */
 export function Ago({ timeMs }: { readonly timeMs: number }): JSX.Element {
-  const elapsedMs = nowMs.value - timeMs;
+  const elapsedMs = useNow() - timeMs;
   return (
     <time dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>
       {elapsedMs < justNowMs ? 'just now' : `${formatAge(elapsedMs)} ago`}
@@ -30,7 +34,7 @@ export function Ago({ timeMs }: { readonly timeMs: number }): JSX.Element {
 
 /** Shows the time elapsed since `timeMs`, such as "200 ms" or "3 min". */
 export function Since({ timeMs }: { readonly timeMs: number }): JSX.Element {
-  const elapsedMs = exactNowMs() - timeMs;
+  const elapsedMs = Math.max(0, useNow() - timeMs);
   return (
     <time dateTime={new Date(timeMs).toISOString()} title={`since ${formatDateTime(timeMs)}`}>
       {elapsedMs < 1_000 ? formatDuration(elapsedMs) : formatAge(elapsedMs)}
@@ -40,7 +44,7 @@ export function Since({ timeMs }: { readonly timeMs: number }): JSX.Element {
 
 /** Shows a time that is expected to be in the future, such as "in 3 min". */
 export function Until({ timeMs }: { readonly timeMs: number }): JSX.Element {
-  const remainingMs = timeMs - nowMs.value;
+  const remainingMs = timeMs - useNow();
   if (remainingMs < -justNowMs) return <Ago timeMs={timeMs} />;
   return (
     <time dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>

@@ -1,9 +1,9 @@
 // A page covers the chosen namespace, or else everything.
 import { listNamespaces, listNamespacesInUse, type NamespaceContent } from '@conclave/client/internal';
-import { type ReadonlySignal, signal } from '@preact/signals';
+import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../auth/user.ts';
 import { client } from '../cluster/connection.ts';
-import { skipWhileRunning, tick } from '../cluster/polling.ts';
+import { poll } from '../cluster/polling.ts';
 import { chosenNamespace } from '../router.ts';
 import { startsWith } from './ownership.ts';
 
@@ -12,18 +12,12 @@ const latest = signal<readonly string[] | null>(null);
 /** The namespaces that the user may see, in order. `null` before the first response. */
 export const namespaces: ReadonlySignal<readonly string[] | null> = latest;
 
-const refreshNamespaces = skipWhileRunning(async () => {
-  if (user.peek() === null || document.hidden) return;
-  try {
-    const next = (await listNamespaces(client, { consistency: 'local' })).map(({ prefix }) => prefix);
-    if (next.join() !== latest.peek()?.join()) latest.value = next;
-  } catch {
-    // Keep the last result. The outage banner reports a lost connection.
-  }
-});
+async function refreshNamespaces(stopped: AbortSignal): Promise<void> {
+  const next = (await listNamespaces(client, { consistency: 'local', signal: stopped })).map(({ prefix }) => prefix);
+  if (next.join() !== latest.peek()?.join()) latest.value = next;
+}
 
-tick.subscribe(refreshNamespaces);
-user.subscribe(refreshNamespaces);
+effect(() => (user.value === null ? undefined : poll(refreshNamespaces, { idleMs: 3_000 })));
 
 /** Returns whether the page covers a key, a lock or a whole prefix. */
 export function isCovered(name: string): boolean {

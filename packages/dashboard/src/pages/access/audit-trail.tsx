@@ -7,12 +7,13 @@ import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { DateTime } from '../../design/time.tsx';
+import { searchText as urlSearch } from '../../router.ts';
 
 const maxRecords = 500;
 
 /** Lists the latest administrative actions, newest first. */
 export function AuditTrail(): JSX.Element {
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const latest = useRef<Awaited<ReturnType<typeof listAuditEntries>>>([]);
   const { error, value: records } = useQuery('audit', async (signal) => {
     const [newest] = await listAuditEntries(client, { limit: 1, signal });
@@ -27,11 +28,7 @@ export function AuditTrail(): JSX.Element {
   return (
     <section class="panel" aria-label="Audit trail">
       <header>
-        <SearchBox
-          label="Filter the audit trail"
-          placeholder="Filter by principal, action or reason"
-          onSearch={setSearchText}
-        />
+        <SearchBox label="Filter the audit trail" placeholder="Filter by principal, action or reason" />
       </header>
       <Failure error={error} />
       {shown.length === 0 ? (

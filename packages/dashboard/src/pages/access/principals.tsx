@@ -8,6 +8,7 @@ import { Empty } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { nowMs, Until } from '../../design/time.tsx';
+import { searchText as urlSearch } from '../../router.ts';
 import { NewToken, type PrincipalAction, PrincipalDialog, RevokeToken, type Token } from './principal-dialogs.tsx';
 
 const maxPrincipals = 100;
@@ -15,7 +16,7 @@ const maxTokensEach = 20;
 
 /** Lists people and services with their roles and tokens. Also lists blocked workloads, which have neither. */
 export function Principals({ rules }: { readonly rules: AccessRules }): JSX.Element {
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const [isAdding, setAdding] = useState(false);
   const roles = new Map(rules.principals.map((principal) => [principal.name, principal.roles]));
   const tokens = Map.groupBy(rules.tokens.toReversed(), ({ principal }) => principal);
@@ -28,12 +29,7 @@ export function Principals({ rules }: { readonly rules: AccessRules }): JSX.Elem
   return (
     <section class="panel" aria-label="Principals">
       <header class="toolbar">
-        <SearchBox
-          class="grow"
-          label="Search principals"
-          placeholder="Search by name, role or token"
-          onSearch={setSearchText}
-        />
+        <SearchBox class="grow" label="Search principals" placeholder="Search by name, role or token" />
         <button type="button" class="button" onClick={() => setAdding(true)}>
           <Icon name="add" />
           New token

@@ -12,6 +12,7 @@ import { formatBytes, formatCount, formatCountOf } from '../../design/format.ts'
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
+import { searchText as urlSearch } from '../../router.ts';
 
 interface ConnectedClient extends ClientDetails {
   readonly member: number;
@@ -26,7 +27,7 @@ export function ClientsPage(): JSX.Element {
   const members = all.filter(({ role }) => role !== 'unreachable').map(({ id }) => id);
   const { value: details } = useQuery(`clients ${members.join(' ')}`, (signal) => inspectAll(members, signal));
   const [mode, setMode] = useState<Filter>('all');
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const unresponsive =
     details === undefined ? [] : all.filter(({ id }) => !details.some(({ member }) => member === id));
   const connected = (details ?? []).flatMap(({ clients, member }) =>
@@ -54,7 +55,7 @@ export function ClientsPage(): JSX.Element {
       )}
       <section class="panel" aria-label="Connections">
         <header>
-          <SearchBox label="Search clients" placeholder="Search by name, process or address" onSearch={setSearchText} />
+          <SearchBox label="Search clients" placeholder="Search by name, process or address" />
         </header>
         {details === undefined || details.length === 0 ? (
           <Loading />

@@ -8,11 +8,11 @@ import {
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { client, connection } from '../../cluster/connection.ts';
+import { client } from '../../cluster/connection.ts';
+import { connectedTo, outage as currentOutage } from '../../cluster/freshness.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import { type ClusterStatus, type MemberStatus, problems } from '../../cluster/status.ts';
-import { useOutage } from '../../connection-status.tsx';
 import { RowAction } from '../../design/controls.tsx';
 import { formatBytes, formatCount, formatLatency } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
@@ -89,7 +89,7 @@ interface RowProps {
 function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProps): JSX.Element {
   const { applied, clientUrl, commit, durable, id, role } = member;
   const health = assessHealth(member, cluster, problems.value, desiredRole);
-  const outage = useOutage();
+  const outage = currentOutage.value?.kind ?? null;
   const isReachable = role !== 'unreachable';
   const sample = isReachable ? latestSamples.value.get(id) : undefined;
   const syncP99Us = sample?.syncs.p99Us ?? null;
@@ -106,7 +106,7 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
               {new URL(clientUrl).host}
             </a>
           )}
-          {connection.value.member === id ? ' · connected' : ''}
+          {connectedTo.value === id ? ' · connected' : ''}
         </small>
       </th>
       <td>

@@ -1,6 +1,6 @@
 import { describeAlarm, type Problem } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { connection } from '../../cluster/connection.ts';
+import { connectedTo } from '../../cluster/freshness.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import { type ClusterStatus, problems } from '../../cluster/status.ts';
 import { Icon } from '../../design/icon.tsx';
@@ -17,7 +17,7 @@ const runbooks = import.meta.glob<{ readonly html: string }>(
 /** Says whether anything is wrong, what it is, and what to do about it. */
 export function Problems({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
   const { text, tone } = assessCluster(cluster, problems.value);
-  const { member } = connection.value;
+  const member = connectedTo.value;
   return (
     <section class="panel problems" aria-label="Health">
       <header class={tone}>

@@ -8,7 +8,7 @@ import { SearchBox } from '../../design/controls.tsx';
 import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
-import { chosenNamespace, hrefTo, route } from '../../router.ts';
+import { chosenNamespace, hrefTo, route, searchText as urlSearch } from '../../router.ts';
 import { documentAt } from './document.ts';
 import { DocumentDetail } from './document-detail.tsx';
 import { documentLister, type LatestChange } from './listing.ts';
@@ -37,7 +37,7 @@ export function ConfigPage(): JSX.Element {
 
 function DocumentList({ selected }: { readonly selected: string | null }): JSX.Element {
   const [listDocuments] = useState(documentLister);
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const { error, found, isDone } = useScan('documents', listDocuments, () => true);
   const shown = found
     .filter(({ document }) => document.key.toLowerCase().includes(searchText.toLowerCase()))
@@ -45,7 +45,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
   return (
     <section class="panel choices" aria-label="Documents">
       <header>
-        <SearchBox label="Search documents" onSearch={setSearchText} />
+        <SearchBox label="Search documents" />
       </header>
       <Failure error={error} />
       {shown.length > 0 ? (

@@ -25,7 +25,7 @@ export function PolicyNames({ document, isVerbose, policy }: PolicyNamesProps): 
     checkLabels(clientIn(document.namespace), document.name, steps, { signal });
   // The rules can be large, so they are fetched again only after they have changed.
   const rulesKey = JSON.stringify([key, approval, people, allowedAuthors, user.value?.rulesIndex]);
-  const approvers = useScan(rulesKey, findApprovers, () => true, { once: true }).found;
+  const approvers = useScan(rulesKey, findApprovers, () => true, { idleMs: Infinity }).found;
   const labels = useScan(JSON.stringify(steps), findLabels, () => true).found;
   const unchecked = approvers.find(({ setting }) => setting === null);
   const warnings = [...approvers.flatMap(({ setting, text }) => (setting === null ? [] : text)), ...labels];

@@ -13,7 +13,7 @@ import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
-import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
+import { chosenNamespace, hrefTo, navigate, route, searchText as urlSearch } from '../../router.ts';
 import { jobFolderOf } from '../keys/job-keys.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
@@ -25,7 +25,7 @@ const maxShown = 300;
 export function EventsPage(): JSX.Element {
   const { prefix: requested = '' } = route.value.query;
   const prefix = coveredPart(requested) ?? chosenNamespace.value;
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const [generation, setGeneration] = useState(0);
   const [paused, setPaused] = useState<Feed | null>(null);
   const live = useFeed(prefix, generation);
@@ -67,12 +67,7 @@ export function EventsPage(): JSX.Element {
             defaultValue={prefix}
             onChange={({ currentTarget }) => navigate('events', { prefix: currentTarget.value })}
           />
-          <SearchBox
-            class="grow"
-            label="Filter changes"
-            placeholder="Filter by key, author, reason or type"
-            onSearch={setSearchText}
-          />
+          <SearchBox class="grow" label="Filter changes" placeholder="Filter by key, author, reason or type" />
           <JobInternalsToggle noun="keys" />
         </header>
         {may.value.readableRanges(prefix).length === 0 ? (

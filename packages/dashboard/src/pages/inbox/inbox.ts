@@ -1,9 +1,9 @@
 import type { AccessInfo } from '@conclave/client/admin';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../../auth/user.ts';
-import { isOutdated, poll } from '../../cluster/polling.ts';
+import { poll } from '../../cluster/polling.ts';
 import { namespaces } from '../../namespaces/coverage.ts';
-import { chosenNamespace, route } from '../../router.ts';
+import { chosenNamespace } from '../../router.ts';
 import { jobScanner } from './jobs.ts';
 import { releaseScanner } from './releases.ts';
 import type { Findings, Item, Scanner } from './scan.ts';
@@ -16,36 +16,26 @@ export interface Inbox extends Findings {
 }
 
 const loading: Inbox = { items: [], isPartial: false, isLoaded: false, error: null };
-/** After a scan, the next one waits for this multiple of its duration, so large clusters are scanned less often. */
-const idleFactor = 20;
-const maxIdleMs = 30_000;
 
 /** Leaves out the expiry, so that a refreshed token does not restart the scans. */
 const access = computed(() => JSON.stringify([user.value?.principal, user.value?.roles, user.value?.grants]));
 
 function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => Scanner): ReadonlySignal<Inbox> {
   const result = signal(loading);
-  let dueMs = 0;
-  route.subscribe(() => (dueMs = 0));
   effect(() => {
     void [access.value, chosenNamespace.value];
     const identity = user.peek();
-    [result.value, dueMs] = [loading, 0];
+    result.value = loading;
     // A scan without the namespaces could report that nothing is waiting.
     if (identity === null || namespaces.value === null) return undefined;
     let scan: Scanner | undefined;
-    let startedMs = 0;
     return poll(async (stopped) => {
-      if (performance.now() < dueMs && !isOutdated(startedMs)) return;
       scan ??= createScanner(identity, stopped);
-      startedMs = performance.now();
       const next = await scan().then(
         (findings) => ({ ...findings, isLoaded: true, error: null }),
         (error: unknown) => ({ ...result.peek(), error }),
       );
-      if (stopped.aborted) return;
-      result.value = next;
-      dueMs = performance.now() + Math.min(maxIdleMs, idleFactor * (performance.now() - startedMs));
+      if (!stopped.aborted) result.value = next;
     });
   });
   return result;

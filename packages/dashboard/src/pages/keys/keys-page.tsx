@@ -12,7 +12,7 @@ import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart, isCovered } from '../../namespaces/coverage.ts';
-import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
+import { chosenNamespace, hrefTo, navigate, route, searchText as urlSearch } from '../../router.ts';
 import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
 import { formatKey, parseKey } from './key-name.ts';
@@ -92,7 +92,7 @@ interface KeyListProps {
 }
 
 function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const listing = useFolderListing(prefix);
   const search = useSearch(prefix, searchText);
   const isSearch = searchText !== '';
@@ -117,11 +117,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
     <section class="panel choices" aria-label="Keys">
       <header>
         <Breadcrumbs prefix={prefix} />
-        <SearchBox
-          label="Search keys"
-          placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`}
-          onSearch={setSearchText}
-        />
+        <SearchBox label="Search keys" placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`} />
       </header>
       <Failure error={isSearch ? search.error : listing.error} />
       {items.length === 0 ? (

@@ -122,5 +122,5 @@ export function useSearch(prefix: string, searchText: string): Scan<Item> {
     const key = formatKey(start);
     return key.toLowerCase().includes(needle) && (!hidesJobKeys(prefix) || jobFolderOf(key) === null);
   };
-  return useScan(needle === '' ? null : `${prefix} ${needle}`, listKeys, isMatch, { once: true });
+  return useScan(needle === '' ? null : `${prefix} ${needle}`, listKeys, isMatch, { idleMs: Infinity });
 }

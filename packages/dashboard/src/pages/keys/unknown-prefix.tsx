@@ -1,8 +1,8 @@
 import { suggestName } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
+import { outage } from '../../cluster/freshness.ts';
 import { useScan } from '../../cluster/polling.ts';
-import { useOutage } from '../../connection-status.tsx';
 import { Callout } from '../../design/feedback.tsx';
 import { FolderListing } from './folder-listing.ts';
 import { formatKey, parseKey } from './key-name.ts';
@@ -29,6 +29,6 @@ export function UnknownPrefix({ mayBeNew = false, prefix }: UnknownPrefixProps):
   const isChecked = prefix !== '' && may.value.readPrefix(prefix);
   const [suggestion] = useScan(isChecked ? prefix : null, findSuggestion, (text) => text !== '' || !mayBeNew).found;
   // The keys come from local reads, which may be stale without a leader.
-  if (useOutage() !== null || suggestion === undefined) return null;
+  if (outage.value !== null || suggestion === undefined) return null;
   return <Callout tone="warn">{`No key starts with ${prefix}${suggestion}`}</Callout>;
 }

@@ -1,7 +1,8 @@
 import { memberStats, type StatsSpan, statsSpans } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { client, connection } from '../../cluster/connection.ts';
+import { client } from '../../cluster/connection.ts';
+import { connectedTo } from '../../cluster/freshness.ts';
 import { freshSamples } from '../../cluster/stats.ts';
 import { status } from '../../cluster/status.ts';
 import { Segments } from '../../design/controls.tsx';
@@ -184,7 +185,7 @@ function SampleTable({ members, rows, format, title }: SampleTableProps): JSX.El
 /** Loads the sample history of `members` and appends new samples as they arrive. */
 function useSamples(span: StatsSpan, members: readonly number[]): Samples {
   const [samples, setSamples] = useState<Samples>(new Map());
-  const { member: connectedMember } = connection.value;
+  const connectedMember = connectedTo.value;
   const ids = members.join(' ');
   useEffect(() => setSamples(new Map()), [span]);
   useEffect(() => {

@@ -8,7 +8,7 @@ import { type SortColumns, useSortOrder } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { navigate } from '../../router.ts';
+import { navigate, searchText as urlSearch } from '../../router.ts';
 import { isStandby, LockLink, Requester } from './labels.tsx';
 import { listsAllLocks, useLockSearch, useLocks } from './queries.ts';
 
@@ -32,8 +32,8 @@ const sortValues: SortColumns<LockListing, string> = {
 /** Lists the locks, elections and semaphores in use. */
 export function LockList(): JSX.Element {
   const list = useLocks();
-  const [searchText, setSearchText] = useState('');
-  const sort = useSortOrder((by) => by === 'Name' || by === 'Holder');
+  const searchText = urlSearch.value;
+  const sort = useSortOrder(Object.keys(sortValues), (by) => by === 'Name' || by === 'Holder');
   const search = useLockSearch(searchText, sortValues, sort);
   const isSearch = searchText !== '';
   const seesAll = listsAllLocks();
@@ -56,7 +56,7 @@ export function LockList(): JSX.Element {
       <header>
         <h2 id="in-use">In use</h2>
         <form class="side lock-search" onSubmit={open}>
-          <SearchBox label="Search locks" onSearch={setSearchText} />
+          <SearchBox label="Search locks" />
         </form>
       </header>
       <ListView list={list} search={search} empty={empty}>

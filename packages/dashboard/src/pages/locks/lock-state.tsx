@@ -136,7 +136,7 @@ function RevokeHold({ holder, kind, name, onClose }: RevokeHoldProps): JSX.Eleme
       title={`Revoke the hold of session ${session} on ${name}?`}
       action="Revoke hold"
       danger
-      needsReason
+      reason="required"
       onClose={onClose}
       change={revoke}
     >

@@ -137,7 +137,7 @@ function RevokeSession({ info, onClose }: { readonly info: LeaseInfo; readonly o
       title={`Revoke session ${id}?`}
       action="Revoke session"
       danger
-      needsReason
+      reason="required"
       onClose={onClose}
       change={revoke}
     >

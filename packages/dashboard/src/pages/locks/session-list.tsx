@@ -10,7 +10,7 @@ import { SearchBox } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { hrefTo, navigate, route } from '../../router.ts';
+import { hrefTo, navigate, route, searchText as urlSearch } from '../../router.ts';
 import { useTimesLeft } from './queries.ts';
 import { SessionDetail, TimeLeft } from './session-detail.tsx';
 
@@ -21,7 +21,7 @@ export function SessionList(): JSX.Element {
     (after) => listLeases(client, after === null ? {} : { after: after.id }),
     (a, b) => a.id - b.id,
   );
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const needle = searchText.toLowerCase();
   const isSearch = searchText !== '';
   const search = useScan(
@@ -39,7 +39,7 @@ export function SessionList(): JSX.Element {
     <div class={session === null ? 'stack' : 'split has-selection'}>
       <section class="panel choices" aria-label="Sessions">
         <header>
-          <SearchBox label="Search sessions" placeholder="Search by ID, principal or label" onSearch={setSearchText} />
+          <SearchBox label="Search sessions" placeholder="Search by ID, principal or label" />
         </header>
         <ListView list={list} search={isSearch ? search : null} empty={empty}>
           {(sessions, onViewportChange) => (

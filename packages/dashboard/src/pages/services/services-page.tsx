@@ -8,6 +8,7 @@ import { SearchBox } from '../../design/controls.tsx';
 import { Callout, Failure } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
+import { searchText as urlSearch } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
 import { useTimesLeft } from '../locks/queries.ts';
 import { TimeLeft } from '../locks/session-detail.tsx';
@@ -17,7 +18,7 @@ const collator = new Intl.Collator('en-US', { numeric: true });
 
 /** Lists announced keys. The keys of one folder count as the instances of one service. */
 export function ServicesPage(): JSX.Element {
-  const [searchText, setSearchText] = useState('');
+  const searchText = urlSearch.value;
   const needle = searchText.toLowerCase();
   const { error, found, isDone } = useScan(needle, listAnnounced, ({ key, preview }) =>
     `${key} ${preview ?? ''}`.toLowerCase().includes(needle),
@@ -29,12 +30,7 @@ export function ServicesPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Services</h1>
-        <SearchBox
-          class="side service-search"
-          label="Search services"
-          placeholder="Search by key or value"
-          onSearch={setSearchText}
-        />
+        <SearchBox class="side service-search" label="Search services" placeholder="Search by key or value" />
       </div>
       <Failure error={error} />
       {found.length < maxMatches ? null : (

@@ -18,7 +18,7 @@ export function useTimeline(span: Span): LiveTimeline {
   return useQuery(
     span,
     async (signal) => readTimeline(client, { ...options, since: new Date(Date.now() - spansMs[span]), signal }),
-    idleMs,
+    { idleMs },
   );
 }
 
@@ -31,5 +31,5 @@ export function useClusterTimeline(): LiveTimeline {
     const entries = incidents.map((incident) => describeIncident(incident, () => ''));
     return { entries: entries.filter(({ kind, namespace }) => kind !== 'setup' && namespace === null), more: false };
   };
-  return useQuery('cluster', read, clusterIdleMs);
+  return useQuery('cluster', read, { idleMs: clusterIdleMs });
 }

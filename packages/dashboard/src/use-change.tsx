@@ -1,0 +1,101 @@
+// Every write of the dashboard goes through `useChange`.
+import { CallGroup, ConclaveError } from '@conclave/client/internal';
+import { type ReadonlySignal, signal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { client } from './cluster/connection.ts';
+import { confirmLeader, outage } from './cluster/freshness.ts';
+import { refreshNow } from './cluster/polling.ts';
+import { Callout, Failure, keepNotice, type Message } from './design/feedback.tsx';
+
+export interface Change {
+  /** Stays true after a success, because the form is then about to disappear. */
+  readonly isBusy: boolean;
+  readonly canSubmit: boolean;
+  /** Whether the change was interrupted after a write had been sent. The form can then only be closed. */
+  readonly isOver: boolean;
+  /** Why the latest attempt changed nothing, or `null`. */
+  readonly error: unknown;
+  /** Shows the error, the outcome of an interrupted change, or why none can be made now. */
+  readonly feedback: JSX.Element;
+  readonly submit: (event: Event) => void;
+  /** Stops the change. Calls `onClose`, unless the user must first learn that a write was already sent. */
+  readonly cancel: () => void;
+}
+
+/** Runs `write`, which must pass its signal to every call. Leaving the form cancels it. `subject` names it in notices. */
+export function useChange(subject: string, write: (signal: AbortSignal) => Promise<void>, onClose: () => void): Change {
+  const [{ error, isBusy }, setState] = useState({ isBusy: false, error: null as unknown });
+  const [outcome, setOutcome] = useState<ReadonlySignal<Message> | null>(null);
+  const running = useRef<CallGroup | null>(null);
+  const isMounted = useRef(true);
+  const run = async (calls: CallGroup): Promise<void> => {
+    try {
+      // A write that waits in a member for the end of an outage is harder to take back than one that was never sent.
+      await confirmLeader(calls.signal);
+      await write(calls.signal);
+    } catch (failure) {
+      const isInterrupted = calls.signal.aborted || (ConclaveError.is(failure) && failure.outcome === 'unknown');
+      if (!isInterrupted || !calls.mayHaveWritten) return setState({ isBusy: false, error: failure });
+      const found = findOutcome(calls, subject);
+      if (isMounted.current) setOutcome(found);
+      else keepNotice(found);
+    } finally {
+      running.current = null;
+      refreshNow();
+    }
+  };
+  useEffect(
+    () => () => {
+      isMounted.current = false;
+      running.current?.abort();
+    },
+    [],
+  );
+  useEffect(() => () => void (outcome?.peek().text.includes(unknown) && keepNotice(outcome)), [outcome]);
+  const canSubmit = !isBusy && outage.value === null;
+  return {
+    isBusy: isBusy && outcome === null,
+    canSubmit,
+    isOver: outcome !== null,
+    error,
+    feedback: <Feedback error={error} outcome={outcome?.value} isBusy={isBusy} />,
+    submit: (event) => {
+      event.preventDefault();
+      if (!canSubmit) return;
+      setState({ isBusy: true, error: null });
+      running.current = new CallGroup(client);
+      void run(running.current);
+    },
+    cancel: () => {
+      running.current?.abort();
+      if (running.current?.mayHaveWritten !== true) onClose();
+    },
+  };
+}
+
+const unknown = 'The outcome is unknown';
+
+function findOutcome(calls: CallGroup, subject: string): ReadonlySignal<Message> {
+  const say = (tone: Message['tone'], text: string): Message => ({ tone, text: `“${subject}” ${text}` });
+  const outcome = signal(say('warn', `was already sent. ${unknown} until the cluster answers.`));
+  const applied = say('warn', 'reached the cluster before it was stopped, and took effect. Check the result.');
+  void calls
+    .withdraw()
+    .then(
+      (hadEffect) => (hadEffect ? applied : say('plain', 'was withdrawn in time. Nothing was changed.')),
+      () => say('bad', 'may or may not have taken effect. Check before you repeat it.'),
+    )
+    .then((message) => {
+      outcome.value = message;
+      refreshNow();
+    });
+  return outcome;
+}
+
+function Feedback(props: Pick<Change, 'error' | 'isBusy'> & { readonly outcome: Message | undefined }): JSX.Element {
+  const { error, isBusy, outcome } = props;
+  if (outcome !== undefined) return <Callout tone={outcome.tone}>{outcome.text}</Callout>;
+  if (outage.value === null || isBusy) return <Failure error={error} />;
+  return <Callout tone="warn">The cluster is not answering, so nothing can be changed now.</Callout>;
+}
