@@ -36,7 +36,7 @@ export function UnlessOutage({ children }: { readonly children: JSX.Element }): 
 /** Warns that the page is disconnected or the cluster has no leader, so stale data is not mistaken for health. */
 export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): JSX.Element | null {
   if (outage.value === null) return null;
-  const { kind, sinceMs } = outage.value;
+  const { kind, reason, sinceMs } = outage.value;
   if (kind === 'no leader' && hasVerdict) return null;
   return (
     <Callout tone="bad">
@@ -46,7 +46,7 @@ export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): 
       </strong>{' '}
       {kind === 'no leader'
         ? 'Nothing can be confirmed or changed until a majority of the voters can reach each other.'
-        : 'No member is reachable. Reconnecting automatically.'}
+        : `The page keeps trying (${reason}).`}
     </Callout>
   );
 }

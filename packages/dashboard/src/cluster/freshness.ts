@@ -9,6 +9,8 @@ export interface Outage {
   readonly sinceMs: number | null;
   /** The time at which the counters stand still. */
   readonly stoppedMs: number;
+  /** What happened at each address, such as a member's answer that it was removed. */
+  readonly reason: string;
 }
 
 const periodMs = 1_000;
@@ -36,14 +38,15 @@ export async function confirmLeader(stopped: AbortSignal): Promise<void> {
 }
 
 function update(): void {
-  const { isAnswering, lacksQuorum, welcome } = core.link;
+  const { isAnswering, lacksQuorum, lastError, welcome } = core.link;
   member.value = welcome?.memberId ?? null;
   const stoppedMs = confirmedMs ?? loadedMs;
   const kind =
     Date.now() - stoppedMs < staleAfterMs ? undefined : isAnswering || lacksQuorum ? 'no leader' : 'disconnected';
-  if (kind === current.peek()?.kind) return;
+  const reason = lastError?.message ?? 'no member answers';
+  if (kind === current.peek()?.kind && (kind === undefined || reason === current.peek()?.reason)) return;
   if (kind === undefined) recovered.value = stoppedMs;
-  current.value = kind === undefined ? null : { kind, sinceMs: confirmedMs, stoppedMs };
+  current.value = kind === undefined ? null : { kind, sinceMs: confirmedMs, stoppedMs, reason };
 }
 
 function check(): void {

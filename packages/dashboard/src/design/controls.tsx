@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
+import { outage } from '../cluster/freshness.ts';
 import { route, setParameter } from '../router.ts';
 import { Icon } from './icon.tsx';
 import { StoppedAt } from './time.tsx';
@@ -105,7 +106,7 @@ export function Segments<T extends string>({ label, onChange, options, value }: 
 
 /** A button that leads to a change of the cluster. It is off while the data around it is old. */
 export function ActionButton({ class: className = '', ...button }: JSX.IntrinsicElements['button']): JSX.Element {
-  const disabled = useContext(StoppedAt) !== null || button.disabled === true;
+  const disabled = useContext(StoppedAt) !== null || outage.value !== null || button.disabled === true;
   return <button type="button" {...button} class={`button action ${className as string}`} disabled={disabled} />;
 }
 

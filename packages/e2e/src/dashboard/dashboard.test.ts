@@ -4,7 +4,7 @@ import { once as nextEvent } from 'node:events';
 import { after, before, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, connect, grantLease, revokeLease } from '@conclave/client';
-import { inspectLock, transferLeadership } from '@conclave/client/admin';
+import { inspectLock, removeMember, transferLeadership } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
@@ -434,7 +434,7 @@ test('Load: on a phone, the charts follow the theme and the header does not cove
   await page.setViewportSize(phone);
   await page.emulateMedia({ colorScheme: 'dark' });
   await waitFor(hasDarkPlots, waitTimeoutMs, () => 'the charts kept their light colors');
-  await page.getByRole('figure').last().scrollIntoViewIfNeeded();
+  await page.locator('.figure').last().scrollIntoViewIfNeeded();
   const header = await page.getByRole('banner').boundingBox();
   assert.ok(header !== null && header.y + header.height <= 0, 'the header scrolls away with the page');
   await page.setViewportSize(desktop);
@@ -524,4 +524,12 @@ test('the page reports a lost quorum and a total outage, and reconnects afterwar
   for (const id of cluster.ids) cluster.run(id);
   await expectText(page, /Connected to member/);
   await page.getByRole('alert').waitFor({ state: 'detached' });
+});
+
+test('the page of a removed member says so, and where the others are', options, async () => {
+  await removeMember(client, server);
+  const isGone = async (): Promise<boolean> => (await client.status()).members.every(({ id }) => id !== server);
+  await waitFor(isGone, waitTimeoutMs, () => 'the member was not removed');
+  await page.reload();
+  await expectText(page.getByRole('alert'), /was removed from the cluster: its members are at ws:/);
 });

@@ -3,12 +3,15 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { latestSamples } from '../../cluster/stats.ts';
-import { type ClusterStatus, problems, status } from '../../cluster/status.ts';
-import { Empty, Failure } from '../../design/feedback.tsx';
+import { type ClusterStatus, status } from '../../cluster/status.ts';
+import { Loading } from '../../connection-status.tsx';
+import { ActionButton } from '../../design/controls.tsx';
+import { Cut } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
+import { Panel } from '../../panel.tsx';
 import { hrefTo } from '../../router.ts';
 import { Entries } from '../timeline/entries.tsx';
 import { type LiveTimeline, useClusterTimeline } from '../timeline/queries.ts';
@@ -26,23 +29,23 @@ export function ClusterPage(): JSX.Element {
       <div class="page-head">
         <h1>Cluster</h1>
         {may.value.isAdmin ? (
-          <button type="button" class="button side" onClick={() => setAdding(true)}>
+          <ActionButton class="side" onClick={() => setAdding(true)}>
             <Icon name="add" />
             Add member
-          </button>
+          </ActionButton>
         ) : null}
       </div>
       {cluster === null ? (
-        <Empty title="Connecting…">Waiting for a member to respond.</Empty>
+        <Loading />
       ) : (
         <>
           <Problems cluster={cluster} />
-          <div class={`cluster-state ${problems.value === null ? 'stale' : ''}`}>
+          <Panel title="Summary" header={null} isDirect>
             <Summary cluster={cluster} timeline={timeline} />
-            <Upgrade cluster={cluster} />
-            <Members cluster={cluster} />
-            <RecentHistory {...timeline} />
-          </div>
+          </Panel>
+          <Upgrade cluster={cluster} />
+          <Members cluster={cluster} />
+          <RecentHistory {...timeline} />
         </>
       )}
       {isAdding ? <AddMember onClose={() => setAdding(false)} /> : null}
@@ -64,7 +67,7 @@ function Summary({
   const { connections, fullestDisk } = summarizeSamples(cluster, latestSamples.value);
   const voters = assessVoters(cluster);
   return (
-    <dl class="summary panel">
+    <dl class="summary">
       <div>
         <dt>Leader</dt>
         <dd>
@@ -103,31 +106,25 @@ function Upgrade({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
   const { nextStep, phase, targetLevel } = assessUpgrade(cluster);
   if (phase !== 'mixed' && targetLevel === cluster.level) return null;
   return (
-    <section class="panel" aria-labelledby="upgrade">
-      <header>
-        <h2 id="upgrade">Upgrade in progress</h2>
-      </header>
+    <Panel title="Upgrade in progress" isDirect>
       <p class="body">{nextStep}</p>
-    </section>
+    </Panel>
   );
 }
 
 const maxEntries = 10;
 
-function RecentHistory({ error, value }: LiveTimeline): JSX.Element {
+function RecentHistory(timeline: LiveTimeline): JSX.Element {
+  const entries = timeline.value?.entries;
+  const link = (
+    <a class="side" href={hrefTo('timeline', { show: 'week' })}>
+      See all that happened
+    </a>
+  );
   return (
-    <section class="panel" aria-labelledby="history">
-      <header>
-        <h2 id="history">Recent history</h2>
-        <a class="side" href={hrefTo('timeline', { show: 'week' })}>
-          See all that happened
-        </a>
-      </header>
-      <Failure error={error} />
-      <Entries
-        folds={value?.entries.slice(0, maxEntries).map((entry) => [entry])}
-        empty="No entries in the last week"
-      />
-    </section>
+    <Panel title="Recent history" side={link} data={[timeline]}>
+      <Entries folds={entries?.slice(0, maxEntries).map((entry) => [entry])} empty="No entries in the last week" />
+      <Cut shown={maxEntries} total={entries?.length ?? 0} />
+    </Panel>
   );
 }

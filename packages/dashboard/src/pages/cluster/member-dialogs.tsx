@@ -1,11 +1,17 @@
-import { type AddedMember, addMember, promoteMember, removeMember, transferLeadership } from '@conclave/client/admin';
+import {
+  type AddedMember,
+  addMember,
+  type MemberInfo,
+  promoteMember,
+  removeMember,
+  transferLeadership,
+} from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { TargetDialog } from '../../change-dialog.tsx';
+import { ChangeDialog, type ChangeOptions } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { refreshNow } from '../../cluster/polling.ts';
-import type { MemberStatus } from '../../cluster/status.ts';
-import { Field, ReasonField, Segments, TextField, toReasonOption } from '../../design/controls.tsx';
+import { status } from '../../cluster/status.ts';
+import { Field, Segments, TextField } from '../../design/controls.tsx';
 import { SecretDialog } from '../../design/dialog.tsx';
 import { notify } from '../../design/feedback.tsx';
 
@@ -13,65 +19,50 @@ export type MemberAction = 'lead' | 'promote' | 'remove';
 
 export interface MemberDialogProps {
   readonly action: MemberAction;
-  readonly member: MemberStatus;
+  readonly id: number;
+  readonly name: string;
+  readonly members: readonly MemberInfo[];
   readonly onClose: () => void;
 }
 
-export function MemberDialog({ action, member, onClose }: MemberDialogProps): JSX.Element {
-  const [reason, setReason] = useState('');
+export function MemberDialog({ action, id, members, name, onClose }: MemberDialogProps): JSX.Element {
   const [typed, setTyped] = useState('');
-  const { id, name } = member;
   if (action === 'lead') {
-    const transfer = async (): Promise<void> => {
-      const leader = await transferLeadership(client, id);
-      notify(`Member ${leader} is now the leader.`);
-      refreshNow();
-    };
+    const transfer = async ({ signal }: ChangeOptions): Promise<void> =>
+      notify(`Member ${await transferLeadership(client, id, { signal })} is now the leader.`);
+    const dialog = { title: `Make ${name} the leader?`, action: 'Transfer leadership', target: null, onClose };
     return (
-      <TargetDialog
-        target={null}
-        title={`Make ${name} the leader?`}
-        action="Transfer leadership"
-        onClose={onClose}
-        onSubmit={transfer}
-      >
+      <ChangeDialog {...dialog} basis={`Leader: ${status.value?.leader ?? 'none'}`} reason="none" change={transfer}>
         <p>Writes are queued briefly during the transfer.</p>
-      </TargetDialog>
+      </ChangeDialog>
     );
   }
-  const setRole = async (): Promise<void> => {
-    await (action === 'promote' ? promoteMember : removeMember)(client, id, toReasonOption(reason));
+  const change = async (options: ChangeOptions): Promise<void> => {
+    const hasChanged = await (action === 'promote' ? promoteMember : removeMember)(client, id, options);
+    if (!hasChanged) throw new Error('Someone else has just done this.');
     notify(action === 'promote' ? `${name} will become a voter once it has caught up.` : `${name} is being removed.`);
-    refreshNow();
   };
+  // Whether a change is safe depends on the roles of the others too.
+  const basis = members.map((member) => `${member.name}: ${member.role}\n`).join('');
+  const common = { target: null, basis, change, onClose };
   if (action === 'promote') {
     return (
-      <TargetDialog
-        target={null}
-        title={`Promote ${name} to voter?`}
-        action="Promote"
-        onClose={onClose}
-        onSubmit={setRole}
-      >
+      <ChangeDialog {...common} title={`Promote ${name} to voter?`} action="Promote">
         <p>It becomes a voter once it has caught up. Adding a voter can increase the quorum size.</p>
-        <ReasonField value={reason} onInput={setReason} />
-      </TargetDialog>
+      </ChangeDialog>
     );
   }
   return (
-    <TargetDialog
-      target={null}
+    <ChangeDialog
+      {...common}
       title={`Permanently remove ${name}?`}
       action="Remove member"
       danger
       disabled={typed !== name}
-      onClose={onClose}
-      onSubmit={setRole}
     >
       <p>This cannot be undone. To replace this member, first add the new one and wait until it is a voter.</p>
-      <ReasonField value={reason} onInput={setReason} />
       <TextField label={`Type ${name} to confirm`} value={typed} onInput={setTyped} />
-    </TargetDialog>
+    </ChangeDialog>
   );
 }
 
@@ -84,19 +75,21 @@ export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.El
   const [name, setName] = useState('');
   const [role, setRole] = useState<Role>('voter');
   if (added !== null) return <JoinCommand added={added} onClose={onClose} />;
-  const add = async (): Promise<void> => {
+  const add = async (options: ChangeOptions): Promise<void> => {
     const named = name.trim() === '' ? {} : { name: name.trim() };
-    setAdded(await addMember(client, { clientUrl: clientUrl.trim(), peerUrl: peerUrl.trim(), role, ...named }));
-    refreshNow();
+    setAdded(
+      await addMember(client, { clientUrl: clientUrl.trim(), peerUrl: peerUrl.trim(), role, ...named, ...options }),
+    );
   };
   return (
-    <TargetDialog
+    <ChangeDialog
       target={null}
       title="Add a member"
       action="Create join token"
       onClose={onClose}
       onDone={() => {}}
-      onSubmit={add}
+      basis={null}
+      change={add}
     >
       <p>Enter the addresses of the new member. The next step shows the command that starts it.</p>
       <TextField
@@ -116,7 +109,7 @@ export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.El
           onChange={setRole}
         />
       </Field>
-    </TargetDialog>
+    </ChangeDialog>
   );
 }
 

@@ -1,15 +1,10 @@
 import { listMembers } from '@conclave/client/admin';
-import {
-  inspectMember,
-  type MemberDetails,
-  type SnapshotDelivery,
-  snapshotDeliveries,
-} from '@conclave/client/internal';
+import { inspectMember, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { connectedTo, outage as currentOutage } from '../../cluster/freshness.ts';
+import { connectedTo } from '../../cluster/freshness.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import { type ClusterStatus, type MemberStatus, problems } from '../../cluster/status.ts';
@@ -18,18 +13,22 @@ import { formatBytes, formatCount, formatLatency } from '../../design/format.ts'
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
+import { Panel } from '../../panel.tsx';
 import { route } from '../../router.ts';
 import { assessHealth, computeLag, describeLag } from './health.ts';
 import { type MemberAction, MemberDialog } from './member-dialogs.tsx';
 
 interface Selection {
   readonly action: MemberAction;
-  readonly member: MemberStatus;
+  readonly id: number;
+  readonly name: string;
 }
+
+const idleMs = 2_000;
 
 export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
   const { value: desired } = useQuery('members', (signal) => listMembers(client, { signal }));
-  const { value: deliveries } = useQuery('snapshots', (signal) => snapshotDeliveries(client, { signal }));
+  const { value: deliveries } = useQuery('snapshots', (signal) => snapshotDeliveries(client, { signal }), { idleMs });
   const [selected, setSelected] = useState<Selection | null>(null);
   const sort = useSort(cluster.members, {
     Member: ({ name }) => name,
@@ -40,10 +39,7 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
     Process: ({ release }) => release,
   });
   return (
-    <section class="panel" aria-labelledby="members">
-      <header>
-        <h2 id="members">Members</h2>
-      </header>
+    <Panel title="Members" isDirect>
       <table class="table members">
         <thead>
           <tr>
@@ -66,13 +62,15 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
               member={member}
               delivery={deliveries?.find((delivery) => delivery.member === member.id)}
               desiredRole={desired?.find(({ id }) => id === member.id)?.role}
-              onAction={(action) => setSelected({ action, member })}
+              onAction={(action) => setSelected({ action, id: member.id, name: member.name })}
             />
           ))}
         </tbody>
       </table>
-      {selected === null ? null : <MemberDialog {...selected} onClose={() => setSelected(null)} />}
-    </section>
+      {selected === null ? null : (
+        <MemberDialog {...selected} members={desired ?? []} onClose={() => setSelected(null)} />
+      )}
+    </Panel>
   );
 }
 
@@ -89,7 +87,6 @@ interface RowProps {
 function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProps): JSX.Element {
   const { applied, clientUrl, commit, durable, id, role } = member;
   const health = assessHealth(member, cluster, problems.value, desiredRole);
-  const outage = currentOutage.value?.kind ?? null;
   const isReachable = role !== 'unreachable';
   const sample = isReachable ? latestSamples.value.get(id) : undefined;
   const syncP99Us = sample?.syncs.p99Us ?? null;
@@ -131,7 +128,7 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
       </td>
       <td data-name="Process">{isReachable ? <Process {...member} /> : '–'}</td>
       <td class="actions">
-        {outage === null ? <Actions member={member} desiredRole={desiredRole} onAction={onAction} /> : null}
+        {desiredRole === undefined ? null : <Actions member={member} desiredRole={desiredRole} onAction={onAction} />}
       </td>
     </tr>
   );
@@ -154,7 +151,10 @@ function SnapshotProgress({ bytes, percent }: SnapshotDelivery): JSX.Element {
 
 /** Shows the member's release and uptime. */
 function Process({ id, release }: MemberStatus): JSX.Element {
-  const { value } = useQuery<MemberDetails>(`process ${id}`, (signal) => inspectMember(client, { member: id, signal }));
+  const { value } = useQuery(`process ${id}`, (signal) => inspectMember(client, { member: id, signal }), {
+    idleMs: 5 * idleMs,
+    isDirect: true,
+  });
   if (value === undefined) return <>–</>;
   return (
     <span title={value.runtime}>

@@ -6,6 +6,7 @@ import { type ClusterStatus, problems } from '../../cluster/status.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
+import { Panel } from '../../panel.tsx';
 import { assessCluster, toneOf } from './health.ts';
 
 /** Leaves out the pages that belong to no alarm. */
@@ -17,22 +18,24 @@ const runbooks = import.meta.glob<{ readonly html: string }>(
 /** Says whether anything is wrong, what it is, and what to do about it. */
 export function Problems({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
   const { text, tone } = assessCluster(cluster, problems.value);
-  const member = connectedTo.value;
+  const verdict = (
+    <div class={`verdict ${tone}`}>
+      <Icon name={tone === 'good' ? 'done' : 'alarms'} />
+      <h2 aria-live="polite">{text}</h2>
+      <p>
+        {problems.value === null
+          ? 'If this lasts, run conclave check.'
+          : `As seen by member ${connectedTo.value ?? '–'}`}
+      </p>
+    </div>
+  );
   return (
-    <section class="panel problems" aria-label="Health">
-      <header class={tone}>
-        <Icon name={tone === 'good' ? 'done' : 'alarms'} />
-        <h2 aria-live="polite">{text}</h2>
-        {problems.value === null ? (
-          <p>The values below are out of date. If this lasts, run conclave check.</p>
-        ) : (
-          <p>{member === null ? 'Reconnecting…' : `As seen by member ${member}`}</p>
-        )}
-      </header>
+    <Panel title="Health" header={null} class="problems" isDirect>
+      {verdict}
       {[...Map.groupBy(problems.value ?? [], ({ kind }) => kind)].map(([kind, group]) => (
         <ProblemGroup key={kind} kind={kind} group={group} />
       ))}
-    </section>
+    </Panel>
   );
 }
 

@@ -5,41 +5,35 @@ import { client } from '../../cluster/connection.ts';
 import { connectedTo } from '../../cluster/freshness.ts';
 import { freshSamples } from '../../cluster/stats.ts';
 import { status } from '../../cluster/status.ts';
+import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
-import { Empty } from '../../design/feedback.tsx';
+import { Cut } from '../../design/feedback.tsx';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { formatTime } from '../../design/time.tsx';
 import { MemberLabel, memberColor } from '../../member-label.tsx';
-import { navigate, route } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { choiceOf, route, setParameter } from '../../router.ts';
 import { Chart } from './chart.tsx';
 import { type Measure, measures } from './measures.ts';
 import { buildPlot, findLeaderChanges, mergeSamples, type PlotRow, type Samples, toTableRows } from './samples.ts';
 
 const spans: Readonly<Record<StatsSpan, string>> = { minutes: '5 minutes', hours: '6 hours', day: '24 hours' };
-type View = 'chart' | 'table';
+const views = { chart: 'Chart', table: 'Table' } as const;
 
 export function LoadPage(): JSX.Element {
-  const { view = 'chart', span: spanName = '' } = route.value.query;
-  const span = Object.hasOwn(spans, spanName) ? (spanName as StatsSpan) : 'minutes';
-  const [hidden, setHidden] = useState<ReadonlySet<number>>(new Set());
+  const [span, setSpan] = choiceOf('span', spans);
+  const [view, setView] = choiceOf('view', views);
+  const hidden = new Set(route.value.query['hide']?.split(',').map(Number));
   const members = (status.value?.members ?? []).map(({ id }) => id);
   const samples = useSamples(span, members);
   const shown = members.filter((id) => !hidden.has(id));
-  const toggle = (id: number): void => {
-    const next = new Set(hidden);
-    if (!next.delete(id)) next.add(id);
-    setHidden(next);
-  };
+  const toggle = (id: number): void =>
+    setParameter('hide', members.filter((other) => hidden.has(other) !== (other === id)).join() || null);
   return (
     <>
       <div class="page-head">
         <h1>Load</h1>
-        <Segments
-          label="Time range"
-          options={spans}
-          value={span}
-          onChange={(next) => navigate('load', { span: next, view })}
-        />
+        <Segments label="Time range" options={spans} value={span} onChange={setSpan} />
         <fieldset class="members-shown" aria-label="Members shown">
           {members.map((id) => (
             <button
@@ -54,16 +48,11 @@ export function LoadPage(): JSX.Element {
           ))}
         </fieldset>
         <div class="side">
-          <Segments
-            label="View"
-            options={{ chart: 'Chart', table: 'Table' }}
-            value={view === 'table' ? 'table' : 'chart'}
-            onChange={(next: View) => navigate('load', { span, view: next })}
-          />
+          <Segments label="View" options={views} value={view} onChange={setView} />
         </div>
       </div>
       {members.length === 0 ? (
-        <Empty title="Connecting…">Waiting for a member to respond.</Empty>
+        <Loading />
       ) : (
         <div class="charts">
           {measures.map((measure) => (
@@ -103,23 +92,18 @@ function Figure({ isTable, measure, members, samples, span }: FigureProps): JSX.
     return { times: plot.times, rows: [...plot.rows, ...rows] };
   }, [plot, median]);
   const { periodMs, samples: count } = statsSpans[span];
+  const latest = members.map((member) => {
+    const isDown = status.value?.members.find(({ id }) => id === member)?.role === 'unreachable';
+    const sample = isDown ? undefined : samples.get(member)?.at(-1);
+    const last = sample === undefined ? null : select(sample);
+    return (
+      <li key={member} class="member" style={{ '--color': `var(${memberColor(member)})` }}>
+        {last === null ? '–' : format(last)}
+      </li>
+    );
+  });
   return (
-    <figure class="panel figure">
-      <figcaption>
-        <h2>{title}</h2>
-        <ul class="now">
-          {members.map((member) => {
-            const isDown = status.value?.members.find(({ id }) => id === member)?.role === 'unreachable';
-            const sample = isDown ? undefined : samples.get(member)?.at(-1);
-            const last = sample === undefined ? null : select(sample);
-            return (
-              <li key={member} class="member" style={{ '--color': `var(${memberColor(member)})` }}>
-                {last === null ? '–' : format(last)}
-              </li>
-            );
-          })}
-        </ul>
-      </figcaption>
+    <Panel title={title} side={<ul class="now side">{latest}</ul>} class="figure" isDirect>
       {isTable ? (
         <SampleTable
           key={ids}
@@ -137,7 +121,7 @@ function Figure({ isTable, measure, members, samples, span }: FigureProps): JSX.
           seconds={(periodMs * count) / 1_000}
         />
       )}
-    </figure>
+    </Panel>
   );
 }
 
@@ -178,6 +162,7 @@ function SampleTable({ members, rows, format, title }: SampleTableProps): JSX.El
           ))}
         </tbody>
       </table>
+      <Cut shown={maxRows} total={rows.length} />
     </section>
   );
 }
