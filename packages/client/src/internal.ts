@@ -105,7 +105,7 @@ export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export { CallGroup } from './exchange/call-group.ts';
 export { describeSkipped, skipCauses } from './jobs/cron-history.ts';
-export { type CronAction, controlCron, findHeldUp } from './jobs/cron-state.ts';
+export { type CronAction, controlCron, findHeldUp, type JobCheck } from './jobs/cron-state.ts';
 export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-reader.ts';
 export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
 export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';

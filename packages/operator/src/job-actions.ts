@@ -7,6 +7,7 @@ import {
   assessJob,
   controlCron,
   type Job,
+  type JobCheck,
   type JobName,
   jobKey,
   lastOutcome,
@@ -33,10 +34,15 @@ const defaultStartTimeoutMs = 10_000;
 const registrationTimeoutMs = 2_000;
 
 /** Asks for a manual run, and waits up to `timeoutMs` for a sign that an instance will carry it out. */
-export async function requestRun(client: Client, name: string, options: WriteOptions = {}): Promise<JobActionResult> {
+export async function requestRun(
+  client: Client,
+  name: string,
+  options: WriteOptions = {},
+  check?: JobCheck,
+): Promise<JobActionResult> {
   const { timeoutMs = defaultStartTimeoutMs } = options;
   const { clock } = unwrap(client).environment;
-  const changed = await controlCron(client, name, 'run', options);
+  const changed = await controlCron(client, name, 'run', options, check);
   const read = await createReader(client, { kind: 'cron', name }, options);
   const isWaiting = (job: Job): boolean => job.cron?.requestedAt !== null;
   const isInLine = (job: Job): boolean => assessJob(job, clock.wallMs()).text === 'Running';
@@ -54,10 +60,20 @@ export async function requestRun(client: Client, name: string, options: WriteOpt
 }
 
 /** Ends the current run, and withdraws a request for a manual one, which would otherwise follow it. */
-export async function stopRun(client: Client, id: JobName, options: WriteOptions = {}): Promise<JobActionResult> {
+export async function stopRun(
+  client: Client,
+  id: JobName,
+  options: WriteOptions = {},
+  check?: JobCheck,
+): Promise<JobActionResult> {
   const label = fullName(client, id.name);
-  const isStopped = await stopJob(client, id, options);
-  const isWithdrawn = id.kind === 'cron' && (await controlCron(client, id.name, 'withdraw', options));
+  let withdraws = id.kind === 'cron';
+  const isStopped = await stopJob(client, id, options, (job) => {
+    check?.(job);
+    // A conditional stop leaves a request that was made after the check.
+    if (check !== undefined) withdraws = Boolean(job?.cron?.requestedAt);
+  });
+  const isWithdrawn = withdraws && (await controlCron(client, id.name, 'withdraw', options));
   if (isStopped || isWithdrawn) {
     const run = isStopped ? 'was told to stop. This run will not start again.' : 'is not running.';
     const request = isWithdrawn ? ' The request for a run is withdrawn.' : '';
@@ -71,7 +87,12 @@ export async function stopRun(client: Client, id: JobName, options: WriteOptions
 }
 
 /** Deletes a scheduled job. If an instance registers it again, the action fails, and a pause is restored. */
-export async function deleteJob(client: Client, name: string, options: WriteOptions = {}): Promise<JobActionResult> {
+export async function deleteJob(
+  client: Client,
+  name: string,
+  options: WriteOptions = {},
+  check?: JobCheck,
+): Promise<JobActionResult> {
   const label = fullName(client, name);
   const read = await createReader(client, { kind: 'cron', name }, options);
   const before = await read().catch((error: unknown) => {
@@ -79,11 +100,12 @@ export async function deleteJob(client: Client, name: string, options: WriteOpti
     if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return null;
     throw error;
   });
-  const changed = await stopAndDeleteCron(client, name, options);
+  const changed = await stopAndDeleteCron(client, name, options, check);
   if ((await poll(client, registrationTimeoutMs, read, (job) => job !== null)) === null)
     return { ok: true, changed, message: `${label} ${changed ? 'is' : 'was already'} deleted.` };
   const wasPaused = before?.cron?.isPaused === true;
-  if (wasPaused) await controlCron(client, name, 'pause', options);
+  const reason = before?.cron?.pauseReason;
+  if (wasPaused) await controlCron(client, name, 'pause', { ...options, ...(reason && { reason }) });
   const message =
     `the history of ${label} is deleted, but an instance has registered the job again, and it ` +
     `${wasPaused ? 'is still paused' : 'keeps firing'}. To retire it, remove it from the application first.`;

@@ -6,7 +6,8 @@ import { startSecured } from '../../testing/secured.ts';
 import { setRole } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { type CronContext, cron, deleteCron, inspectCron, listCronRuns } from '../jobs.ts';
-import { controlCron } from './cron-state.ts';
+import { controlCron, type JobCheck } from './cron-state.ts';
+import { stopAndDeleteCron, stopJob } from './stop-job.ts';
 
 const everyMinute = '* * * * *';
 
@@ -112,4 +113,47 @@ test('a schedule that was deployed during a pause does not catch up on it', asyn
   await controlCron(client, 'job', 'resume');
   await harness.sleep(60_000);
   assert.deepEqual(await history(client), ['done']);
+});
+
+test('a pause keeps its reason across a manual run, until the job resumes', async (context) => {
+  const { harness, onCall } = await start(context);
+  await controlCron(onCall, 'job', 'pause', { reason: 'the bank is down' });
+  await controlCron(onCall, 'job', 'run', { reason: 'a test' });
+  await harness.sleep(5_000);
+  assert.equal((await inspectCron(onCall, 'job'))?.pauseReason, 'the bank is down');
+  await controlCron(onCall, 'job', 'resume');
+  assert.equal((await inspectCron(onCall, 'job'))?.pauseReason, undefined);
+});
+
+test('an action writes nothing if its check refuses a change that came just before the write', async (context) => {
+  const { handles, instances, onCall } = await start(context);
+  for (const handle of handles) await handle.close();
+  const other = instances[0]!.client;
+  const key = 'jobs/cron/job';
+  const original = (await other.get(key))!.text();
+  const changed = original.replace(everyMinute, '0 * * * *');
+  // Deleting checks twice, because it first stops the job.
+  for (const [action, racedCheck] of [
+    ['pause', 1],
+    ['run', 1],
+    ['delete', 2],
+  ] as const) {
+    await other.put(key, original);
+    let checks = 0;
+    const check: JobCheck = (job) => {
+      if (++checks === racedCheck) void onCall.put(key, changed);
+      if (job?.cron?.schedule !== everyMinute) throw new Error('refused');
+    };
+    const acting =
+      action === 'delete' ? stopAndDeleteCron(onCall, 'job', {}, check) : controlCron(onCall, 'job', action, {}, check);
+    await assert.rejects(acting, /refused/, action);
+    assert.equal((await other.get(key))?.text(), changed, action);
+  }
+});
+
+test('a stop whose check refuses the current run leaves it running', async (context) => {
+  const { onCall, started } = await start(context, 40_000);
+  const refuse: JobCheck = (job) => assert.equal(job?.running, null, 'refused');
+  await assert.rejects(stopJob(onCall, { kind: 'cron', name: 'job' }, {}, refuse), /refused/);
+  assert.equal((await inspectCron(onCall, 'job'))?.running?.fence, started[0]?.fence);
 });

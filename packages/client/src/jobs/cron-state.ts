@@ -1,10 +1,12 @@
 // The record of a scheduled job. Instances and operators both change it, always by compare-and-set.
+import { limits } from '@conclave/protocol';
 import { checkArgumentCount, checkOptions } from '../call/argument.ts';
 import { type CallOptions, callRules, pickCallOptions, type WriteOptions, writeRules } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, checkClient } from '../client-handle.ts';
 import type { Entry } from '../keys/entry.ts';
+import type { TxnDelete } from '../keys/txn.ts';
 import { jobKey, runsPrefix } from './names.ts';
 import { type FinishedRun, type Firing, type JobOutcome, RecordFields, type RunStart } from './records.ts';
 import { now } from './turn.ts';
@@ -33,6 +35,8 @@ export interface CronInfo {
   readonly isPaused: boolean;
   /** When an operator paused the job. `null` once an instance has skipped the firings of the pause. */
   readonly pausedAt: Date | null;
+  /** Why the job is paused, if the operator gave a reason. */
+  readonly pauseReason?: string | undefined;
   /** When an operator resumed the job. `null` once an instance has skipped the firings until then. */
   readonly resumedAt: Date | null;
   /** When an operator asked for a manual run. `null` once that has started. */
@@ -77,6 +81,7 @@ export function parseCronInfo(entry: Entry): CronInfo {
     running: running !== null && (running.isManual || running.firing > last) ? running : null,
     isPaused: fields.get('isPaused') === true,
     pausedAt: fields.optionalDate('pausedAt'),
+    ...(fields.get('pauseReason') !== undefined && { pauseReason: fields.text('pauseReason', limits.maxReasonBytes) }),
     resumedAt: fields.optionalDate('resumedAt'),
     requestedAt: fields.optionalDate('requestedAt'),
     troubledAt: fields.optionalDate('troubledAt'),
@@ -84,7 +89,7 @@ export function parseCronInfo(entry: Entry): CronInfo {
 }
 
 export function serializeCron(info: CronInfo): string {
-  return JSON.stringify(info).padEnd(recordBytes);
+  return JSON.stringify(info).padEnd(recordBytes + (info.pauseReason?.length ?? 0));
 }
 
 /** Returns the time up to which all firings have started or were skipped. */
@@ -107,12 +112,19 @@ export function endRun(before: CronInfo, ended: JobOutcome & Firing): { info: Cr
 
 export type CronAction = 'run' | 'withdraw' | 'pause' | 'resume';
 
+/**
+ * Makes an operator's action conditional. It receives the state that the action's write depends on, and throws to
+ * refuse it. The state is `null` if the record is invalid.
+ */
+export type JobCheck = (job: { readonly cron: CronInfo | null; readonly running: RunStart | null } | null) => void;
+
 /** Each returns `null` if the job is already in that state. */
 const actions: Readonly<Record<CronAction, (info: CronInfo, time: Date) => CronInfo | null>> = {
   run: (info, time) => (info.requestedAt === null ? { ...info, requestedAt: time } : null),
   withdraw: (info) => (info.requestedAt === null ? null : { ...info, requestedAt: null }),
   pause: (info, time) => (info.isPaused ? null : { ...info, isPaused: true, pausedAt: info.pausedAt ?? time }),
-  resume: (info, time) => (info.isPaused ? { ...info, isPaused: false, resumedAt: time } : null),
+  resume: (info, time) =>
+    info.isPaused ? { ...info, isPaused: false, pauseReason: undefined, resumedAt: time } : null,
 };
 
 /**
@@ -124,14 +136,23 @@ export async function controlCron(
   name: string,
   action: CronAction,
   options: WriteOptions = {},
+  check?: JobCheck,
 ): Promise<boolean> {
   const write = beginCall(client, options, writeRules);
   for (;;) {
     const stored = await readCron(client, name, pickCallOptions(write));
     if (stored === null) throw new ConclaveError('NOT_FOUND', `there is no scheduled job ${name}`);
+    check?.({ cron: stored.info, running: stored.info.running });
     const changed = actions[action](stored.info, now(client));
     if (changed === null) return false;
-    const { ok } = await client.put(stored.key, serializeCron(changed), { ...write, ifRevision: stored.modRevision });
+    const put = async (info: CronInfo) =>
+      client.put(stored.key, serializeCron(info), { ...write, ifRevision: stored.modRevision });
+    const pauseReason = action === 'pause' ? write.reason : changed.pauseReason;
+    const { ok } = await put({ ...changed, pauseReason }).catch(async (refusal: unknown) => {
+      // A full quota has no room for the reason.
+      if (action !== 'pause' || !ConclaveError.is(refusal, 'LIMIT_EXCEEDED')) throw refusal;
+      return put(changed);
+    });
     if (ok) return true;
   }
 }
@@ -143,7 +164,10 @@ export async function controlCron(
 export async function deleteCron(client: Client, name: string, options: WriteOptions = {}): Promise<boolean> {
   checkArgumentCount('deleteCron', arguments, 3);
   checkClient(client);
-  const then = [{ delete: jobKey({ kind: 'cron', name }) }, { delete: { prefix: runsPrefix(name) } }] as const;
-  const { results } = await client.txn({ then }, options);
+  const { results } = await client.txn({ then: planDeletion(name) }, options);
   return results[0]?.deleted === 1;
+}
+
+export function planDeletion(name: string): [record: TxnDelete, history: TxnDelete] {
+  return [{ delete: jobKey({ kind: 'cron', name }) }, { delete: { prefix: runsPrefix(name) } }];
 }

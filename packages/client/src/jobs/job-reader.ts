@@ -1,6 +1,7 @@
 // Reads what `assessJob` needs, for the dashboard, the command line, the timeline and the metrics.
 import type { KeyValue } from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { type Entry, toEntry } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';
@@ -47,6 +48,16 @@ export function parseJob(kind: JobName['kind'], record: Entry, runs: readonly En
   const failures = lastFailure === null ? [] : [lastFailure];
   if (latest.state === 'running') return { ...idle, running: latest, runs: failures };
   return { ...idle, runs: [latest, ...failures] };
+}
+
+/** Like `parseJob`, but returns `null` for an invalid record. Any application can write one. */
+export function parseValidJob(kind: JobName['kind'], record: Entry, runs: readonly Entry[]): Job | null {
+  try {
+    return parseJob(kind, record, runs);
+  } catch (error) {
+    if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return null;
+    throw error;
+  }
 }
 
 /** Like `parseJob`, for a member that has the stored keys at hand. */

@@ -8,15 +8,20 @@ import type { Client } from '../client.ts';
 import { beginCall, getCore } from '../client-handle.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import { describeInterruptions, isHistoryRefusal, runStep } from './cron-history.ts';
-import { deleteCron, endRun, serializeCron } from './cron-state.ts';
-import { readJob, runsForStatus } from './job-reader.ts';
+import { endRun, type JobCheck, planDeletion, serializeCron } from './cron-state.ts';
+import { parseValidJob, readJob, runsForStatus } from './job-reader.ts';
 import { type Job, lastOutcome } from './job-status.ts';
 import { type JobName, jobKey } from './names.ts';
 import type { FailedRun } from './records.ts';
 import { now } from './turn.ts';
 
 /** Ends a job's current or interrupted run, and records it as failed. Returns `false` if there was none. */
-export async function stopJob(client: Client, name: JobName, options: WriteOptions = {}): Promise<boolean> {
+export async function stopJob(
+  client: Client,
+  name: JobName,
+  options: WriteOptions = {},
+  check?: JobCheck,
+): Promise<boolean> {
   const write = beginCall(client, options, writeRules);
   const [key, call] = [jobKey(name), pickCallOptions(write)];
   const { allows, principal } = await whoami(client, call);
@@ -31,6 +36,7 @@ export async function stopJob(client: Client, name: JobName, options: WriteOptio
       mayReadLock: allows('locks read', key),
     });
     if (record === null || job === null) return false;
+    check?.(job);
     const { isInterrupted, running } = job;
     if (running === null) {
       // An earlier call may have failed between the two steps.
@@ -70,11 +76,25 @@ function planSteps(name: JobName, { cron }: Job, run: FailedRun): [whole: TxnSte
 }
 
 /** Ends the run of a scheduled job and deletes the job. The run would otherwise go on where nobody can see it. */
-export async function stopAndDeleteCron(client: Client, name: string, options: WriteOptions = {}): Promise<boolean> {
+export async function stopAndDeleteCron(
+  client: Client,
+  name: string,
+  options: WriteOptions = {},
+  check?: JobCheck,
+): Promise<boolean> {
   const write = beginCall(client, options, writeRules);
-  await stopJob(client, { kind: 'cron', name }, write).catch((error: unknown) => {
+  const id = { kind: 'cron', name } as const;
+  await stopJob(client, id, write, check).catch((error: unknown) => {
     // An invalid record names no run.
     if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
   });
-  return deleteCron(client, name, write);
+  const key = jobKey(id);
+  for (;;) {
+    const record = check && (await client.get(key, pickCallOptions(write)));
+    if (record === null) return false;
+    if (record) check(parseValidJob('cron', record, []));
+    const unchanged = record ? [{ key, target: 'mod', op: '=', value: record.modRevision } as const] : [];
+    const done = await client.txn({ if: unchanged, then: planDeletion(name) }, write);
+    if (done.ok) return done.results[0].deleted === 1;
+  }
 }

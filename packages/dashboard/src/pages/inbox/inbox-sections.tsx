@@ -1,12 +1,13 @@
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';
 import { Loading } from '../../connection-status.tsx';
-import { Failure } from '../../design/feedback.tsx';
-import { formatCount } from '../../design/format.ts';
+import { Cut } from '../../design/feedback.tsx';
+import { formatAtLeast } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Ago } from '../../design/time.tsx';
-import { chosenNamespace } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { chosenNamespace, route, setParameter } from '../../router.ts';
 import { summarize } from '../keys/diff-rows.ts';
 import { dismiss, inbox } from './inbox.ts';
 import type { Item } from './scan.ts';
@@ -20,67 +21,61 @@ const sections: Readonly<Record<Item['section'], string>> = {
 
 /** Shows what waits for the user. */
 export function InboxSections(): JSX.Element {
-  const { error, isLoaded, isPartial, items } = inbox.value;
-  const groups = Map.groupBy(items, ({ section }) => section);
+  const { error, isPartial, items, readMs } = inbox.value;
+  const isEmpty = items.every(({ section }) => section === 'open');
+  const nothing = `Nothing is waiting for you${chosenNamespace.value && ` in ${chosenNamespace.value}`}`;
   return (
-    <div class="inbox">
-      <Failure error={error} />
-      {error !== null || items.some(({ section }) => section !== 'open') ? null : (
-        <section class="panel">
-          {isLoaded ? (
-            <NoneFound title={`Nothing is waiting for you${chosenNamespace.value && ` in ${chosenNamespace.value}`}`}>
+    <>
+      {isEmpty ? (
+        <Panel title="Inbox" header={null} data={[inbox.value]}>
+          {error !== null ? null : readMs === null ? (
+            <Loading />
+          ) : (
+            <NoneFound title={nothing}>
               Releases that you can approve appear here, and so do releases and jobs that have failed.
             </NoneFound>
-          ) : (
-            <Loading />
           )}
-        </section>
-      )}
+        </Panel>
+      ) : null}
       {(Object.keys(sections) as Item['section'][]).map((section) => (
-        <Section key={section} section={section} items={groups.get(section) ?? []} />
+        <Section key={section} section={section} />
       ))}
       {isPartial ? <p class="muted">There are too many releases or jobs to check them all.</p> : null}
-    </div>
+    </>
   );
 }
 
 /** A long section is cut to this many rows, so that it does not push the next one out of sight. */
 const previewRows = 5;
 
-interface SectionProps {
-  readonly section: Item['section'];
-  readonly items: readonly Item[];
-}
-
-function Section({ items, section }: SectionProps): JSX.Element | null {
-  const [isExpanded, setExpanded] = useState(false);
+function Section({ section }: Pick<Item, 'section'>): JSX.Element | null {
+  const items = inbox.value.items.filter((item) => item.section === section);
   if (items.length === 0) return null;
   const isFailure = section === 'releases' || section === 'jobs';
-  const shown = isExpanded ? items : items.slice(0, previewRows);
+  const shown = route.value.query[section] === 'all' ? items : items.slice(0, previewRows);
+  const side = (
+    <>
+      <span class="muted">{formatAtLeast(items.length, inbox.value.isPartial)}</span>
+      {isFailure && items.length > 1 ? (
+        <button type="button" class="button quiet side muted" onClick={() => dismiss(items)}>
+          Dismiss all
+        </button>
+      ) : null}
+    </>
+  );
   return (
-    <section class="panel" aria-label={sections[section]}>
-      <header>
-        <h2>{sections[section]}</h2>
-        <span class="muted">{formatCount(items.length)}</span>
-        {isFailure && items.length > 1 ? (
-          <button type="button" class="button quiet side muted" onClick={() => dismiss(items)}>
-            Dismiss all
-          </button>
-        ) : null}
-      </header>
+    <Panel title={sections[section]} class="inbox" side={side} data={[inbox.value]}>
       <ul>
         {shown.map((item, index) => (
           <Row key={item.href} item={item} isDismissible={isFailure} isSummarized={index < previewRows} />
         ))}
       </ul>
-      {shown.length < items.length ? (
-        <footer class="list-footer">
-          <button type="button" class="link" onClick={() => setExpanded(true)}>
-            Show {formatCount(items.length - shown.length)} more
-          </button>
-        </footer>
-      ) : null}
-    </section>
+      <Cut shown={shown.length} total={items.length}>
+        <button type="button" class="link" onClick={() => setParameter(section, 'all')}>
+          Show all
+        </button>
+      </Cut>
+    </Panel>
   );
 }
 

@@ -1,21 +1,16 @@
 import type { AccessInfo } from '@conclave/client/admin';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../../auth/user.ts';
-import { poll } from '../../cluster/polling.ts';
+import { poll, type Reading } from '../../cluster/polling.ts';
 import { namespaces } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { jobScanner } from './jobs.ts';
 import { releaseScanner } from './releases.ts';
 import type { Findings, Item, Scanner } from './scan.ts';
 
-export interface Inbox extends Findings {
-  /** False until a scan has succeeded. */
-  readonly isLoaded: boolean;
-  /** The error of the latest scan, or `null` if it succeeded. */
-  readonly error: unknown;
-}
+export type Inbox = Findings & Reading;
 
-const loading: Inbox = { items: [], isPartial: false, isLoaded: false, error: null };
+const loading: Inbox = { items: [], isPartial: false, readMs: null, error: null };
 
 /** Leaves out the expiry, so that a refreshed token does not restart the scans. */
 const access = computed(() => JSON.stringify([user.value?.principal, user.value?.roles, user.value?.grants]));
@@ -32,7 +27,7 @@ function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => 
     return poll(async (stopped) => {
       scan ??= createScanner(identity, stopped);
       const next = await scan().then(
-        (findings) => ({ ...findings, isLoaded: true, error: null }),
+        (findings) => ({ ...findings, readMs: Date.now(), error: null }),
         (error: unknown) => ({ ...result.peek(), error }),
       );
       if (!stopped.aborted) result.value = next;
@@ -66,7 +61,7 @@ export const inbox: ReadonlySignal<Inbox> = computed(() => {
   return {
     items: sources.flatMap(({ items }) => items).filter((item) => !hidden.has(idOf(item))),
     isPartial: sources.some(({ isPartial }) => isPartial),
-    isLoaded: sources.every(({ isLoaded }) => isLoaded),
+    readMs: Math.min(...sources.map(({ readMs }) => readMs ?? 0)) || null,
     error: releases.value.error ?? jobs.value.error,
   };
 });

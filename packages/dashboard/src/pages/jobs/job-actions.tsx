@@ -1,11 +1,12 @@
 import type { WriteOptions } from '@conclave/client';
-import { controlCron, type Job } from '@conclave/client/internal';
+import { controlCron, type Job, type JobCheck } from '@conclave/client/internal';
 import { deleteJob, requestRun, stopRun } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { clientIn } from '../../cluster/connection.ts';
+import { ActionButton } from '../../design/controls.tsx';
 import { type JobId, jobKey } from './job.ts';
 
 const actions = {
@@ -26,45 +27,67 @@ const afterStop = {
   once: 'Every call of once() fails until somebody deletes the key of the job.',
 } as const;
 
-/** Offers what on call can do to a job. `job` is `null` if its record is invalid, and it can then only be deleted. */
-export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job | null }): JSX.Element | null {
+/** Offers what on call can do to a job. `job` is `null` if its record is invalid, and `undefined` if there is none. */
+export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job | null | undefined }): JSX.Element {
   const [chosen, choose] = useState<Action | null>(null);
   const stop: Action[] = job?.running && may.value.revokeLock('lock', jobKey(id)) ? ['stop'] : [];
   const controls: Action[] = job?.cron ? ['run', ...stop, job.cron.isPaused ? 'resume' : 'pause'] : [];
-  const offered: Action[] = id.kind === 'cron' ? [...controls, 'delete'] : stop;
-  if (!may.value.writeKey(jobKey(id)) || offered.length === 0) return null;
+  const possible: Action[] = id.kind === 'cron' ? [...controls, 'delete'] : stop;
+  const offered = job !== undefined && may.value.writeKey(jobKey(id)) ? possible : [];
+  const basis = chosen && job !== undefined ? describeBasis(chosen, job) : null;
   return (
-    <div class="job-actions">
-      {offered.map((action) => (
-        <button key={action} type="button" class="button" onClick={() => choose(action)}>
-          {actions[action].label}
-        </button>
-      ))}
+    <>
+      {offered.length === 0 ? null : (
+        <div class="toolbar">
+          {offered.map((action) => (
+            <ActionButton key={action} onClick={() => choose(action)}>
+              {actions[action].label}
+            </ActionButton>
+          ))}
+        </div>
+      )}
       {chosen && (
         <ChangeDialog
           target={jobKey(id)}
           title={`${actions[chosen].label} ${id.name}?`}
           action={actions[chosen].label}
           danger={chosen === 'stop' || chosen === 'delete'}
-          change={(options) => apply(id, chosen, options)}
+          basis={basis}
+          disabled={!offered.includes(chosen)}
+          change={(options) => apply(id, chosen, basis, options)}
           onClose={() => choose(null)}
         >
           <p>{actions[chosen].effect}</p>
           {chosen === 'stop' ? <p>{afterStop[id.kind]}</p> : null}
         </ChangeDialog>
       )}
-    </div>
+    </>
   );
 }
 
-async function apply(id: JobId, action: Action, options: WriteOptions): Promise<void> {
+/** Runs start and end by themselves, so only a stop depends on one. */
+function describeBasis(action: Action, job: Parameters<JobCheck>[0]): string {
+  if (job === null) return 'The record is not valid';
+  const { cron, running } = job;
+  return [
+    cron && `Schedule: ${cron.schedule} in ${cron.timezone}`,
+    cron?.isPaused && `Paused: ${cron.pauseReason ?? 'no reason given'}`,
+    (action === 'run' || action === 'stop') && cron?.requestedAt && 'A manual run is waiting',
+    action === 'stop' && running && `Running on ${running.by} since ${running.startedAt.toISOString()}`,
+  ]
+    .filter(Boolean)
+    .join('\n');
+}
+
+async function apply(id: JobId, action: Action, basis: string | null, options: WriteOptions): Promise<void> {
   const client = clientIn(id.namespace);
-  if (action === 'pause' || action === 'resume') {
-    await controlCron(client, id.name, action, options);
-    return;
-  }
-  const { message, ok } = await (action === 'stop'
-    ? stopRun(client, id, options)
-    : (action === 'run' ? requestRun : deleteJob)(client, id.name, options));
-  if (!ok) throw new Error(message);
+  const check: JobCheck = (job) => {
+    if (describeBasis(action, job) !== basis) throw new Error('The job has changed since you opened this dialog.');
+  };
+  if (action === 'pause' || action === 'resume')
+    return void (await controlCron(client, id.name, action, options, check));
+  const { changed, message, ok } = await (action === 'stop'
+    ? stopRun(client, id, options, check)
+    : (action === 'run' ? requestRun : deleteJob)(client, id.name, options, check));
+  if (!ok || !changed) throw new Error(message);
 }

@@ -1,14 +1,14 @@
 import { assessJob, type Job, skipCauses, stringifyJson } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { sessionText } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
-import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { DateTime, nowMs, Since, Until } from '../../design/time.tsx';
-import { hrefTo } from '../../router.ts';
+import { DateTime, Since, Until, useNow } from '../../design/time.tsx';
+import { Panel } from '../../panel.tsx';
+import { choiceOf, hrefWith } from '../../router.ts';
 import type { JobId } from './job.ts';
 import { JobActions } from './job-actions.tsx';
 import { useJob } from './queries.ts';
@@ -20,37 +20,37 @@ type AnyRun = Job['runs'][number];
 
 /** Shows a job's schedule and runs. */
 export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
-  const { error, value: job } = useJob(id, maxRuns);
-  const back = hrefTo('jobs', { show: id.kind, prefix: id.namespace });
+  const query = useJob(id, maxRuns);
+  const { error, value: job } = query;
+  const back = hrefWith({ job: null, prefix: null, runs: null });
+  const header = (
+    <>
+      <BackLink href={back} />
+      <h2 class="mono key-title">
+        <span class="muted">{id.namespace}</span>
+        {id.name}
+      </h2>
+      {job && <StatusBadge job={job} />}
+      <a class="button quiet icon-only side wide-only" href={back} aria-label="Close">
+        <Icon name="close" />
+      </a>
+    </>
+  );
   return (
-    <section class="panel" aria-labelledby="job">
-      <header>
-        <BackLink href={back} />
-        <h2 id="job" class="mono key-title">
-          <span class="muted">{id.namespace}</span>
-          {id.name}
-        </h2>
-        {job && <StatusBadge job={job} />}
-        <a class="button quiet icon-only side wide-only" href={back} aria-label="Close">
-          <Icon name="close" />
-        </a>
-      </header>
-      <Failure error={error} />
+    <Panel title={id.namespace + id.name} header={header} data={[query]}>
       {job === undefined && error === null ? <Loading /> : null}
       {job === null ? <Empty title="Job not found" /> : null}
-      {job || error !== null ? (
-        <div class="body stack">
-          <JobActions id={id} job={job ?? null} />
-          {job && <Facts job={job} />}
-          {job && <Runs runs={job.runs} />}
-        </div>
-      ) : null}
-    </section>
+      <div class="body stack">
+        <JobActions id={id} job={job ?? (error === null ? undefined : null)} />
+        {job && <Facts job={job} />}
+        {job && <Runs runs={job.runs} />}
+      </div>
+    </Panel>
   );
 }
 
 export function StatusBadge({ job }: { readonly job: Job }): JSX.Element {
-  const { text, tone } = assessJob(job, nowMs.value);
+  const { text, tone } = assessJob(job, useNow());
   return <span class={`badge ${tone}`}>{text}</span>;
 }
 
@@ -69,7 +69,7 @@ export function Instance({ by }: { readonly by: string }): JSX.Element {
 
 function Facts({ job }: { readonly job: Job }): JSX.Element | null {
   const { cron, running } = job;
-  const { advice } = assessJob(job, nowMs.value);
+  const { advice } = assessJob(job, useNow());
   if (cron === null && running === null) return null;
   return (
     <>
@@ -94,6 +94,12 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
             </dd>
           </>
         )}
+        {cron?.isPaused && cron.pauseReason ? (
+          <>
+            <dt>Paused because</dt>
+            <dd>{cron.pauseReason}</dd>
+          </>
+        ) : null}
         {running === null ? null : (
           <>
             <dt>Current run</dt>
@@ -117,9 +123,9 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
 }
 
 function Runs({ runs }: Pick<Job, 'runs'>): JSX.Element {
-  const [filter, setFilter] = useState<'all' | 'failed'>('all');
   const failed = runs.filter(({ state }) => state === 'failed');
   const options = { all: `Recent runs (${runs.length})`, failed: `Failures (${failed.length})` };
+  const [filter, setFilter] = choiceOf('runs', options);
   if (runs.length === 0) return <h3>No finished runs</h3>;
   return (
     <>

@@ -13,6 +13,7 @@ import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
 import { isCovered } from '../../namespaces/coverage.ts';
+import { Panel } from '../../panel.tsx';
 import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
 import { type JobId, type JobKind, jobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
@@ -161,8 +162,7 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
     </NoneFound>
   );
   return (
-    <section class="panel choices jobs" aria-label="Job list">
-      <Failure error={all.error} />
+    <Panel title="Job list" header={null} class="choices jobs" data={[list, all]}>
       {all.found.length < maxMatches ? null : (
         <Callout tone="plain">A sorted list has only the first {formatCount(maxMatches)} jobs by name.</Callout>
       )}
@@ -178,7 +178,7 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
           />
         )}
       </ListView>
-    </section>
+    </Panel>
   );
 }
 

@@ -7,8 +7,8 @@ import { may } from '../../auth/user.ts';
 import { client, firstEndpoint } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { problems, status } from '../../cluster/status.ts';
-import { Callout, Failure } from '../../design/feedback.tsx';
-import { formatCount } from '../../design/format.ts';
+import { Callout, Cut } from '../../design/feedback.tsx';
+import { Panel } from '../../panel.tsx';
 import { hrefTo } from '../../router.ts';
 import { assessCluster, assessVoters } from '../cluster/health.ts';
 import { InboxSections } from '../inbox/inbox-sections.tsx';
@@ -23,7 +23,7 @@ const maxIncidents = 8;
 export function OverviewPage(): JSX.Element {
   const { jobNamespaces, readsAnyLocks } = may.value;
   const hasInbox = may.value.writeUnder(configKeys.release) || jobNamespaces.length > 0;
-  const isNew = useQuery('is new', isClusterNew).value === true;
+  const isNew = useQuery('is new', isClusterNew, { idleMs: 3_000 }).value === true;
   return (
     <div class="overview">
       <div class="page-head">
@@ -43,11 +43,13 @@ function ClusterHealth(): JSX.Element | null {
   const { text, tone } = assessCluster(status.value, problems.value);
   const { margin, online } = assessVoters(status.value);
   return (
-    <Callout tone={tone === 'accent' || tone === 'muted' ? 'plain' : tone}>
-      <strong>{tone === 'good' ? 'The cluster is healthy' : text}.</strong>{' '}
-      {problems.value === null ? null : `Voters online: ${online}, ${margin}. `}
-      <a href={hrefTo('cluster')}>{tone === 'good' ? 'View its members' : 'See what is wrong'}</a>
-    </Callout>
+    <Panel title="Health" header={null} isDirect>
+      <Callout tone={tone === 'accent' || tone === 'muted' ? 'plain' : tone}>
+        <strong>{tone === 'good' ? 'The cluster is healthy' : text}.</strong>{' '}
+        {problems.value === null ? null : `Voters online: ${online}, ${margin}. `}
+        <a href={hrefTo('cluster')}>{tone === 'good' ? 'View its members' : 'See what is wrong'}</a>
+      </Callout>
+    </Panel>
   );
 }
 
@@ -57,17 +59,14 @@ const maxSetupRevisions = 100;
 /** Every write and every lock takes a revision. In a new cluster, only the audit entries of its setup have. */
 async function isClusterNew(signal: AbortSignal): Promise<boolean> {
   if (!may.peek().isAdmin) return false;
-  const taken = (status.peek() ?? (await client.status())).revision - initialRevision;
+  const taken = (status.peek() ?? (await client.status({ signal }))).revision - initialRevision;
   if (taken > maxSetupRevisions) return false;
   return taken <= (await listAuditEntries(client, { limit: maxSetupRevisions, signal })).length;
 }
 
 function FirstStep(): JSX.Element {
   return (
-    <section class="panel" aria-labelledby="first-step">
-      <header>
-        <h2 id="first-step">Take your first lock</h2>
-      </header>
+    <Panel title="Take your first lock">
       <div class="body stack">
         <p>
           This cluster is empty. Run this command in two terminals, and watch one wait for the other on the Locks page.
@@ -77,28 +76,23 @@ function FirstStep(): JSX.Element {
           For settings, <a href={hrefTo('config')}>create a document</a>.
         </p>
       </div>
-    </section>
+    </Panel>
   );
 }
 
 function RecentIncidents(): JSX.Element {
-  const { error, value } = useTimeline('day');
-  const folds = value && foldIncidents(value.entries);
-  const hidden = (folds?.length ?? 0) - maxIncidents;
+  const timeline = useTimeline('day');
+  const folds = timeline.value && foldIncidents(timeline.value.entries);
+  const shown = folds && keepFairShares(folds, maxIncidents, ([newest]) => newest);
+  const link = (
+    <a class="side" href={hrefTo('timeline')}>
+      See all that happened
+    </a>
+  );
   return (
-    <section class="panel" aria-labelledby="incidents">
-      <header>
-        <h2 id="incidents">Recent incidents</h2>
-        <a class="side" href={hrefTo('timeline')}>
-          {hidden > 0 ? `See ${formatCount(hidden)} more` : 'See all that happened'}
-        </a>
-      </header>
-      <Failure error={error} />
-      <Entries
-        folds={folds && keepFairShares(folds, maxIncidents, ([newest]) => newest)}
-        empty="No incidents in the last day"
-      />
-      {value?.more ? <footer class="list-footer muted">There are too many records to check them all.</footer> : null}
-    </section>
+    <Panel title="Recent incidents" side={link} data={[timeline]} isDirect>
+      <Entries folds={shown} empty="No incidents in the last day" />
+      <Cut shown={shown?.length ?? 0} total={folds?.length ?? 0} more={timeline.value?.more === true} />
+    </Panel>
   );
 }

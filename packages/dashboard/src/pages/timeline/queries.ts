@@ -18,7 +18,7 @@ export function useTimeline(span: Span): LiveTimeline {
   return useQuery(
     span,
     async (signal) => readTimeline(client, { ...options, since: new Date(Date.now() - spansMs[span]), signal }),
-    { idleMs },
+    { idleMs, isDirect: true },
   );
 }
 

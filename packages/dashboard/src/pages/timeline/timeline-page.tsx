@@ -1,8 +1,9 @@
 import { keepFairShares } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { Segments } from '../../design/controls.tsx';
-import { Failure } from '../../design/feedback.tsx';
-import { navigate, route } from '../../router.ts';
+import { Cut } from '../../design/feedback.tsx';
+import { Panel } from '../../panel.tsx';
+import { choiceOf } from '../../router.ts';
 import { Entries } from './entries.tsx';
 import { foldSimilar } from './folding.ts';
 import { type Span, useTimeline } from './queries.ts';
@@ -13,34 +14,23 @@ const maxGapMs = 600_000;
 const maxRows = 500;
 
 export function TimelinePage(): JSX.Element {
-  const { show = '' } = route.value.query;
-  const span = Object.hasOwn(spans, show) ? (show as Span) : 'day';
-  const { error, value } = useTimeline(span);
-  const folds = value && foldSimilar(value.entries, maxGapMs);
+  const [span, setSpan] = choiceOf('show', spans, 'day');
+  const timeline = useTimeline(span);
+  const folds = timeline.value && foldSimilar(timeline.value.entries, maxGapMs);
+  const shown = folds && keepFairShares(folds, maxRows, ([newest]) => newest);
   return (
     <>
       <div class="page-head">
         <h1>Timeline</h1>
-        <Segments
-          label="Time range"
-          options={spans}
-          value={span}
-          onChange={(next) => navigate('timeline', { show: next })}
-        />
+        <Segments label="Time range" options={spans} value={span} onChange={setSpan} />
         <span class="side muted">Times are in {new Intl.DateTimeFormat().resolvedOptions().timeZone}</span>
       </div>
-      <section class="panel" aria-label="Entries">
-        <Failure error={error} />
-        <Entries
-          folds={folds && keepFairShares(folds, maxRows, ([newest]) => newest)}
-          empty={`No entries in the last ${span}`}
-        />
-        {value?.more || (folds?.length ?? 0) > maxRows ? (
-          <footer class="list-footer muted">
-            There are too many entries to show them all. Choose a namespace or a shorter time.
-          </footer>
-        ) : null}
-      </section>
+      <Panel title="Entries" header={null} data={[timeline]} isDirect>
+        <Entries folds={shown} empty={`No entries in the last ${span}`} />
+        <Cut shown={shown?.length ?? 0} total={folds?.length ?? 0} more={timeline.value?.more === true}>
+          Choose a namespace or a shorter time.
+        </Cut>
+      </Panel>
     </>
   );
 }
