@@ -1,29 +1,26 @@
 // `cron` and `once` keep locks and keys of their own, which the Jobs page explains. Other pages hide them by default.
 import { isJobLock } from '@conclave/client/internal';
-import { type ReadonlySignal, signal } from '@preact/signals';
+import { computed, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { jobFolderOf } from './pages/keys/job-keys.ts';
+import { route, setParameter } from './router.ts';
 
-const isShown = signal(false);
-
-export const showsJobInternals: ReadonlySignal<boolean> = isShown;
+export const showsJobInternals: ReadonlySignal<boolean> = computed(() => route.value.query['jobs'] === 'shown');
 
 export function isLockShown({ kind, name }: { readonly kind: string; readonly name: string }): boolean {
-  return isShown.value || kind !== 'lock' || !isJobLock(name);
+  return showsJobInternals.value || kind !== 'lock' || !isJobLock(name);
 }
 
 /** Returns whether a list of `prefix` hides the keys of jobs. A prefix that names their folder shows them. */
 export function hidesJobKeys(prefix: string): boolean {
-  return !isShown.value && jobFolderOf(prefix) === null;
+  return !showsJobInternals.value && jobFolderOf(prefix) === null;
 }
 
 export function JobInternalsToggle({ noun }: { readonly noun: 'locks' | 'keys' }): JSX.Element {
-  const toggle = (): void => {
-    isShown.value = !isShown.value;
-  };
+  const toggle = (): void => setParameter('jobs', showsJobInternals.value ? null : 'shown');
   return (
     <label class="toolbar muted">
-      <input type="checkbox" checked={isShown.value} onChange={toggle} />
+      <input type="checkbox" checked={showsJobInternals.value} onChange={toggle} />
       Show the {noun} of jobs
     </label>
   );

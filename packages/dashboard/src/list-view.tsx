@@ -2,7 +2,6 @@ import { Fragment, type JSX } from 'preact';
 import { maxMatches, type Scan } from './cluster/polling.ts';
 import type { LivePagedList } from './cluster/use-paged-list.ts';
 import { Loading } from './connection-status.tsx';
-import { Failure } from './design/feedback.tsx';
 import { formatCount } from './design/format.ts';
 import type { OnViewportChange } from './design/virtual-scroll.tsx';
 
@@ -15,14 +14,13 @@ interface ListViewProps<T> {
   readonly children: (rows: readonly T[], onViewportChange: OnViewportChange | undefined) => JSX.Element;
 }
 
-/** Shows a paged list or its search results, with their progress, errors and totals. */
+/** Shows a paged list or its search results, with their progress and totals. The `Panel` shows their errors. */
 export function ListView<T>({ children, empty, list, search }: ListViewProps<T>): JSX.Element {
   const rows = search?.found ?? list.rows ?? [];
   const isLoaded = search?.isDone ?? list.isComplete;
-  const placeholder = isLoaded ? empty : <Loading />;
+  const placeholder = (search ?? list).error !== null ? null : isLoaded ? empty : <Loading />;
   return (
     <>
-      <Failure error={(search ?? list).error} />
       {/* The key resets the scroll position when a search starts or ends. */}
       <Fragment key={search === null}>
         {rows.length === 0 ? placeholder : children(rows, search === null ? list.onViewportChange : undefined)}
@@ -41,6 +39,6 @@ function formatTotal({ isComplete, rows = [] }: LivePagedList<unknown>): string 
 }
 
 function formatMatches({ found: matches, isDone, scanned }: Scan<unknown>): string {
-  if (matches.length >= maxMatches) return `Showing the first ${formatCount(matches.length)} matches`;
+  if (matches.length >= maxMatches) return `Showing the first ${formatCount(maxMatches)} matches. There may be more.`;
   return `${formatCount(matches.length)} found in ${formatCount(scanned)}${isDone ? '' : '…'}`;
 }

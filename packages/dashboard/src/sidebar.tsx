@@ -11,8 +11,8 @@ import { offeredPages } from './page-permissions.ts';
 import { toneOf } from './pages/cluster/health.ts';
 import { inbox } from './pages/inbox/inbox.ts';
 import type { Item } from './pages/inbox/scan.ts';
-import { listAnnounced } from './pages/services/announcements.ts';
-import { chosenNamespace, hrefTo, type PageName, pages, route } from './router.ts';
+import { listAnnouncers } from './pages/services/announcements.ts';
+import { hrefTo, type PageName, pages, route } from './router.ts';
 
 /** On a phone, it becomes a bar at the top, with the pages behind a menu button. */
 export function Sidebar({ current }: { readonly current: PageName }): JSX.Element {
@@ -71,11 +71,11 @@ export function Sidebar({ current }: { readonly current: PageName }): JSX.Elemen
 /** Finding no service takes a pass over all leases, so the navigation asks rarely. */
 const servicesIdleMs = 30_000;
 
-/** Returns whether a process has announced itself in the chosen namespace. Many clusters never use that. */
+/** Returns whether a process has announced itself. Many clusters never use that. */
 function useHasServices(): boolean {
   const maySee = offeredPages.value.includes('services');
-  const findAny = async (): Promise<boolean> => maySee && (await listAnnounced().next()).done !== true;
-  return useQuery(`${maySee} ${chosenNamespace.value}`, findAny, { idleMs: servicesIdleMs }).value ?? false;
+  const findAny = async (signal: AbortSignal): Promise<boolean> => !(await listAnnouncers(signal).next()).done;
+  return useQuery(maySee ? 'services' : null, findAny, { idleMs: servicesIdleMs }).value ?? false;
 }
 
 /** The sections of the inbox that each page's badge counts. */

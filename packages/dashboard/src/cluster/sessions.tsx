@@ -3,7 +3,8 @@ import { describeLease } from '@conclave/client/internal';
 import { type Signal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { may } from '../auth/user.ts';
-import { hrefTo } from '../router.ts';
+import { Callout } from '../design/feedback.tsx';
+import { chosenNamespace, hrefTo } from '../router.ts';
 import { client } from './connection.ts';
 
 /** Each session is fetched once. `undefined` while loading, `null` if the session ended. */
@@ -77,12 +78,16 @@ export function SessionClient({ metadata, owner }: Partial<Pick<LeaseInfo, 'meta
 export const aboutSessions =
   'A client keeps a session alive while it runs. When the session ends, its locks and attached keys are released.';
 
-/** A link to a session, showing its principal, labels and ID. */
-export function SessionLink({ id }: { readonly id: number }): JSX.Element {
-  const session = loadSession(id);
-  const link = may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
+/** Returns the attributes of a link to a session. They are empty if the user may not inspect it. */
+export function linkToSession(id: number): { readonly href?: string } {
+  return may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
+}
+
+/** A link to a session, showing its principal, labels and ID. A list passes the `info` that it has, to save a request. */
+export function SessionLink({ id, info }: { readonly id: number; readonly info?: LeaseInfo }): JSX.Element {
+  const session = info ?? loadSession(id);
   return (
-    <a class="session" {...link}>
+    <a class="session" {...linkToSession(id)}>
       <SessionClient {...session} />{' '}
       <span class="muted" title={aboutSessions}>
         {session?.isSession === false ? 'lease' : 'session'}&nbsp;{id}
@@ -90,6 +95,12 @@ export function SessionLink({ id }: { readonly id: number }): JSX.Element {
       </span>
     </a>
   );
+}
+
+/** Says that a list ignores the chosen namespace, if there is one. */
+export function WholeClusterNote({ noun }: { readonly noun: string }): JSX.Element | null {
+  if (chosenNamespace.value === '') return null;
+  return <Callout tone="plain">{noun} belong to no namespace, so this list covers the whole cluster.</Callout>;
 }
 
 /** Returns a session's labels as plain text, or an empty string if they are not available. */

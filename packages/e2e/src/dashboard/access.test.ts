@@ -179,10 +179,10 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   await visit(page, 'jobs?show=once', 'Succeeded');
   await visit(page, 'events', 'shop/banner');
   await expectText(page, 'config/shop');
-  await visit(page, 'locks', 'Find by name');
+  await visit(page, 'locks', 'which cannot be listed');
   await expectText(page.getByRole('region', { name: 'In use' }), 'shop/checkout');
-  await page.getByLabel('Name of the lock').fill('shop/checkout');
-  await button(page, 'Show').click();
+  await page.getByLabel('Search locks').fill('shop/checkout');
+  await page.keyboard.press('Enter');
   await expectText(page, 'No waiters');
   await button(page, 'Account: shop').click();
   await checkAppearance(page, 'account');

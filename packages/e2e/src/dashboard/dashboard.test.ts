@@ -386,7 +386,7 @@ test('Services: follows announcements as they start, change and end', options, a
   await expectText(page, 'No services announced');
   await using first = await client.announce('services/api/web-1', 'http://10.0.0.7:3000');
   await using second = await client.announce('services/api/web-2', 'http://10.0.0.8:3000');
-  const service = page.getByRole('region', { name: 'services/api/' });
+  const service = page.getByRole('rowgroup', { name: 'services/api/' });
   await expectText(service, '2 instances');
   await first.update('http://10.0.0.9:3000');
   await expectText(service, 'http://10.0.0.9:3000');

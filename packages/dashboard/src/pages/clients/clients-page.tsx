@@ -1,18 +1,18 @@
 import { type ClientDetails, inspectMember, type MemberDetails } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
-import { formatLabels, sessionText } from '../../cluster/sessions.tsx';
+import { formatLabels, sessionText, WholeClusterNote } from '../../cluster/sessions.tsx';
 import { status } from '../../cluster/status.ts';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox, Segments } from '../../design/controls.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
+import { Callout, Cut, Empty } from '../../design/feedback.tsx';
 import { formatBytes, formatCount, formatCountOf } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
-import { searchText as urlSearch } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { choiceOf, searchText } from '../../router.ts';
 
 interface ConnectedClient extends ClientDetails {
   readonly member: number;
@@ -20,14 +20,14 @@ interface ConnectedClient extends ClientDetails {
   readonly process: string;
 }
 
-type Filter = 'all' | 'behind';
+const filters = { all: 'All', slow: 'Slow' } as const;
 
 export function ClientsPage(): JSX.Element {
   const all = status.value?.members ?? [];
   const members = all.filter(({ role }) => role !== 'unreachable').map(({ id }) => id);
-  const { value: details } = useQuery(`clients ${members.join(' ')}`, (signal) => inspectAll(members, signal));
-  const [mode, setMode] = useState<Filter>('all');
-  const searchText = urlSearch.value;
+  const query = useQuery(members.join(' ') || null, (signal) => inspectAll(members, signal), { isDirect: true });
+  const { value: details } = query;
+  const [mode, setMode] = choiceOf('filter', filters);
   const unresponsive =
     details === undefined ? [] : all.filter(({ id }) => !details.some(({ member }) => member === id));
   const connected = (details ?? []).flatMap(({ clients, member }) =>
@@ -36,50 +36,47 @@ export function ClientsPage(): JSX.Element {
   const shown = connected
     .filter((connection) => mode === 'all' || isSlow(connection))
     .filter(({ address, author, process }) =>
-      `${author ?? ''} ${process} ${address ?? ''}`.toLowerCase().includes(searchText.toLowerCase()),
+      `${author ?? ''} ${process} ${address ?? ''}`.toLowerCase().includes(searchText.value.toLowerCase()),
     )
     .toSorted(
       (a, b) => b.revisionsBehind - a.revisionsBehind || b.bufferedBytes - a.bufferedBytes || a.sinceMs - b.sinceMs,
     );
   const total = (details ?? []).reduce((sum, { connections }) => sum + connections, 0);
+  const header = <SearchBox label="Search clients" placeholder="Search by name, process or address" />;
   return (
     <>
       <div class="page-head">
         <h1>Watches & clients</h1>
-        <Segments label="Filter" options={{ all: 'All', behind: 'Slow' }} value={mode} onChange={setMode} />
+        <Segments label="Filter" options={filters} value={mode} onChange={setMode} />
       </div>
-      {unresponsive.length === 0 ? null : (
-        <Callout tone="warn">
-          No response from {unresponsive.map(({ id }) => `member ${id}`).join(' and ')}. This list may be incomplete.
-        </Callout>
-      )}
-      <section class="panel" aria-label="Connections">
-        <header>
-          <SearchBox label="Search clients" placeholder="Search by name, process or address" />
-        </header>
-        {details === undefined || details.length === 0 ? (
+      <Panel title="Connections" header={header} data={[query]} isDirect>
+        <WholeClusterNote noun="Connections" />
+        {unresponsive.length === 0 ? null : (
+          <Callout tone="warn">
+            No response from {unresponsive.map(({ id }) => `member ${id}`).join(' and ')}. This list may be incomplete.
+          </Callout>
+        )}
+        {details === undefined ? (
           <Loading />
         ) : shown.length === 0 ? (
-          <Empty title={mode === 'behind' ? 'No slow clients' : 'No matching clients'} />
+          <Empty title={mode === 'slow' ? 'No slow clients' : 'No matching clients'} />
         ) : (
           <ClientTable clients={shown} />
         )}
-        {total === 0 ? null : (
-          <footer class="list-footer muted">
-            {formatCountOf(total, 'connection')}
-            {connected.length > 0 && total > connected.length
-              ? ` (showing the ${formatCount(connected.length)} slowest and busiest)`
-              : ''}
-          </footer>
-        )}
-      </section>
+        {total === 0 ? null : <footer class="list-footer muted">{formatCountOf(total, 'connection')}</footer>}
+        <Cut shown={connected.length} total={total}>
+          The list and its search cover only the slowest and busiest.
+        </Cut>
+      </Panel>
     </>
   );
 }
 
-/** Omits members that do not respond. */
+/** Omits members that do not respond, and fails if none does. */
 async function inspectAll(members: readonly number[], signal: AbortSignal): Promise<readonly MemberDetails[]> {
-  const results = await Promise.allSettled(members.map(async (member) => inspectMember(client, { member, signal })));
+  const calls = members.map(async (member) => inspectMember(client, { member, signal }));
+  const results = await Promise.allSettled(calls);
+  if (results.every(({ status: outcome }) => outcome === 'rejected')) await calls[0];
   return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
 

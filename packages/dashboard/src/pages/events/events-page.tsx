@@ -1,4 +1,4 @@
-import { ConclaveError, type Selector, type WatchBatch } from '@conclave/client';
+import { ConclaveError, type Selector } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { MissingGrant, NoneFound } from '../../auth/no-permission.tsx';
@@ -7,32 +7,48 @@ import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Callout, Failure } from '../../design/feedback.tsx';
+import { Callout, Cut } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
-import { chosenNamespace, hrefTo, navigate, route, searchText as urlSearch } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { chosenNamespace, hrefTo, route, searchText, setParameter } from '../../router.ts';
 import { jobFolderOf } from '../keys/job-keys.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
-import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
+import { type Change, matches, mergeChanges, toChanges, withRecords } from './feed.ts';
 
 /** Beyond this lag, the page offers to skip to the latest revision. */
 const maxLagRevisions = 10_000;
 const maxShown = 300;
+const maxChanges = 10_000;
 
 export function EventsPage(): JSX.Element {
   const { prefix: requested = '' } = route.value.query;
   const prefix = coveredPart(requested) ?? chosenNamespace.value;
-  const searchText = urlSearch.value;
   const [generation, setGeneration] = useState(0);
   const [paused, setPaused] = useState<Feed | null>(null);
   const live = useFeed(prefix, generation);
   const feed = paused ?? live;
-  const missed = paused === null ? 0 : countNewChanges(live, paused);
+  const missed = paused === null ? 0 : live.received - paused.received;
   const behind = (status.value?.revision ?? 0) - live.revision;
-  const shown = feed.changes.filter((change) => matches(change, searchText));
+  const found = feed.changes.filter((change) => matches(change, searchText.value));
+  const shown = found.slice(0, maxShown);
+  const header = (
+    <div class="toolbar feed-filters">
+      <input
+        class="input mono grow"
+        placeholder="Key prefix"
+        aria-label="Key prefix"
+        key={requested}
+        defaultValue={prefix}
+        onChange={({ currentTarget }) => setParameter('prefix', currentTarget.value || null)}
+      />
+      <SearchBox class="grow" label="Filter changes" placeholder="Filter by key, author, reason or type" />
+      <JobInternalsToggle noun="keys" />
+    </div>
+  );
   return (
     <>
       <div class="page-head">
@@ -47,7 +63,6 @@ export function EventsPage(): JSX.Element {
           {paused === null ? 'Pause' : `Resume${missed === 0 ? '' : `, ${formatCount(missed)} new`}`}
         </button>
       </div>
-      <Failure error={live.error} />
       {live.changes.length === 0 ? <UnknownPrefix prefix={prefix} /> : null}
       {live.revision > 0 && behind > maxLagRevisions ? (
         <Callout tone="warn">
@@ -57,25 +72,15 @@ export function EventsPage(): JSX.Element {
           </button>
         </Callout>
       ) : null}
-      <section class="panel" aria-label="Changes">
-        <header class="toolbar">
-          <input
-            class="input mono grow"
-            placeholder="Key prefix"
-            aria-label="Key prefix"
-            key={requested}
-            defaultValue={prefix}
-            onChange={({ currentTarget }) => navigate('events', { prefix: currentTarget.value })}
-          />
-          <SearchBox class="grow" label="Filter changes" placeholder="Filter by key, author, reason or type" />
-          <JobInternalsToggle noun="keys" />
-        </header>
+      <Panel title="Changes" header={header} data={[{ error: live.error, readMs: null }]}>
         {may.value.readableRanges(prefix).length === 0 ? (
           <MissingGrant needs={`keys read ${prefix}`} />
-        ) : !live.isLoaded ? (
+        ) : live.revision === 0 ? (
           <Loading />
         ) : shown.length === 0 ? (
-          <NoneFound title="No recent changes">New changes appear here as they happen.</NoneFound>
+          <NoneFound title={feed.received === 0 ? 'No recent changes' : 'No matching changes'}>
+            New changes appear here as they happen.
+          </NoneFound>
         ) : (
           <table class="table feed">
             <thead>
@@ -88,16 +93,20 @@ export function EventsPage(): JSX.Element {
               </tr>
             </thead>
             <tbody>
-              {shown.slice(0, maxShown).map((change) => (
+              {shown.map((change) => (
                 <ChangeRow key={change.id} change={change} />
               ))}
             </tbody>
           </table>
         )}
-        {may.value.readPrefix(prefix) ? null : (
-          <footer class="list-footer muted">Showing only the keys that you may read.</footer>
-        )}
-      </section>
+        <Cut shown={shown.length} total={searchText.value === '' ? feed.received : found.length} />
+        <footer class="list-footer muted">
+          {feed.received > maxChanges
+            ? `The list and its filter cover the latest ${formatCount(maxChanges)} changes.`
+            : `The list starts at revision ${formatCount(feed.start)}.`}{' '}
+          {may.value.readPrefix(prefix) ? null : 'Showing only the keys that you may read.'}
+        </footer>
+      </Panel>
     </>
   );
 }
@@ -121,88 +130,75 @@ function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
       <td>
         <span class={`badge ${tones[kind]}`}>{kind}</span>
       </td>
-      <td class="truncate">
+      <td class="long-name">
         <a class="mono" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
           {key}
         </a>
-        <p class="truncate muted">{by}</p>
+        <p class="muted">{by}</p>
       </td>
-      <td class="truncate muted wide-only">{by}</td>
+      <td class="long-name muted wide-only">{by}</td>
       <td class="muted number mono wide-only">{formatCount(revision)}</td>
     </tr>
   );
 }
 
-/** Counts the changes since the pause, up to the size of the feed's buffer. */
-function countNewChanges(live: Feed, paused: Feed): number {
-  const last = paused.changes[0]?.id;
-  const index = live.changes.findIndex(({ id }) => id === last);
-  return index === -1 ? live.changes.length : index;
-}
-
-export interface Feed {
+interface Feed {
   /** Newest first. */
   readonly changes: readonly Change[];
-  /** The latest revision received. */
+  /** The number of changes so far, including those that no longer fit. */
+  readonly received: number;
+  /** The first revision that the feed covers. */
+  readonly start: number;
+  /** The latest revision received, or 0 until a member has sent events or progress. */
   readonly revision: number;
-  /** False until a member has sent events or progress. */
-  readonly isLoaded: boolean;
   readonly error: unknown;
 }
 
-const maxChanges = 1_000;
+const emptyFeed: Feed = { changes: [], received: 0, start: 1, revision: 0, error: null };
 /** The feed starts this far back, so that it opens with recent changes. */
 const backfillRevisions = 2_000;
 const renderIntervalMs = 200;
+const rangesPerWatch = 64;
 
-/**
- * Streams the changes to the readable keys under a prefix. Incrementing `generation` restarts the feed at the current
- * revision.
- */
+/** Streams the readable changes under a prefix. Incrementing `generation` restarts it at the current revision. */
 function useFeed(prefix: string, generation: number): Feed {
-  const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, isLoaded: false, error: null });
+  const [shown, setShown] = useState(emptyFeed);
   const hidesJobs = hidesJobKeys(prefix);
   // Hidden changes never enter the buffer, where a frequent job would push out all others.
   const isShown = ({ key }: Change): boolean => !hidesJobs || jobFolderOf(key) === null;
   useEffect(() => {
-    let failure: unknown = null;
-    let changes: readonly Change[] = [];
-    let revision = 0;
-    let isLoaded = false;
-    let timer: ReturnType<typeof setTimeout> | null = null;
+    const feed = { ...emptyFeed };
+    const arrived: Change[] = [];
+    let timer: ReturnType<typeof setTimeout> | undefined;
     const abort = new AbortController();
+    const { signal } = abort;
     const show = (): void => {
-      timer = null;
-      if (!abort.signal.aborted) setFeed({ changes, revision, isLoaded, error: failure });
+      timer = undefined;
+      feed.received += arrived.length;
+      feed.changes = mergeChanges(feed.changes, arrived.splice(0)).slice(0, maxChanges);
+      if (!signal.aborted) setShown({ ...feed });
     };
-    const handleBatch = (batch: WatchBatch): void => {
-      revision = batch.revision;
-      isLoaded = true;
-      if (batch.type === 'events')
-        changes = mergeChanges(changes, toChanges(batch).filter(isShown)).slice(0, maxChanges);
-      timer ??= setTimeout(show, renderIntervalMs);
-    };
-    const follow = async (range: Selector, backfill: boolean): Promise<void> => {
+    const follow = async (ranges: readonly Selector[], backfill: number): Promise<void> => {
       try {
-        const now = await client.list(range, { countOnly: true, consistency: 'local', signal: abort.signal });
-        if (abort.signal.aborted) return;
-        const from = backfill ? { from: Math.max(1, now.revision - backfillRevisions) } : {};
-        const options = { keysOnly: true, progressMs: 1_000, timeoutMs: Infinity, signal: abort.signal, ...from };
-        for await (const batch of await client.watch(range, options)) handleBatch(batch);
+        const call = { timeoutMs: Infinity, signal };
+        const now = await client.list(ranges[0]!, { ...call, countOnly: true, consistency: 'local' });
+        const from = Math.max(1, now.revision + 1 - backfill);
+        feed.start = Math.max(feed.start, from);
+        for await (const batch of await client.watch(ranges, { ...call, from, keysOnly: true, progressMs: 1_000 })) {
+          feed.revision = batch.revision;
+          if (batch.type === 'events') for (const change of toChanges(batch)) if (isShown(change)) arrived.push(change);
+          timer ??= setTimeout(show, renderIntervalMs);
+        }
       } catch (error) {
-        if (abort.signal.aborted) return;
-        // The history we need was compacted, so continue from the current revision.
-        if (ConclaveError.is(error, 'COMPACTED')) return follow(range, false);
-        failure = error;
+        if (ConclaveError.is(error, 'COMPACTED')) return follow(ranges, 0);
+        feed.error = error;
         show();
       }
     };
     show();
-    for (const range of may.value.readableRanges(prefix)) void follow(range, generation === 0);
-    return () => {
-      abort.abort();
-      if (timer !== null) clearTimeout(timer);
-    };
+    const ranges = withRecords(prefix).flatMap(may.value.readableRanges);
+    while (ranges.length > 0) void follow(ranges.splice(0, rangesPerWatch), generation === 0 ? backfillRevisions : 0);
+    return () => abort.abort();
   }, [prefix, generation, hidesJobs]);
-  return feed;
+  return shown;
 }

@@ -1,4 +1,5 @@
 import type { EventsBatch, WatchEvent } from '@conclave/client';
+import { configKeys } from '@conclave/config/internal';
 import { formatKey } from '../keys/key-name.ts';
 
 /** One row of the event feed. */
@@ -12,20 +13,22 @@ export interface Change {
   readonly kind: 'created' | 'updated' | 'deleted' | 'expired' | 'released';
 }
 
-/** Keeps one large transaction from flooding the feed. */
-const maxChangesPerRevision = 100;
-
 export function toChanges({ author, events, reason, revision, time }: EventsBatch): Change[] {
-  return events.slice(0, maxChangesPerRevision).map((event) => {
+  return events.map((event) => {
     const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
     return { id: `${revision} ${key}`, revision, atMs: time.getTime(), author, reason, key, kind: classify(event) };
   });
 }
 
-/** Inserts the changes of one revision into a feed that is sorted newest first. */
+/** Adds changes, in their order of arrival, to a feed that is sorted newest first. */
 export function mergeChanges(feed: readonly Change[], added: readonly Change[]): Change[] {
-  const index = feed.findIndex(({ revision }) => revision <= (added[0]?.revision ?? 0));
-  return feed.toSpliced(index === -1 ? feed.length : index, 0, ...added.toReversed());
+  return [...added.toReversed(), ...feed].toSorted((a, b) => b.revision - a.revision);
+}
+
+/** Returns a prefix, and those of its documents' policies and releases, which are stored elsewhere. */
+export function withRecords(prefix: string): string[] {
+  const records = [configKeys.policy + prefix, configKeys.release + prefix];
+  return [prefix, ...records.filter((record) => !record.startsWith(prefix))];
 }
 
 function classify(event: WatchEvent): Change['kind'] {

@@ -1,78 +1,81 @@
 import { type LockFigures, type LockSpan, topLocks } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
-import { useQuery } from '../../cluster/polling.ts';
+import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
-import { Empty, Failure } from '../../design/feedback.tsx';
+import { Cut, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { isLockShown } from '../../job-internals.tsx';
-import { chosenNamespace, hrefTo, navigate } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { choiceOf, chosenNamespace, hrefTo } from '../../router.ts';
 import { formatKey } from '../keys/key-name.ts';
-import { useFirstRows } from './first-rows.tsx';
-import { KindBadge, type LockId, LockLink, Requester } from './labels.tsx';
-import { CountedSince, chosenSpan, SpanPicker } from './span.tsx';
+import { firstRows } from './first-rows.tsx';
+import { hrefToLock, KindBadge, type LockId, LockLink, Requester } from './labels.tsx';
+import { CountedSince, chooseSpan } from './span.tsx';
 
 const maxRanked = 50;
 /** Leaves room for the lost locks on the first screen. */
-const firstRows = 6;
+const firstRanked = 6;
 const groupings = { locks: 'By name', patterns: 'By pattern' } as const;
 
 type Grouping = keyof typeof groupings;
 type Ranked = LockFigures & LockId;
 
 interface Ranking {
-  /** `undefined` while loading, like `since`. */
-  readonly rows: readonly Ranked[] | undefined;
-  readonly since: Date | undefined;
-  readonly error: unknown;
+  readonly rows: readonly Ranked[];
+  readonly since: Date;
+  /** Whether more locks may have had waiters. */
+  readonly more: boolean;
 }
 
-function useRanking(span: LockSpan, grouping: Grouping): Ranking {
-  const { error, value } = useQuery(`top locks ${span}`, (signal) =>
+function useRanking(span: LockSpan, grouping: Grouping): QueryResult<Ranking> {
+  const query = useQuery(span, (signal) =>
     topLocks(client, { span, prefix: chosenNamespace.peek(), limit: maxRanked, signal }),
   );
-  const rows = value?.[grouping].map((row) => ({ ...row, name: formatKey(row.nameBytes) }));
-  return { error, since: value?.since, rows: rows?.filter(isLockShown) };
+  if (query.value === undefined) return { ...query, value: undefined };
+  const { [grouping]: all, since } = query.value;
+  const rows = all.map((row) => ({ ...row, name: formatKey(row.nameBytes) })).filter(isLockShown);
+  return { ...query, value: { rows, since, more: all.length === maxRanked } };
 }
 
 /** Ranks locks, or their patterns, by the time that requests have waited for them. */
 export function Contention(): JSX.Element {
-  const [grouping, setGrouping] = useState<Grouping>('locks');
-  const ranking = useRanking(chosenSpan.value, grouping);
+  const [grouping, setGrouping] = choiceOf('group', groupings);
+  const [span, spanPicker] = chooseSpan();
+  const ranking = useRanking(span, grouping);
+  const side = (
+    <>
+      <CountedSince span={span} since={ranking.value?.since} />
+      <div class="toolbar side">
+        <Segments label="Totals" options={groupings} value={grouping} onChange={setGrouping} />
+        {spanPicker}
+      </div>
+    </>
+  );
   return (
-    <section class="panel lock-panel" aria-labelledby="contention">
-      <header>
-        <h2 id="contention">Most contended</h2>
-        <CountedSince span={chosenSpan.value} since={ranking.since} />
-        <div class="toolbar side">
-          <Segments label="Totals" options={groupings} value={grouping} onChange={setGrouping} />
-          <SpanPicker />
-        </div>
-      </header>
-      <Failure error={ranking.error} />
-      <RankingTable rows={ranking.rows} grouping={grouping} />
-    </section>
+    <Panel title="Most contended" class="lock-panel" side={side} data={[ranking]}>
+      <RankingTable ranking={ranking.value} isLock={grouping === 'locks'} limit={maxRanked} />
+    </Panel>
   );
 }
 
 /** A panel with the most contended locks of the last hour. */
 export function TopContention({ limit }: { readonly limit: number }): JSX.Element {
-  const { error, rows, since } = useRanking('1h', 'locks');
+  const ranking = useRanking('1h', 'locks');
+  const side = (
+    <>
+      <CountedSince span="1h" since={ranking.value?.since} />
+      <a class="side" href={hrefTo('locks')}>
+        All locks
+      </a>
+    </>
+  );
   return (
-    <section class="panel lock-panel" aria-labelledby="contention">
-      <header>
-        <h2 id="contention">Contention in the last hour</h2>
-        <CountedSince span="1h" since={since} />
-        <a class="side" href={hrefTo('locks')}>
-          All locks
-        </a>
-      </header>
-      <Failure error={error} />
-      <RankingTable rows={rows?.slice(0, limit)} grouping="locks" />
-    </section>
+    <Panel title="Contention in the last hour" class="lock-panel" side={side} data={[ranking]}>
+      <RankingTable ranking={ranking.value} isLock limit={limit} />
+    </Panel>
   );
 }
 
@@ -86,10 +89,18 @@ const columns = {
   'Held longest by': ({ holders: [first] }: Ranked) => first?.process ?? first?.owner ?? null,
 };
 
-function RankingTable({ grouping, rows }: Pick<Ranking, 'rows'> & { readonly grouping: Grouping }): JSX.Element {
-  const sort = useSort(rows ?? [], columns, 'Time waited');
-  const [shown, more] = useFirstRows(sort.rows, firstRows);
-  if (rows === undefined) return <Loading />;
+interface RankingTableProps {
+  readonly ranking: Ranking | undefined;
+  /** `false` for patterns. */
+  readonly isLock: boolean;
+  readonly limit: number;
+}
+
+function RankingTable({ isLock, limit, ranking }: RankingTableProps): JSX.Element {
+  const { rows = [], more: isCut = false } = ranking ?? {};
+  const sort = useSort(rows.slice(0, limit), columns, 'Time waited', 'rank');
+  const [shown, more] = firstRows('ranked', sort.rows, firstRanked);
+  if (ranking === undefined) return <Loading />;
   if (rows.length === 0)
     return <Empty title="No contention">No request has waited for a lock that you may read.</Empty>;
   const mostWaitMs = Math.max(1, ...rows.map(({ waitMs }) => waitMs));
@@ -109,16 +120,12 @@ function RankingTable({ grouping, rows }: Pick<Ranking, 'rows'> & { readonly gro
         </thead>
         <tbody>
           {shown.map((row) => (
-            <RankingRow
-              key={`${row.kind} ${row.name}`}
-              row={row}
-              isLock={grouping === 'locks'}
-              share={row.waitMs / mostWaitMs}
-            />
+            <RankingRow key={`${row.kind} ${row.name}`} row={row} isLock={isLock} share={row.waitMs / mostWaitMs} />
           ))}
         </tbody>
       </table>
       {more}
+      <Cut shown={sort.rows.length} total={rows.length} more={isCut} />
     </>
   );
 }
@@ -131,23 +138,12 @@ interface RankingRowProps {
 }
 
 function RankingRow({ isLock, row, share }: RankingRowProps): JSX.Element {
-  const {
-    holders: [holder],
-    kind,
-    name,
-    timeouts,
-  } = row;
+  const { holders, kind, name, timeouts } = row;
   return (
-    <tr onClick={isLock ? () => navigate('locks', { kind, lock: name }) : undefined}>
+    <tr onClick={isLock ? () => location.assign(hrefToLock(kind, name)) : undefined}>
       <td>
-        {isLock ? (
-          <LockLink kind={kind} name={name} />
-        ) : (
-          <>
-            <bdi class="mono">{name}</bdi>
-            <KindBadge kind={kind} />
-          </>
-        )}
+        {isLock ? <LockLink kind={kind} name={name} /> : <bdi class="mono">{name}</bdi>}
+        {isLock ? null : <KindBadge kind={kind} />}
       </td>
       <td>
         <strong class="waited" style={{ '--share': `${share}` }}>
@@ -158,15 +154,19 @@ function RankingRow({ isLock, row, share }: RankingRowProps): JSX.Element {
       <td class="number">
         <span class={timeouts === 0 ? 'muted' : 'badge warn'}>{formatCount(timeouts)}</span>
       </td>
-      <td class="number wide-only">
-        {formatAverage(row.waitMs, row.waits)} <span class="muted">/ {formatDuration(row.maxWaitMs)}</span>
-      </td>
-      <td class="number widest-only">
-        {formatAverage(row.holdMs, row.holds)}{' '}
-        {row.holds === 0 ? null : <span class="muted">/ {formatDuration(row.maxHoldMs)}</span>}
-      </td>
-      <td class="muted truncate widest-only">{holder === undefined ? '–' : <Requester of={holder} />}</td>
+      <td class="number wide-only">{averageAndMax(row.waitMs, row.waits, row.maxWaitMs)}</td>
+      <td class="number widest-only">{averageAndMax(row.holdMs, row.holds, row.maxHoldMs)}</td>
+      <td class="muted truncate widest-only">{holders[0] === undefined ? '–' : <Requester of={holders[0]} />}</td>
     </tr>
+  );
+}
+
+function averageAndMax(totalMs: number, count: number, maxMs: number): JSX.Element {
+  return (
+    <>
+      <span>{formatAverage(totalMs, count)}</span>{' '}
+      {count === 0 ? null : <span class="muted">/ {formatDuration(maxMs)}</span>}
+    </>
   );
 }
 

@@ -1,9 +1,8 @@
 import type { LockListing } from '@conclave/client/admin';
 import { isJobLock } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { may } from '../../auth/user.ts';
-import { ProcessName, sanitizeLabel } from '../../cluster/sessions.tsx';
-import { hrefTo } from '../../router.ts';
+import { linkToSession, ProcessName, sanitizeLabel } from '../../cluster/sessions.tsx';
+import { hrefTo, route } from '../../router.ts';
 import type { Ending } from './timeline-layout.ts';
 
 export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore' } as const;
@@ -16,14 +15,24 @@ export function isStandby({ kind, name }: LockId): boolean {
   return kind === 'election' || (kind === 'lock' && isJobLock(name));
 }
 
+/** Within the Locks page, the link keeps the search and the span. Without a kind, the lock's page looks for one. */
+export function hrefToLock(kind: LockId['kind'] | null, name: string): string {
+  return hrefTo('locks', { ...(route.value.page === 'locks' && route.value.query), kind, lock: name });
+}
+
+/** Where a row must cut a long name, it keeps the namespace at the start and these characters at the end. */
+const endPattern = /(?<=.{16})(?=.{10}$)/u;
+
 export function LockLink({ kind, name }: LockId): JSX.Element {
+  const [start, end] = name.split(endPattern);
   return (
-    <>
-      <a class="row-link mono" href={hrefTo('locks', { kind, lock: name })} title={name}>
-        {name}
+    <span class="lock-link">
+      <a class="row-link mono" href={hrefToLock(kind, name)} title={name} aria-label={name}>
+        <span>{start}</span>
+        {end}
       </a>
       <KindBadge kind={kind} />
-    </>
+    </span>
   );
 }
 
@@ -56,9 +65,8 @@ export function Requester({ of: { owner, process, session } }: { readonly of: Id
 
 /** Names a live session, with a link if the user may inspect it. */
 export function SessionId({ id }: { readonly id: number }): JSX.Element {
-  const link = may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
   return (
-    <a class="session-id" {...link}>
+    <a class="session-id" {...linkToSession(id)}>
       session {id}
     </a>
   );

@@ -1,79 +1,82 @@
 import { inspectLock } from '@conclave/client/admin';
-import { type Episode, inspectLockActivity, type LockFigures } from '@conclave/client/internal';
+import { inspectLockActivity, type LockActivity, type LockFigures, lockStatsLimits } from '@conclave/client/internal';
 import { describeEpisode } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
-import { useQuery } from '../../cluster/polling.ts';
+import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
-import { Failure } from '../../design/feedback.tsx';
+import { Cut } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
-import { hrefTo } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { hrefWith } from '../../router.ts';
 import { parseKey } from '../keys/key-name.ts';
 import { Entries } from '../timeline/entries.tsx';
 import type { Fold } from '../timeline/folding.ts';
 import { formatAverage } from './contention.tsx';
-import { useFirstRows } from './first-rows.tsx';
+import { firstRows } from './first-rows.tsx';
 import { EndingBadge, isStandby, kinds, type LockId, Requester } from './labels.tsx';
 import { LockState } from './lock-state.tsx';
 import { LockTimeline } from './lock-timeline.tsx';
-import { LossesOf } from './lost-locks.tsx';
-import { CountedSince, chosenSpan, SpanPicker } from './span.tsx';
-import { type EndedRequest, toBars } from './timeline-layout.ts';
+import { LossPanel, useLosses } from './lost-locks.tsx';
+import { CountedSince, chooseSpan } from './span.tsx';
+import { toBars } from './timeline-layout.ts';
 
-const firstRows = 5;
+const firstHolds = 5;
 const firstEpisodes = 3;
 
-/** The page of one lock, election or semaphore. */
+interface ActivityProps {
+  readonly activity: QueryResult<LockActivity>;
+}
+
+/** The page of one lock, election or semaphore. Its props must not change between renders. */
 export function LockDetail({ kind, name }: LockId): JSX.Element {
-  const span = chosenSpan.value;
-  // These are separate queries because only the first needs a quorum.
-  const current = useQuery(`${kind} ${name}`, async (signal) => ({
-    ...(await inspectLock(client, parseKey(name), { kind, signal })),
-    readMs: Date.now(),
-  }));
-  const activity = useQuery(`activity ${span} ${kind} ${name}`, (signal) =>
-    inspectLockActivity(client, parseKey(name), { kind, span, signal }),
-  );
-  useEffect(() => {
-    scrollTo(0, 0);
-  }, []);
-  const { episodes = [], figures = null, requests = [], since } = activity.value ?? {};
+  const [span, spanPicker] = chooseSpan();
   const isElection = kind === 'election';
+  // These are separate queries because only the first needs a quorum.
+  const current = useQuery('current', async (signal) => ({
+    ...(await inspectLock(client, parseKey(name), { kind, signal })),
+    leader: isElection ? await client.election(parseKey(name)).leader({ signal }) : null,
+  }));
+  const activity = useQuery(span, (signal) => inspectLockActivity(client, parseKey(name), { kind, span, signal }));
+  const losses = useLosses({ kind, name });
+  useEffect(() => void scrollTo(0, 0), []);
+  const { figures, requests = [], since } = activity.value ?? {};
+  const bars = toBars(requests, current.value, current.readMs ?? 0);
   return (
     <section class="lock-page" aria-labelledby="lock">
       <div class="page-head">
-        <a class="button icon-only" href={hrefTo('locks')} aria-label="Back to the list">
+        <a class="button icon-only" href={hrefWith({ kind: null, lock: null })} aria-label="Back to the list">
           <Icon name="back" />
         </a>
         <h1 id="lock">{name}</h1>
         <span class="badge">{kinds[kind]}</span>
         <div class="toolbar side">
           <CountedSince span={span} since={since} />
-          {isElection ? null : <SpanPicker />}
+          {isElection ? null : spanPicker}
         </div>
       </div>
-      <Failure error={activity.error} />
-      {figures === null || isElection ? null : <Figures figures={figures} />}
-      <Episodes episodes={episodes} />
-      <LossesOf kind={kind} name={name} />
-      <LockTimeline
-        bars={toBars(requests, current.value, current.value?.readMs ?? 0)}
-        isStandby={isStandby({ kind, name })}
-      />
+      {activity.error === null && (!figures || isElection) ? null : (
+        <Panel title="Figures" header={null} data={[activity]}>
+          {figures ? <Figures figures={figures} /> : null}
+        </Panel>
+      )}
+      <Episodes activity={activity} />
+      {losses.error === null && !losses.value?.length ? null : <LossPanel query={losses} />}
+      <LockTimeline bars={bars} isStandby={isStandby({ kind, name })} data={[current, activity]} />
       <div class="split">
-        <section class="panel" aria-labelledby="lock-now">
-          <header>
-            <h2 id="lock-now">Now</h2>
-          </header>
-          <Failure error={current.error} />
-          {current.value === undefined ? <Loading /> : <LockState kind={kind} name={name} lock={current.value} />}
-        </section>
+        <Panel title="Now" data={[current]}>
+          {current.value === undefined ? (
+            <Loading />
+          ) : (
+            <LockState name={name} lock={current.value} losses={losses.value ?? []} />
+          )}
+        </Panel>
         <div class="stack">
-          {isElection ? null : <LongestHolders holders={figures?.holders ?? []} />}
-          <EarlierHolders isElection={isElection} requests={requests} />
+          {isElection ? null : <LongestHolders activity={activity} />}
+          <EarlierHolders isElection={isElection} activity={activity} />
         </div>
       </div>
     </section>
@@ -91,7 +94,7 @@ function Figures({ figures }: { readonly figures: LockFigures }): JSX.Element {
     ['Losses', formatCount(losses), ''],
   ];
   return (
-    <dl class="panel summary">
+    <dl class="summary">
       {facts.map(([term, value, note]) => (
         <div key={term}>
           <dt>{term}</dt>
@@ -104,27 +107,22 @@ function Figures({ figures }: { readonly figures: LockFigures }): JSX.Element {
   );
 }
 
-function Episodes({ episodes }: { readonly episodes: readonly Episode[] }): JSX.Element | null {
-  const [shown, more] = useFirstRows(episodes, firstEpisodes);
-  if (episodes.length === 0) return null;
+function Episodes({ activity }: ActivityProps): JSX.Element | null {
+  const [shown, more] = firstRows('episodes', activity.value?.episodes ?? [], firstEpisodes);
+  if (shown.length === 0) return null;
   return (
-    <section class="panel lock-panel" aria-labelledby="episodes">
-      <header>
-        <h2 id="episodes">Timeouts and long waits</h2>
-      </header>
+    <Panel title="Timeouts and long waits" class="lock-panel" data={[activity]}>
       <Entries folds={shown.map((episode): Fold => [describeEpisode(episode, null)])} empty="" />
       {more}
-    </section>
+    </Panel>
   );
 }
 
-function LongestHolders({ holders }: Pick<LockFigures, 'holders'>): JSX.Element | null {
+function LongestHolders({ activity }: ActivityProps): JSX.Element | null {
+  const holders = activity.value?.figures?.holders ?? [];
   if (holders.length === 0) return null;
   return (
-    <section class="panel" aria-labelledby="longest">
-      <header>
-        <h2 id="longest">Held longest by</h2>
-      </header>
+    <Panel title="Held longest by" data={[activity]}>
       <ol class="rows holds">
         {holders.map((holder) => (
           <li key={`${holder.owner} ${holder.process}`}>
@@ -138,26 +136,19 @@ function LongestHolders({ holders }: Pick<LockFigures, 'holders'>): JSX.Element 
           </li>
         ))}
       </ol>
-    </section>
+    </Panel>
   );
 }
 
-interface EarlierHoldersProps {
-  readonly isElection: boolean;
-  readonly requests: readonly EndedRequest[];
-}
-
-function EarlierHolders({ isElection, requests }: EarlierHoldersProps): JSX.Element | null {
+function EarlierHolders({ activity, isElection }: ActivityProps & { isElection: boolean }): JSX.Element | null {
+  const requests = activity.value?.requests ?? [];
   const holds = requests.flatMap(({ grantedAt, ...request }) =>
     grantedAt === null ? [] : { ...request, heldMs: request.endedAt.getTime() - grantedAt.getTime() },
   );
-  const [shown, more] = useFirstRows(holds, firstRows);
+  const [shown, more] = firstRows('earlier', holds, firstHolds);
   if (holds.length === 0) return null;
   return (
-    <section class="panel" aria-labelledby="earlier">
-      <header>
-        <h2 id="earlier">{isElection ? 'Earlier leaders' : 'Earlier holders'}</h2>
-      </header>
+    <Panel title={isElection ? 'Earlier leaders' : 'Earlier holders'} data={[activity]}>
       <ol class="rows holds">
         {shown.map((hold) => (
           <li key={`${hold.session} ${hold.fence}`}>
@@ -177,6 +168,7 @@ function EarlierHolders({ isElection, requests }: EarlierHoldersProps): JSX.Elem
         ))}
       </ol>
       {more}
-    </section>
+      <Cut shown={holds.length} total={holds.length} more={requests.length >= lockStatsLimits.maxRequests} />
+    </Panel>
   );
 }

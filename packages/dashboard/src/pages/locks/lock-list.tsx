@@ -1,15 +1,17 @@
 import type { LockListing } from '@conclave/client/admin';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
 import { SearchBox } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
 import { type SortColumns, useSortOrder } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { navigate, searchText as urlSearch } from '../../router.ts';
-import { isStandby, LockLink, Requester } from './labels.tsx';
+import { isCovered } from '../../namespaces/coverage.ts';
+import { Panel } from '../../panel.tsx';
+import { chosenNamespace, searchText } from '../../router.ts';
+import { hrefToLock, isStandby, LockLink, Requester } from './labels.tsx';
 import { listsAllLocks, useLockSearch, useLocks } from './queries.ts';
 
 /** A narrow list drops columns, so that names stay readable. See locks.css. */
@@ -32,33 +34,25 @@ const sortValues: SortColumns<LockListing, string> = {
 /** Lists the locks, elections and semaphores in use. */
 export function LockList(): JSX.Element {
   const list = useLocks();
-  const searchText = urlSearch.value;
   const sort = useSortOrder(Object.keys(sortValues), (by) => by === 'Name' || by === 'Holder');
-  const search = useLockSearch(searchText, sortValues, sort);
-  const isSearch = searchText !== '';
-  const seesAll = listsAllLocks();
-  const empty = isSearch ? (
-    <NoneFound title="No matching locks" seesAll={seesAll}>
-      Press Enter to see the history of a lock with this exact name.
-    </NoneFound>
-  ) : (
-    <NoneFound title="No locks in use" seesAll={seesAll}>
-      Locks, elections and semaphores appear here while they are in use.
+  const search = useLockSearch(searchText.value, sortValues, sort);
+  const empty = (
+    <NoneFound title={searchText.value === '' ? 'No locks in use' : 'No matching locks'} seesAll={listsAllLocks()}>
+      To open a lock, election or semaphore that is not listed, search for its full name and press Enter.
     </NoneFound>
   );
-  const open = (event: Event): void => {
-    event.preventDefault();
-    const first = search?.found[0];
-    if (isSearch) navigate('locks', { kind: first?.kind ?? 'lock', lock: first?.name ?? searchText });
-  };
+  const side = (
+    <form class="side lock-search" onSubmit={openTypedName}>
+      <SearchBox label="Search locks" />
+    </form>
+  );
   return (
-    <section class={`panel lock-panel ${search === null ? '' : 'searching'}`} aria-labelledby="in-use">
-      <header>
-        <h2 id="in-use">In use</h2>
-        <form class="side lock-search" onSubmit={open}>
-          <SearchBox label="Search locks" />
-        </form>
-      </header>
+    <Panel
+      title="In use"
+      class={`lock-panel ${search === null ? '' : 'searching'}`}
+      side={side}
+      data={[search ?? list]}
+    >
       <ListView list={list} search={search} empty={empty}>
         {(locks, onViewportChange) => (
           <VirtualTable
@@ -71,14 +65,25 @@ export function LockList(): JSX.Element {
           />
         )}
       </ListView>
-    </section>
+      {may.value.unlistedLockKinds.length === 0 ? null : (
+        <footer class="list-footer muted">
+          Your roles name single locks, which cannot be listed. Search for a full name and press Enter.
+        </footer>
+      )}
+    </Panel>
   );
+}
+
+function openTypedName(event: Event): void {
+  event.preventDefault();
+  const name = searchText.value;
+  if (name !== '') location.assign(hrefToLock(null, isCovered(name) ? name : chosenNamespace.value + name));
 }
 
 function lockRow(lock: LockListing, index: number): JSX.Element {
   const { delayed, holder, holding, kind, name, waiting } = lock;
   return (
-    <tr key={`${kind} ${name}`} aria-rowindex={index + 2} onClick={() => navigate('locks', { kind, lock: name })}>
+    <tr key={`${kind} ${name}`} aria-rowindex={index + 2} onClick={() => location.assign(hrefToLock(kind, name))}>
       <td>
         <LockLink kind={kind} name={name} />
       </td>

@@ -1,16 +1,19 @@
 import type { JSX } from 'preact';
+import type { Reading } from '../../cluster/polling.ts';
 import { formatCount, formatDuration } from '../../design/format.ts';
 import { Clock, formatTime } from '../../design/time.tsx';
+import { Panel } from '../../panel.tsx';
 import { endings, Requester } from './labels.tsx';
 import { type Bar, type Lane, layOut } from './timeline-layout.ts';
 
 interface LockTimelineProps {
   readonly bars: readonly Bar[];
   readonly isStandby: boolean;
+  readonly data: readonly Reading[];
 }
 
 /** Draws when each process waited for a lock and held it. */
-export function LockTimeline({ bars, isStandby }: LockTimelineProps): JSX.Element | null {
+export function LockTimeline({ bars, data, isStandby }: LockTimelineProps): JSX.Element | null {
   if (bars.length === 0) return null;
   const { fromMs, lanes, omitted, toMs } = layOut(bars);
   const percent = (ms: number): string => `${(100 * ms) / (toMs - fromMs)}%`;
@@ -37,18 +40,17 @@ export function LockTimeline({ bars, isStandby }: LockTimelineProps): JSX.Elemen
     'gave-up': 'Gave up',
     lost: 'Lost',
   };
+  const side = (
+    <ul class="side muted" aria-hidden="true">
+      {Object.entries(legend).map(([type, text]) => (
+        <li key={type}>
+          <i class={type} /> {text}
+        </li>
+      ))}
+    </ul>
+  );
   return (
-    <section class={`panel lock-timeline ${isStandby ? 'standby' : ''}`} aria-labelledby="lock-timeline">
-      <header>
-        <h2 id="lock-timeline">Timeline</h2>
-        <ul class="side muted" aria-hidden="true">
-          {Object.entries(legend).map(([type, text]) => (
-            <li key={type}>
-              <i class={type} /> {text}
-            </li>
-          ))}
-        </ul>
-      </header>
+    <Panel title="Timeline" class={`lock-timeline ${isStandby ? 'standby' : ''}`} side={side} data={data}>
       <div class="body">
         {lanes.map((lane) => (
           <div key={lane.name} class="lane">
@@ -71,7 +73,7 @@ export function LockTimeline({ bars, isStandby }: LockTimelineProps): JSX.Elemen
           </p>
         </div>
       </div>
-    </section>
+    </Panel>
   );
 }
 

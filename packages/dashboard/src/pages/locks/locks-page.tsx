@@ -1,73 +1,66 @@
 import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
+import { outage } from '../../cluster/freshness.ts';
+import { useQuery } from '../../cluster/polling.ts';
+import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { JobInternalsToggle, showsJobInternals } from '../../job-internals.tsx';
-import { navigate, route } from '../../router.ts';
+import { choiceOf, navigate, route } from '../../router.ts';
+import { parseKey } from '../keys/key-name.ts';
 import { Contention } from './contention.tsx';
-import { kinds } from './labels.tsx';
+import { kinds, type LockId } from './labels.tsx';
 import { LockDetail } from './lock-detail.tsx';
 import { LockList } from './lock-list.tsx';
-import { LockLookup } from './lock-lookup.tsx';
 import { RecentlyLost } from './lost-locks.tsx';
-import { listsAnyLocks } from './queries.ts';
+import { findKind } from './queries.ts';
 import { SessionList } from './session-list.tsx';
 
-const views = { locks: AllLocks, sessions: SessionList } as const;
-type ViewName = keyof typeof views;
+const views = { locks: 'Locks', sessions: 'Sessions' } as const;
 
 export function LocksPage(): JSX.Element {
-  const { kind: kindName = '', lock } = route.value.query;
+  const { kind = '', lock } = route.value.query;
   if (lock === undefined) return <Lists />;
-  const kind = Object.hasOwn(kinds, kindName) ? (kindName as keyof typeof kinds) : 'lock';
-  if (!may.value.readLock(kind, lock)) return <NoPermission needs={`${kind}s read ${lock}`} />;
-  return <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} />;
+  const possible = (Object.hasOwn(kinds, kind) ? [kind] : Object.keys(kinds)) as LockId['kind'][];
+  return <NamedLock key={`${kind} ${lock}`} name={lock} possible={possible} />;
+}
+
+/** A lock, an election and a semaphore can share a name. A search does not say which one it means. */
+function NamedLock({ name, possible }: { name: string; possible: readonly LockId['kind'][] }): JSX.Element {
+  const readable = possible.filter((kind) => may.value.readLock(kind, name));
+  const isAmbiguous = readable.length > 1;
+  const found = useQuery(isAmbiguous ? name : null, (signal) => findKind(readable, parseKey(name), signal), {
+    idleMs: Infinity,
+  });
+  const kind = found.value ?? readable[0];
+  if (kind === undefined) return <NoPermission needs={`${possible[0]}s read ${name}`} />;
+  if (isAmbiguous && found.readMs === null && found.error === null && outage.value === null) return <Loading />;
+  return <LockDetail key={kind} kind={kind} name={name} />;
 }
 
 function Lists(): JSX.Element {
-  const { show = '' } = route.value.query;
   const { readSessions, readsAnyLocks } = may.value;
-  const options: Readonly<Record<string, string>> = {
-    ...(readsAnyLocks && { locks: 'Locks' }),
-    ...(readSessions && { sessions: 'Sessions' }),
-  };
-  const offered = Object.keys(options);
-  const name = (Object.hasOwn(views, show) ? show : (offered[0] ?? 'locks')) as ViewName;
-  const View = views[name];
+  const [view] = choiceOf('show', views, readsAnyLocks ? 'locks' : 'sessions');
   return (
     <>
       <div class="page-head">
         <h1>Locks, elections & sessions</h1>
-        {offered.length < 2 ? null : (
-          <Segments<string>
-            label="View"
-            options={options}
-            value={name}
-            onChange={(next) => navigate('locks', { show: next })}
-          />
-        )}
-        {name === 'locks' ? (
-          <div class="side">
-            <JobInternalsToggle noun="locks" />
-          </div>
+        {readSessions && readsAnyLocks ? (
+          <Segments label="View" options={views} value={view} onChange={(show) => navigate('locks', { show })} />
         ) : null}
+        <div class="side">{view === 'locks' ? <JobInternalsToggle noun="locks" /> : null}</div>
       </div>
-      {offered.includes(name) ? (
-        <View />
+      {!(view === 'locks' ? readsAnyLocks : readSessions) ? (
+        <NoPermission needs={`${view} read`} />
+      ) : view === 'sessions' ? (
+        <SessionList />
       ) : (
-        <NoPermission needs={name === 'sessions' ? 'sessions read' : 'locks read'} />
+        <>
+          <Contention />
+          <RecentlyLost />
+          <LockList key={showsJobInternals.value} />
+        </>
       )}
-    </>
-  );
-}
-
-function AllLocks(): JSX.Element {
-  return (
-    <>
-      <Contention />
-      <RecentlyLost />
-      {may.value.unlistedLockKinds.length === 0 ? null : <LockLookup />}
-      {listsAnyLocks() ? <LockList key={showsJobInternals.value} /> : null}
     </>
   );
 }

@@ -2,69 +2,57 @@ import { type LostLock, listLostLocks } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { NoneFound } from '../../auth/no-permission.tsx';
 import { client } from '../../cluster/connection.ts';
-import { useQuery } from '../../cluster/polling.ts';
+import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { sanitizeLabel } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
-import { Failure } from '../../design/feedback.tsx';
+import { Cut } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
 import { Ago, Clock } from '../../design/time.tsx';
 import { isLockShown } from '../../job-internals.tsx';
+import { Panel } from '../../panel.tsx';
 import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
-import { useFirstRows } from './first-rows.tsx';
+import { firstRows } from './first-rows.tsx';
 import { EndingBadge, type LockId, LockLink, Requester } from './labels.tsx';
 import { listsAllLocks } from './queries.ts';
 
 const maxLosses = 200;
-const firstRows = 3;
+const firstLosses = 3;
 
-/** Lists the latest expiries and revocations of all covered locks. */
-export function RecentlyLost(): JSX.Element {
-  const { error, value } = useQuery('lost locks', (signal) =>
-    listLostLocks(client, { prefix: chosenNamespace.peek(), limit: maxLosses, consistency: 'local', signal }),
+/** Reads the latest expiries and revocations of one lock, or else of all covered locks. */
+export function useLosses(id?: LockId): QueryResult<readonly LostLock[]> {
+  const filter = id === undefined ? { prefix: chosenNamespace.peek() } : { lock: { ...id, name: parseKey(id.name) } };
+  return useQuery('losses', (signal) =>
+    listLostLocks(client, { ...filter, limit: maxLosses, consistency: 'local', signal }),
   );
-  const losses = value?.filter(({ locks }) => locks.some(isLockShown));
-  return <LossPanel losses={losses} error={error} isCut={value?.length === maxLosses} />;
 }
 
-/** Lists the losses of one lock, if it has any. */
-export function LossesOf({ kind, name }: LockId): JSX.Element | null {
-  const { error, value = [] } = useQuery(`losses ${kind} ${name}`, (signal) =>
-    listLostLocks(client, { lock: { kind, name: parseKey(name) }, limit: maxLosses, consistency: 'local', signal }),
-  );
-  if (value.length === 0 && error === null) return null;
-  return <LossPanel losses={value} error={error} isCut={value.length === maxLosses} />;
+export function RecentlyLost(): JSX.Element {
+  const query = useLosses();
+  return <LossPanel query={query} losses={query.value?.filter(({ locks }) => locks.some(isLockShown))} />;
 }
 
 interface LossPanelProps {
-  readonly losses: readonly LostLock[] | undefined;
-  readonly error: unknown;
-  /** Whether the cluster may have older losses than these. */
-  readonly isCut: boolean;
+  readonly query: QueryResult<readonly LostLock[]>;
+  /** The part of the result to show. Default: all of it. */
+  readonly losses?: readonly LostLock[] | undefined;
 }
 
-function LossPanel({ error, isCut, losses }: LossPanelProps): JSX.Element {
-  const [shown, more] = useFirstRows(losses ?? [], firstRows);
+export function LossPanel({ query, losses = query.value }: LossPanelProps): JSX.Element {
+  const [shown, more] = firstRows('lost', losses ?? [], firstLosses);
+  const count = losses?.length ?? 0;
   return (
-    <section class="panel lock-panel" aria-labelledby="lost">
-      <header>
-        <h2 id="lost">Recently lost</h2>
-        {isCut ? <span class="muted">Limited to {maxLosses}</span> : null}
-      </header>
-      <Failure error={error} />
-      {losses === undefined ? (
-        <Loading />
-      ) : losses.length === 0 ? (
-        <NoneFound title="No lost locks" seesAll={listsAllLocks()} />
-      ) : (
-        <ul class="losses">
-          {shown.map((loss) => (
-            <Loss key={`${loss.session} ${loss.fence} ${loss.locks[0]?.name}`} loss={loss} />
-          ))}
-        </ul>
-      )}
+    <Panel title="Recently lost" class="lock-panel" data={[query]}>
+      {losses === undefined ? <Loading /> : null}
+      {losses?.length === 0 ? <NoneFound title="No lost locks" seesAll={listsAllLocks()} /> : null}
+      <ul class="losses">
+        {shown.map((loss) => (
+          <Loss key={`${loss.session} ${loss.fence} ${loss.locks[0]?.name}`} loss={loss} />
+        ))}
+      </ul>
       {more}
-    </section>
+      <Cut shown={count} total={count} more={query.value?.length === maxLosses} />
+    </Panel>
   );
 }
 

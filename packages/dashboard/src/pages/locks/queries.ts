@@ -1,9 +1,9 @@
-import { type LeaseInfo, type LockListing, listLocks } from '@conclave/client/admin';
-import { compareBytes, leaseTimesLeft } from '@conclave/client/internal';
-import { useRef } from 'preact/hooks';
+import type { CallOptions } from '@conclave/client';
+import { inspectLock, type LeaseInfo, type LockListing, listLocks } from '@conclave/client/admin';
+import { compareBytes, inspectLockActivity, leaseTimesLeft, listLostLocks } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { maxMatches, type Scan, useQuery, useScan } from '../../cluster/polling.ts';
+import { maxMatches, type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
 import { type Sort, type SortColumns, sortRows } from '../../design/sortable.tsx';
 import { isLockShown } from '../../job-internals.tsx';
@@ -14,18 +14,14 @@ import { formatKey, parseKey } from '../keys/key-name.ts';
 const kindOrder = ['election', 'semaphore', 'lock'] as const;
 
 /** Lists the covered locks that the user may list. Replaces `name` with the unambiguous form from `formatKey`. */
-async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
+export async function* listLocksAfter(after: LockListing | null, call: CallOptions): AsyncGenerator<LockListing> {
   for (const kind of kindOrder.slice(after === null ? 0 : kindOrder.indexOf(after.kind))) {
     const options = kind === after?.kind ? { kind, after: after.nameBytes } : { kind };
     const granted = may.peek().lockPrefixes(kind).map(formatKey);
     for (const prefix of granted.flatMap((each) => coveredPart(each) ?? []).map(parseKey))
-      for await (const lock of listLocks(client, { ...options, prefix }))
+      for await (const lock of listLocks(client, { ...options, ...call, prefix }))
         yield { ...lock, name: formatKey(lock.nameBytes) };
   }
-}
-
-export function listsAnyLocks(): boolean {
-  return kindOrder.some((kind) => may.value.lockPrefixes(kind).length > 0);
 }
 
 export function listsAllLocks(): boolean {
@@ -37,8 +33,8 @@ function compareLocks(a: LockListing, b: LockListing): number {
   return compareBytes(a.nameBytes, b.nameBytes);
 }
 
-async function* listShownLocks(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
-  for await (const lock of listLocksAfter(after)) if (isLockShown(lock)) yield lock;
+async function* listShownLocks(after: LockListing | null, call: CallOptions): AsyncGenerator<LockListing> {
+  for await (const lock of listLocksAfter(after, call)) if (isLockShown(lock)) yield lock;
 }
 
 export function useLocks(): LivePagedList<LockListing> {
@@ -55,34 +51,36 @@ export function useLockSearch<K extends string>(
   const isMatch = ({ name }: LockListing): boolean => name.toLowerCase().includes(needle);
   async function* listSorted(signal: AbortSignal): AsyncGenerator<LockListing, void, void> {
     let first: LockListing[] = [];
-    for await (const lock of listShownLocks(null)) {
-      signal.throwIfAborted();
+    for await (const lock of listShownLocks(null, { signal })) {
       if (isMatch(lock)) first.push(lock);
       if (first.length === 2 * maxMatches) first = sortRows(first, columns, sort).slice(0, maxMatches);
     }
     yield* sortRows(first, columns, sort);
   }
   const queryKey = needle === '' && sort.by === null ? null : `${sort.by} ${sort.direction} ${needle}`;
-  const scan = useScan(queryKey, sort.by === null ? () => listShownLocks(null) : listSorted, isMatch);
+  const scan = useScan(queryKey, sort.by === null ? (signal) => listShownLocks(null, { signal }) : listSorted, isMatch);
   return queryKey === null ? null : scan;
 }
 
-/** Scans all locks for those that match. See `useScan`. */
-export function useLocksWhere(queryKey: string | null, predicate: (lock: LockListing) => boolean): Scan<LockListing> {
-  return useScan(queryKey, () => listLocksAfter(null), predicate);
+/** Returns the first of `kinds` under which a name is in use, or else has a history. */
+export async function findKind(
+  kinds: readonly LockListing['kind'][],
+  name: Uint8Array,
+  signal: AbortSignal,
+): Promise<LockListing['kind'] | undefined> {
+  for (const kind of kinds) if ((await inspectLock(client, name, { kind, signal })).holders.length > 0) return kind;
+  for (const kind of kinds) {
+    if ((await inspectLockActivity(client, name, { kind, signal })).requests.length > 0) return kind;
+    if ((await listLostLocks(client, { lock: { kind, name }, limit: 1, signal })).length > 0) return kind;
+  }
+  return undefined;
 }
 
-/** Returns the remaining TTL by session ID: `null` if the session has ended, absent if not loaded yet. */
-export function useTimesLeft(sessions: readonly LeaseInfo[]): ReadonlyMap<number, number | null> {
-  const latest = useRef<ReadonlyMap<number, number | null>>(new Map());
-  const ids = useRef<readonly number[]>([]);
-  ids.current = sessions.map(({ id }) => id);
-  // Keep results in a ref, so that rows do not go blank when scrolling changes the query key.
-  useQuery(`time left ${ids.current[0] ?? ''} ${ids.current.length}`, async (signal) => {
-    const requested = ids.current;
-    const timesLeft = await leaseTimesLeft(client, requested, { signal });
-    latest.current = new Map(requested.map((id, i) => [id, timesLeft[i] ?? null]));
-    return timesLeft;
-  });
-  return latest.current;
+/** The remaining TTL by session ID: `null` if the session has ended, absent if not loaded yet. */
+export type TimesLeft = ReadonlyMap<number, number | null>;
+
+export async function readTimesLeft(sessions: readonly LeaseInfo[], signal: AbortSignal): Promise<TimesLeft> {
+  const ids = sessions.map(({ id }) => id);
+  const times = await leaseTimesLeft(client, ids, { signal });
+  return new Map(ids.map((id, index) => [id, times[index] ?? null]));
 }

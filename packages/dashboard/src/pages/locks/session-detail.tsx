@@ -6,17 +6,19 @@ import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { useQuery } from '../../cluster/polling.ts';
-import { aboutSessions, sanitizeLabel } from '../../cluster/sessions.tsx';
+import { useQuery, useScan } from '../../cluster/polling.ts';
+import { aboutSessions, formatLabels, sanitizeLabel } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
-import { BackLink } from '../../design/controls.tsx';
-import { Empty, Failure, notify } from '../../design/feedback.tsx';
+import { ActionButton, BackLink } from '../../design/controls.tsx';
+import { Cut, Empty, notify } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { hrefTo } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { hrefWith } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
 import { formatKey } from '../keys/key-name.ts';
-import { useLocksWhere } from './queries.ts';
+import { LockLink } from './labels.tsx';
+import { listLocksAfter } from './queries.ts';
 
 const maxListedKeys = 100;
 
@@ -28,32 +30,33 @@ interface SessionData {
 
 /** Shows a session or lease with its locks and attached keys. */
 export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
-  const { error, value: data } = useQuery(`session ${id}`, (signal) => fetchSession(id, signal));
-  const { found: held, isDone } = useLocksWhere(
-    `held by ${id}`,
+  const query = useQuery('session', (signal) => fetchSession(id, signal));
+  const { value: data } = query;
+  const info = data?.info ?? null;
+  const locks = useScan(
+    info?.holds ? 'locks' : null,
+    (signal) => listLocksAfter(null, { signal }),
     ({ holder }) => holder?.session === id && holder.delayMs === null,
   );
+  const { found: held, isDone } = locks;
   const [isRevoking, setRevoking] = useState(false);
-  const info = data?.info ?? null;
+  const title = `${info?.isSession === false ? 'Lease' : 'Session'} ${id}`;
+  const header = (
+    <>
+      <BackLink href={hrefWith({ session: null })} />
+      <h2>{title}</h2>
+      <div class="toolbar side">
+        {may.value.revokeSessions && info !== null ? (
+          <ActionButton onClick={() => setRevoking(true)}>Revoke session</ActionButton>
+        ) : null}
+        <a class="button quiet icon-only wide-only" href={hrefWith({ session: null })} aria-label="Close">
+          <Icon name="close" />
+        </a>
+      </div>
+    </>
+  );
   return (
-    <section class="panel" aria-labelledby="session">
-      <header>
-        <BackLink href={hrefTo('locks', { show: 'sessions' })} />
-        <h2 id="session">
-          {info?.isSession === false ? 'Lease' : 'Session'} {id}
-        </h2>
-        <div class="toolbar side">
-          {may.value.revokeSessions ? (
-            <button type="button" class="button" disabled={info === null} onClick={() => setRevoking(true)}>
-              Revoke session
-            </button>
-          ) : null}
-          <a class="button quiet icon-only wide-only" href={hrefTo('locks', { show: 'sessions' })} aria-label="Close">
-            <Icon name="close" />
-          </a>
-        </div>
-      </header>
-      <Failure error={error} />
+    <Panel title={title} header={header} data={[query, locks]}>
       {data === undefined ? (
         <Loading />
       ) : info === null ? (
@@ -86,9 +89,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
           <ul class="rows">
             {held.map(({ kind, name }) => (
               <li key={`${kind} ${name}`}>
-                <a class="mono" href={hrefTo('locks', { kind, lock: name })}>
-                  {name}
-                </a>
+                <LockLink kind={kind} name={name} />
               </li>
             ))}
             {info.holds > held.length ? (
@@ -105,10 +106,11 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
               </li>
             ))}
           </ul>
+          <Cut shown={data.keys.length} total={info.keys} />
         </div>
       )}
-      {isRevoking && info !== null ? <RevokeSession info={info} onClose={() => setRevoking(false)} /> : null}
-    </section>
+      {isRevoking ? <RevokeSession id={id} info={info} onClose={() => setRevoking(false)} /> : null}
+    </Panel>
   );
 }
 
@@ -125,16 +127,23 @@ async function fetchSession(id: number, signal: AbortSignal): Promise<SessionDat
   return { info, leftMs: timesLeft[0] ?? null, keys };
 }
 
-function RevokeSession({ info, onClose }: { readonly info: LeaseInfo; readonly onClose: () => void }): JSX.Element {
-  const { holds, id, keys } = info;
+interface RevokeSessionProps extends Pick<SessionData, 'info'> {
+  readonly id: number;
+  readonly onClose: () => void;
+}
+
+/** The basis omits the locks and keys, because a busy client would otherwise be impossible to revoke. */
+function RevokeSession({ id, info, onClose }: RevokeSessionProps): JSX.Element {
   const revoke = async (options: WriteOptions): Promise<void> => {
-    await revokeLease(client, id, options);
+    if (!(await revokeLease(client, id, options))) throw new Error('This session has ended. Nothing was revoked.');
     notify(`Revoked session ${id}.`);
   };
   return (
     <ChangeDialog
       target={null}
       title={`Revoke session ${id}?`}
+      basis={info && `Session ${id} ${info.owner ?? ''} ${formatLabels(info.metadata)}`}
+      disabled={info === null}
       action="Revoke session"
       danger
       reason="required"
@@ -142,20 +151,22 @@ function RevokeSession({ info, onClose }: { readonly info: LeaseInfo; readonly o
       change={revoke}
     >
       <p>
-        The client is notified and loses {formatCountOf(holds, 'lock')} and {formatCountOf(keys, 'key')}. Its locks
-        become available after one TTL.
+        The client is notified and loses all that it holds, which is now {formatCountOf(info?.holds ?? 0, 'lock')} and{' '}
+        {formatCountOf(info?.keys ?? 0, 'key')}. Its locks become available after one TTL.
       </p>
     </ChangeDialog>
   );
 }
 
-export interface TimeLeftProps {
-  readonly leftMs: number | null;
+interface TimeLeftProps {
+  /** `undefined` while loading. */
+  readonly leftMs: number | null | undefined;
   readonly ttlMs: number;
 }
 
 /** Shows the remaining TTL as a meter. A healthy session stays above half. */
-export function TimeLeft({ leftMs, ttlMs }: TimeLeftProps): JSX.Element {
+export function TimeLeft({ leftMs, ttlMs }: TimeLeftProps): JSX.Element | null {
+  if (leftMs === undefined) return null;
   if (leftMs === null) return <span class="muted">expiring</span>;
   return (
     <span class="time-left">

@@ -1,52 +1,50 @@
 import { type LeaseInfo, listLeases } from '@conclave/client/admin';
 import type { JSX } from 'preact';
-import { useCallback, useState } from 'preact/hooks';
+import { useCallback, useRef, useState } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';
 import { client } from '../../cluster/connection.ts';
-import { useScan } from '../../cluster/polling.ts';
-import { formatLabels, SessionClient } from '../../cluster/sessions.tsx';
+import { useQuery, useScan } from '../../cluster/polling.ts';
+import { formatLabels, SessionClient, WholeClusterNote } from '../../cluster/sessions.tsx';
 import { usePagedList } from '../../cluster/use-paged-list.ts';
 import { SearchBox } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { hrefTo, navigate, route, searchText as urlSearch } from '../../router.ts';
-import { useTimesLeft } from './queries.ts';
+import { Panel } from '../../panel.tsx';
+import { hrefWith, route, searchText } from '../../router.ts';
+import { readTimesLeft } from './queries.ts';
 import { SessionDetail, TimeLeft } from './session-detail.tsx';
 
 /** Lists sessions and leases with their remaining TTL. */
 export function SessionList(): JSX.Element {
-  const { session = null } = route.value.query;
+  const { session = '' } = route.value.query;
+  const selected = /^[1-9]\d{0,14}$/.test(session) ? Number(session) : null;
   const list = usePagedList<LeaseInfo>(
-    (after) => listLeases(client, after === null ? {} : { after: after.id }),
+    (after, call) => listLeases(client, { ...call, after: after?.id ?? 0 }),
     (a, b) => a.id - b.id,
   );
-  const searchText = urlSearch.value;
-  const needle = searchText.toLowerCase();
-  const isSearch = searchText !== '';
+  const needle = searchText.value.toLowerCase();
   const search = useScan(
-    isSearch ? needle : null,
-    () => listLeases(client),
+    needle || null,
+    (signal) => listLeases(client, { signal }),
     ({ id, metadata, owner }) => `${id} ${owner ?? ''} ${formatLabels(metadata)}`.toLowerCase().includes(needle),
   );
-  const selected = session === null ? null : Number(session);
-  const empty = isSearch ? (
-    <NoneFound title="No matching sessions" />
-  ) : (
-    <NoneFound title="No sessions">A client opens a session with its first lock or write.</NoneFound>
+  const empty = (
+    <NoneFound title={needle ? 'No matching sessions' : 'No sessions'}>
+      A client opens a session with its first lock or write.
+    </NoneFound>
   );
+  const header = <SearchBox label="Search sessions" placeholder="Search by ID, principal or label" />;
   return (
-    <div class={session === null ? 'stack' : 'split has-selection'}>
-      <section class="panel choices" aria-label="Sessions">
-        <header>
-          <SearchBox label="Search sessions" placeholder="Search by ID, principal or label" />
-        </header>
-        <ListView list={list} search={isSearch ? search : null} empty={empty}>
+    <div class={selected === null ? 'stack' : 'split has-selection'}>
+      <Panel title="Sessions" class="choices" header={header} data={[needle ? search : list]}>
+        <WholeClusterNote noun="Sessions" />
+        <ListView list={list} search={needle ? search : null} empty={empty}>
           {(sessions, onViewportChange) => (
             <SessionTable sessions={sessions} selected={selected} onViewportChange={onViewportChange} />
           )}
         </ListView>
-      </section>
+      </Panel>
       {selected === null ? null : <SessionDetail key={session} id={selected} />}
     </div>
   );
@@ -72,7 +70,10 @@ const wideColumns: readonly Column[] = [
 
 function SessionTable({ selected, onViewportChange, sessions }: SessionTableProps): JSX.Element {
   const [viewport, setViewport] = useState({ first: 0, last: 0 });
-  const times = useTimesLeft(sessions.slice(viewport.first, viewport.last + 1));
+  // The query keeps its key, so that scrolling neither makes requests nor blanks the rows.
+  const visible = useRef(sessions);
+  visible.current = sessions.slice(viewport.first, viewport.last + 1);
+  const { value: times } = useQuery('times', (signal) => readTimesLeft(visible.current, signal));
   const handleViewportChange = useCallback(
     (first: number, last: number) => {
       setViewport({ first, last });
@@ -81,22 +82,23 @@ function SessionTable({ selected, onViewportChange, sessions }: SessionTableProp
     [onViewportChange],
   );
   const row = (item: LeaseInfo, index: number): JSX.Element => {
-    const leftMs = times.get(item.id);
-    const query = { show: 'sessions', session: `${item.id}` };
+    const href = hrefWith({ session: `${item.id}` });
     return (
       <tr
         key={item.id}
         aria-rowindex={index + 2}
         class={item.id === selected ? 'selected' : ''}
-        onClick={() => navigate('locks', query)}
+        onClick={() => location.assign(href)}
       >
         <td>
-          <a class="row-link mono" href={hrefTo('locks', query)}>
+          <a class="row-link mono" href={href}>
             {item.id}
           </a>
         </td>
         <td>{item.isSession ? <SessionClient {...item} /> : <span class="muted">standalone lease</span>}</td>
-        <td class="wide-only">{leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={item.ttlMs} />}</td>
+        <td class="wide-only">
+          <TimeLeft leftMs={times?.get(item.id)} ttlMs={item.ttlMs} />
+        </td>
         {selected === null ? <td class="number wide-only">{formatCount(item.holds)}</td> : null}
         {selected === null ? <td class="number wide-only">{formatCount(item.keys)}</td> : null}
       </tr>

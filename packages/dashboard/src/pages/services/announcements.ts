@@ -1,8 +1,9 @@
 import { type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
+import { limits } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { isCovered } from '../../namespaces/coverage.ts';
-import { formatKey } from '../keys/key-name.ts';
+import { formatKey, parseKey } from '../keys/key-name.ts';
 import { decodeText } from '../keys/value.ts';
 
 /** A key that a process keeps in place with `client.announce()`. */
@@ -14,28 +15,57 @@ export interface Announced {
 }
 
 const maxParallelSessions = 100;
-const previewLength = 200;
+const longText = /^(.{200}).+/s;
 
-/** Finds announcements under any prefix. The SDK gives each one a session with the label `purpose: announce`. */
-export async function* listAnnounced(): AsyncGenerator<Announced, void, void> {
-  const batch: LeaseInfo[] = [];
-  const flush = async (): Promise<Announced[]> =>
-    (await Promise.all(batch.splice(0).map(describe))).filter((announced) => announced !== null);
-  for await (const session of listLeases(client)) {
-    if (session.metadata['purpose'] === 'announce' && session.keys > 0) batch.push(session);
-    if (batch.length === maxParallelSessions) yield* await flush();
-  }
-  yield* await flush();
+/** The key of each announcing session. It never changes, so it is asked for once. */
+let knownKeys: ReadonlyMap<number, string | null> = new Map();
+
+/** The SDK gives each announcement a session with the label `purpose: announce`. */
+export async function* listAnnouncers(signal: AbortSignal): AsyncGenerator<LeaseInfo, void, void> {
+  for await (const session of listLeases(client, { signal }))
+    if (session.metadata['purpose'] === 'announce' && session.keys > 0) yield session;
 }
 
-/** Returns `null` if the announcement has just ended, or the page does not cover it. */
-async function describe(session: LeaseInfo): Promise<Announced | null> {
-  const first = await listLeaseKeys(client, session.id).next();
-  if (first.done === true) return null;
-  const key = formatKey(first.value);
-  if (!isCovered(key)) return null;
-  if (!may.peek().readKey(key)) return { key, preview: null, session };
-  const entry = await client.get(first.value);
-  if (entry === null) return null;
-  return { key, preview: decodeText(entry.value)?.slice(0, previewLength) ?? '(binary)', session };
+/** Finds the covered announcements. A repeat takes one request per 1,000 sessions and one per 1,024 values. */
+export async function listAnnounced(signal: AbortSignal): Promise<Announced[]> {
+  const sessions: LeaseInfo[] = [];
+  for await (const session of listAnnouncers(signal)) sessions.push(session);
+  const keys = new Map<number, string | null>();
+  for (let from = 0; from < sessions.length; from += maxParallelSessions) {
+    signal.throwIfAborted();
+    const batch = sessions.slice(from, from + maxParallelSessions);
+    await Promise.all(batch.map(async ({ id }) => keys.set(id, knownKeys.get(id) ?? (await findKey(id)))));
+  }
+  knownKeys = keys;
+  const covered = [...keys.values()].filter((key) => key !== null).filter(isCovered);
+  const previews = await readPreviews(covered, signal);
+  return sessions.flatMap((session) => {
+    const key = keys.get(session.id) ?? '';
+    return previews.has(key) ? { key, preview: previews.get(key) ?? null, session } : [];
+  });
+}
+
+/** Does not take the poll's signal, because a cost that arises once should not delay the next refresh. */
+async function findKey(session: number): Promise<string | null> {
+  const { value } = await listLeaseKeys(client, session).next();
+  return value === undefined ? null : formatKey(value);
+}
+
+/** Omits the keys that have just been deleted. */
+async function readPreviews(keys: readonly string[], signal: AbortSignal): Promise<Map<string, string | null>> {
+  const previews = new Map<string, string | null>(keys.map((key) => [key, null]));
+  const pending = keys.filter(may.peek().readKey);
+  while (pending.length > 0) {
+    const batch = pending.splice(0, limits.maxTxnOperations);
+    // Unlike `get`, `list` does not fail if the response has no room for its value.
+    const then = batch.map(parseKey).map((from) => ({ list: { from, to: Uint8Array.of(...from, 0) } }));
+    const { results } = await client.txn({ then }, { signal });
+    for (const [index, key] of batch.entries()) {
+      const { entries: [entry] = [], more = false } = results[index] ?? {};
+      if (entry !== undefined) previews.set(key, decodeText(entry.value)?.replace(longText, '$1…') ?? '(binary)');
+      else if (more) pending.push(key);
+      else previews.delete(key);
+    }
+  }
+  return previews;
 }

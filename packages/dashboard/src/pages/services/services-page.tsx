@@ -1,110 +1,101 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';
-import { maxMatches, useScan } from '../../cluster/polling.ts';
+import { maxMatches, useQuery } from '../../cluster/polling.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Callout, Failure } from '../../design/feedback.tsx';
-import { formatCount, formatCountOf } from '../../design/format.ts';
+import { Cut } from '../../design/feedback.tsx';
+import { formatCountOf } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
-import { searchText as urlSearch } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { searchText } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
-import { useTimesLeft } from '../locks/queries.ts';
+import { readTimesLeft, type TimesLeft } from '../locks/queries.ts';
 import { TimeLeft } from '../locks/session-detail.tsx';
 import { type Announced, listAnnounced } from './announcements.ts';
 
-const collator = new Intl.Collator('en-US', { numeric: true });
-
 /** Lists announced keys. The keys of one folder count as the instances of one service. */
 export function ServicesPage(): JSX.Element {
-  const searchText = urlSearch.value;
-  const needle = searchText.toLowerCase();
-  const { error, found, isDone } = useScan(needle, listAnnounced, ({ key, preview }) =>
-    `${key} ${preview ?? ''}`.toLowerCase().includes(needle),
-  );
-  const timesLeft = useTimesLeft(found.map(({ session }) => session));
-  const sorted = found.toSorted((a, b) => collator.compare(a.key, b.key));
-  const services = Map.groupBy(sorted, ({ key }) => key.replace(/[^/]*\/?$/, ''));
+  const query = useQuery('services', async (signal) => {
+    const all = await listAnnounced(signal);
+    const sessions = all.map(({ session }) => session);
+    return { all, times: await readTimesLeft(sessions, signal) };
+  });
+  const needle = searchText.value.toLowerCase();
+  const found = query.value?.all.filter(({ key, preview }) => `${key} ${preview ?? ''}`.toLowerCase().includes(needle));
+  const header = <SearchBox label="Search services" placeholder="Search by key or value" />;
   return (
     <>
       <div class="page-head">
         <h1>Services</h1>
-        <SearchBox class="side service-search" label="Search services" placeholder="Search by key or value" />
       </div>
-      <Failure error={error} />
-      {found.length < maxMatches ? null : (
-        <Callout tone="warn">Showing the first {formatCount(maxMatches)} instances. Search to find the others.</Callout>
-      )}
-      {[...services].map(([prefix, instances]) => (
-        <Service key={prefix} prefix={prefix} instances={instances} timesLeft={timesLeft} />
-      ))}
-      {found.length > 0 ? null : (
-        <section class="panel">
-          {isDone ? (
-            <NoneFound title={needle === '' ? 'No services announced' : 'No matching services'}>
-              A process appears here after it calls <code>client.announce('services/api/host-1', address)</code>.
-            </NoneFound>
-          ) : (
-            <Loading />
-          )}
-        </section>
-      )}
+      <Panel title="Instances" header={header} data={[query]}>
+        {query.value === undefined ? (
+          <Loading />
+        ) : found?.length ? (
+          <ServiceTable found={found} times={query.value.times} />
+        ) : (
+          <NoneFound title={needle === '' ? 'No services announced' : 'No matching services'}>
+            A process appears here after it calls <code>client.announce('services/api/host-1', address)</code>.
+          </NoneFound>
+        )}
+      </Panel>
     </>
   );
 }
 
-interface ServiceProps {
-  readonly prefix: string;
-  readonly instances: readonly Announced[];
-  readonly timesLeft: ReadonlyMap<number, number | null>;
-}
-
-function Service({ instances, prefix, timesLeft }: ServiceProps): JSX.Element {
-  const name = prefix === '' ? 'top level' : prefix;
-  const sort = useSort(instances, {
-    Instance: ({ key }) => key,
-    Value: ({ preview }) => preview,
-    Session: ({ session }) => session.id,
-    'Time left': ({ session }) => timesLeft.get(session.id) ?? null,
-  });
+function ServiceTable({ found, times }: { found: readonly Announced[]; times: TimesLeft }): JSX.Element {
+  const columns = {
+    Instance: ({ key }: Announced) => key,
+    Value: ({ preview }: Announced) => preview,
+    Session: ({ session }: Announced) => session.id,
+    'Time left': ({ session }: Announced) => times.get(session.id) ?? null,
+  };
+  const sort = useSort(found, columns, 'Instance');
+  const serviceOf = ({ key }: Announced): string => key.replace(/[^/]*\/?$/, '');
+  const [all, shown] = [Map.groupBy(found, serviceOf), sort.rows.slice(0, maxMatches)];
   return (
-    <section class="panel" aria-label={name}>
-      <header>
-        <h2 class="mono truncate">{name}</h2>
-        <span class="badge good">{formatCountOf(instances.length, 'instance')}</span>
-      </header>
-      <table class="table instances">
+    <>
+      <table class="table services">
         <thead>
           <tr>
             <SortHeader sort={sort} by="Instance" />
             <SortHeader sort={sort} by="Value" />
             <SortHeader sort={sort} by="Session" class="wide-only" />
-            <SortHeader sort={sort} by="Time left" class="wide-only" />
+            <SortHeader sort={sort} by="Time left" class="wide-only" width="200px" />
           </tr>
         </thead>
-        <tbody>
-          {sort.rows.map(({ key, preview, session }) => {
-            const leftMs = timesLeft.get(session.id);
-            return (
+        {[...Map.groupBy(shown, serviceOf)].map(([prefix, instances]) => (
+          <tbody key={prefix} aria-label={prefix || 'top level'}>
+            <tr class="service">
+              <td colSpan={2} class="long-name">
+                <strong class="mono">{prefix || 'top level'}</strong>{' '}
+                <span class="badge">{formatCountOf(all.get(prefix)?.length ?? 0, 'instance')}</span>
+              </td>
+              <td colSpan={2} class="wide-only" />
+            </tr>
+            {instances.map(({ key, preview, session }) => (
               <tr key={session.id}>
                 <td class="long-name" title={key}>
                   <KeyLink name={key} text={key.slice(prefix.length)} />
                 </td>
-                <td class="truncate">
-                  {preview === null ? <span class="muted">no access</span> : <code title={preview}>{preview}</code>}
+                <td class="long-name">
+                  {preview === null ? <span class="muted">no access</span> : <code>{preview}</code>}
                 </td>
                 <td class="wide-only">
-                  <SessionLink id={session.id} />
+                  <SessionLink id={session.id} info={session} />
                 </td>
                 <td class="wide-only">
-                  {leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={session.ttlMs} />}
+                  <TimeLeft leftMs={times.get(session.id)} ttlMs={session.ttlMs} />
                 </td>
               </tr>
-            );
-          })}
-        </tbody>
+            ))}
+          </tbody>
+        ))}
       </table>
-    </section>
+      <Cut shown={shown.length} total={found.length}>
+        Search to find the others.
+      </Cut>
+    </>
   );
 }
