@@ -11,7 +11,7 @@ import { waitFor } from '@conclave/harness/processes/wait-for';
 import { createNamespace } from '@conclave/operator';
 import type { Locator, Page } from 'playwright-core';
 import { checkAppearance, expectText } from './harness.ts';
-import { button, startTeam, type Team, waitTimeoutMs } from './team.ts';
+import { button, confirm, startTeam, type Team, waitTimeoutMs } from './team.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -122,7 +122,20 @@ test('ranks locks and patterns by the time waited, in each span, and says since 
   await button(ranking, 'By pattern').click();
   await expectText(ranking, 'shop/orders/*');
   assert.match(await cells(), /\|4\|4\|/);
-  await button(ranking, 'By name').click();
+  await button(ranking, 'Day').click();
+  await page.getByLabel('Search locks').fill('orders');
+  await page.waitForURL(/search=orders/);
+  await page.reload();
+  for (const name of ['By pattern', 'Day']) await ranking.getByRole('button', { name, pressed: true }).waitFor();
+  assert.equal(await page.getByLabel('Search locks').inputValue(), 'orders');
+  await open('locks');
+  await expectText(ranking, 'shop/orders/42');
+  const overflows = await page.evaluate(`[...document.querySelectorAll('.ranking td.number')].filter((cell) => {
+    if (cell.children.length === 2) for (const part of cell.children) part.firstChild.data = '59 min 59 s';
+    return cell.scrollWidth > cell.clientWidth;
+  }).length`);
+  assert.equal(overflows, 0, 'waits of minutes fit into their columns');
+  await page.reload();
 });
 
 test('a lock’s page has its figures, a timeline, and what its holder waits for', options, async () => {
@@ -152,6 +165,30 @@ test('an election’s page has the leader’s value, who led before, and why tha
   await expectText(region('Earlier leaders'), /web-2.*Revoked.*web-1.*Resigned/);
   await expectText(region('Recently lost'), 'by root: it hangs');
   await checkAppearance(page, 'locks-election');
+});
+
+test('a search opens exactly the typed name, and a revocation concerns only the hold shown', options, async () => {
+  const search = async (text: string): Promise<void> => {
+    await open('locks');
+    await page.getByLabel('Search locks').fill(text);
+    await expectText(region('In use'), ' found in ');
+    await page.keyboard.press('Enter');
+    await page.getByRole('heading', { level: 1, name: text, exact: true }).waitFor();
+  };
+  const first = await team.app.lock('orders/42', await onHost('web-4'));
+  await search('shop/orders/4');
+  await search('shop/dispatcher');
+  await expectText(region('Earlier leaders'), 'web-3');
+  await search('shop/orders/42');
+  await button(page, 'Revoke hold').click();
+  await page.getByLabel('Reason').fill('it hangs');
+  await first.release();
+  const second = await team.app.lock('orders/42', await onHost('web-5'));
+  await expectText(page.getByRole('dialog'), 'This has changed since you opened it');
+  assert.equal(await button(page.getByRole('dialog'), 'Revoke hold').isDisabled(), true);
+  await confirm(page, 'Cancel');
+  await revokeLock(team.cluster.admin, second.name, { fence: second.fence, reason: 'it hangs' });
+  await expectText(region('Now').getByRole('listitem').filter({ hasText: 'release delayed' }), 'web-5');
 });
 
 test('a lost lock names its cause and process, with the explanation of the SDK', options, async () => {

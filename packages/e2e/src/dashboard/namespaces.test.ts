@@ -81,6 +81,37 @@ test('a chosen namespace limits the lists, and outlasts navigation and a reload'
   await expectText(main, 'no namespace named prod/pya/. Did you mean prod/pay/?');
 });
 
+test('a search stays in the chosen namespace, and lists that ignore it say so', options, async () => {
+  const open = async (route: string): Promise<unknown> => admin.evaluate(`location.hash = '#/${route}'`);
+  await team.cluster.admin.lock('nightly');
+  await open(`locks?namespace=${staging}&search=nightly`);
+  await admin.getByLabel('Search locks').press('Enter');
+  await admin.getByRole('heading', { level: 1, name: `${staging}nightly` }).waitFor();
+  await open(`clients?namespace=${staging}&filter=slow`);
+  await expectText(admin, 'Connections belong to no namespace');
+  await admin.getByRole('button', { name: 'Slow', pressed: true }).waitFor();
+  const session = await team.cluster.admin.session();
+  await open(`locks?namespace=${staging}&show=sessions&session=${session.id}`);
+  await expectText(admin, 'Sessions belong to no namespace');
+  await button(admin, 'Revoke session').click();
+  await session.close();
+  await expectText(admin.getByRole('dialog'), 'This has changed since you opened it');
+  await confirm(admin, 'Cancel');
+});
+
+test('Events shows the policies of a namespace, and counts and filters what it does not show', options, async () => {
+  const owner = team.cluster.admin.namespace(staging);
+  await admin.evaluate(`location.hash = '#/events?namespace=${staging}'`);
+  await updatePolicy(owner, 'banner', () => ({ approval: 'staging-pay-reviewer' }), { initialText: '1' });
+  await expectText(admin, `conclave/policy/${staging}config/banner`);
+  await owner.txn({ then: Array.from({ length: 600 }, (_, index) => ({ put: `many/${index}`, value: '' })) });
+  await owner.delete({ prefix: 'many/' });
+  await admin.getByLabel('Filter changes').fill('deleted');
+  await expectText(admin, 'Showing 300 of 600');
+  await admin.getByLabel('Filter changes').fill('config/banner');
+  await expectText(admin, `conclave/policy/${staging}config/banner`);
+});
+
 test('a dialog names the namespace of its target, also if another is chosen', options, async () => {
   const labelByKey = {
     'prod/pay/config/limits': 'In the namespace prod/pay/',

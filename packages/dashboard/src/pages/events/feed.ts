@@ -1,4 +1,4 @@
-import type { EventsBatch, WatchEvent } from '@conclave/client';
+import type { EventsBatch, KeyEntry, WatchEvent } from '@conclave/client';
 import { configKeys } from '@conclave/config/internal';
 import { formatKey } from '../keys/key-name.ts';
 
@@ -13,7 +13,7 @@ export interface Change {
   readonly kind: 'created' | 'updated' | 'deleted' | 'expired' | 'released';
 }
 
-export function toChanges({ author, events, reason, revision, time }: EventsBatch): Change[] {
+export function toChanges({ author, events, reason, revision, time }: EventsBatch<KeyEntry>): Change[] {
   return events.map((event) => {
     const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
     return { id: `${revision} ${key}`, revision, atMs: time.getTime(), author, reason, key, kind: classify(event) };
@@ -31,7 +31,7 @@ export function withRecords(prefix: string): string[] {
   return [prefix, ...records.filter((record) => !record.startsWith(prefix))];
 }
 
-function classify(event: WatchEvent): Change['kind'] {
+function classify(event: WatchEvent<KeyEntry>): Change['kind'] {
   if (event.type === 'put') return event.entry.version === 1 ? 'created' : 'updated';
   return event.cause === 'lease' ? 'expired' : event.cause === 'release' ? 'released' : 'deleted';
 }
