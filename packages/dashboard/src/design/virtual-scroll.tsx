@@ -35,10 +35,7 @@ function useViewport<T>({ items, onViewportChange, row }: VirtualRowsProps<T>, r
     if (first !== viewport.first || last !== viewport.last) setViewport({ first, last });
   };
   useLayoutEffect(measure, []);
-  useLayoutEffect(
-    () => onViewportChange?.(viewport.first, viewport.last),
-    [viewport.first, viewport.last, onViewportChange],
-  );
+  useLayoutEffect(() => onViewportChange?.(viewport.first, viewport.last), [viewport, onViewportChange]);
   const first = Math.min(viewport.first, items.length);
   return {
     container: { ref: element, role: 'presentation', onScroll: measure, onKeyDown: moveFocus },

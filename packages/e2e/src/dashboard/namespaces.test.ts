@@ -1,12 +1,14 @@
 // Staging and production on one cluster. The tests share one member, and depend on running in order.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { Announcement } from '@conclave/client';
 import { createToken, deletePrincipal, listPrincipals } from '@conclave/client/admin';
 import { setNamespace } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, inspectRelease, setConfigs, updatePolicy } from '@conclave/config';
 import { requires } from '@conclave/harness/processes/requires';
 import { createNamespace } from '@conclave/operator';
+import { ClientFrameReader } from '@conclave/protocol';
 import type { Locator, Page } from 'playwright-core';
 import { checkAppearance, expectText } from './harness.ts';
 import { button, confirm, startTeam, type Team } from './team.ts';
@@ -110,6 +112,25 @@ test('Events shows the policies of a namespace, and counts and filters what it d
   await expectText(admin, 'Showing 300 of 600');
   await admin.getByLabel('Filter changes').fill('config/banner');
   await expectText(admin, `conclave/policy/${staging}config/banner`);
+});
+
+test('a refresh of Services takes a few requests, also for many instances with large values', options, async () => {
+  await using fleet = await team.cluster.connect(team.cluster.adminToken);
+  const announce = async (_: unknown, index: number): Promise<Announcement> =>
+    fleet.announce(`fleet/${index}/web`, `${index}`.padEnd(25_000, '.'));
+  const [first] = await Promise.all(Array.from({ length: 100 }, announce));
+  let requests = 0;
+  admin.on('websocket', (socket) =>
+    socket.on('framesent', ({ payload }) => (requests += new ClientFrameReader(Buffer.from(payload)).length)),
+  );
+  await admin.evaluate(`location.hash = '#/services?search=fleet'`);
+  await admin.reload();
+  await expectText(admin, 'fleet/99/');
+  assert.equal(await admin.getByText('1 instance').count(), 100);
+  requests = 0;
+  await first?.update('moved');
+  await expectText(admin, 'moved');
+  assert.ok(requests < 100, `${requests} requests`);
 });
 
 test('a dialog names the namespace of its target, also if another is chosen', options, async () => {

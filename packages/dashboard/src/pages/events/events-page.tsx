@@ -36,7 +36,7 @@ export function EventsPage(): JSX.Element {
   const found = feed.changes.filter((change) => matches(change, searchText.value));
   const shown = found.slice(0, maxShown);
   const header = (
-    <div class="toolbar feed-filters">
+    <>
       <input
         class="input mono grow"
         placeholder="Key prefix"
@@ -47,7 +47,7 @@ export function EventsPage(): JSX.Element {
       />
       <SearchBox class="grow" label="Filter changes" placeholder="Filter by key, author, reason or type" />
       <JobInternalsToggle noun="keys" />
-    </div>
+    </>
   );
   return (
     <>

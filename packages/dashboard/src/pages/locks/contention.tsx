@@ -1,7 +1,7 @@
 import { type LockFigures, type LockSpan, topLocks } from '@conclave/client/internal';
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { client } from '../../cluster/connection.ts';
-import { type QueryResult, useQuery } from '../../cluster/polling.ts';
+import { useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { Cut, Empty } from '../../design/feedback.tsx';
@@ -20,62 +20,26 @@ const maxRanked = 50;
 const firstRanked = 6;
 const groupings = { locks: 'By name', patterns: 'By pattern' } as const;
 
-type Grouping = keyof typeof groupings;
 type Ranked = LockFigures & LockId;
-
-interface Ranking {
-  readonly rows: readonly Ranked[];
-  readonly since: Date;
-  /** Whether more locks may have had waiters. */
-  readonly more: boolean;
-}
-
-function useRanking(span: LockSpan, grouping: Grouping): QueryResult<Ranking> {
-  const query = useQuery(span, (signal) =>
-    topLocks(client, { span, prefix: chosenNamespace.peek(), limit: maxRanked, signal }),
-  );
-  if (query.value === undefined) return { ...query, value: undefined };
-  const { [grouping]: all, since } = query.value;
-  const rows = all.map((row) => ({ ...row, name: formatKey(row.nameBytes) })).filter(isLockShown);
-  return { ...query, value: { rows, since, more: all.length === maxRanked } };
-}
 
 /** Ranks locks, or their patterns, by the time that requests have waited for them. */
 export function Contention(): JSX.Element {
   const [grouping, setGrouping] = choiceOf('group', groupings);
   const [span, spanPicker] = chooseSpan();
-  const ranking = useRanking(span, grouping);
-  const side = (
-    <>
-      <CountedSince span={span} since={ranking.value?.since} />
-      <div class="toolbar side">
-        <Segments label="Totals" options={groupings} value={grouping} onChange={setGrouping} />
-        {spanPicker}
-      </div>
-    </>
-  );
   return (
-    <Panel title="Most contended" class="lock-panel" side={side} data={[ranking]}>
-      <RankingTable ranking={ranking.value} isLock={grouping === 'locks'} limit={maxRanked} />
-    </Panel>
+    <Ranking title="Most contended" span={span} grouping={grouping} limit={maxRanked}>
+      <Segments label="Totals" options={groupings} value={grouping} onChange={setGrouping} />
+      {spanPicker}
+    </Ranking>
   );
 }
 
 /** A panel with the most contended locks of the last hour. */
 export function TopContention({ limit }: { readonly limit: number }): JSX.Element {
-  const ranking = useRanking('1h', 'locks');
-  const side = (
-    <>
-      <CountedSince span="1h" since={ranking.value?.since} />
-      <a class="side" href={hrefTo('locks')}>
-        All locks
-      </a>
-    </>
-  );
   return (
-    <Panel title="Contention in the last hour" class="lock-panel" side={side} data={[ranking]}>
-      <RankingTable ranking={ranking.value} isLock limit={limit} />
-    </Panel>
+    <Ranking title="Contention in the last hour" span="1h" grouping="locks" limit={limit}>
+      <a href={hrefTo('locks')}>All locks</a>
+    </Ranking>
   );
 }
 
@@ -89,58 +53,63 @@ const columns = {
   'Held longest by': ({ holders: [first] }: Ranked) => first?.process ?? first?.owner ?? null,
 };
 
-interface RankingTableProps {
-  readonly ranking: Ranking | undefined;
-  /** `false` for patterns. */
-  readonly isLock: boolean;
+interface RankingProps {
+  readonly title: string;
+  readonly span: LockSpan;
+  readonly grouping: keyof typeof groupings;
   readonly limit: number;
+  /** The controls in the header. */
+  readonly children: ComponentChildren;
 }
 
-function RankingTable({ isLock, limit, ranking }: RankingTableProps): JSX.Element {
-  const { rows = [], more: isCut = false } = ranking ?? {};
+function Ranking({ children, grouping, limit, span, title }: RankingProps): JSX.Element {
+  const query = useQuery(span, (signal) =>
+    topLocks(client, { span, prefix: chosenNamespace.peek(), limit: maxRanked, signal }),
+  );
+  const all = query.value?.[grouping] ?? [];
+  const rows = all.map((row) => ({ ...row, name: formatKey(row.nameBytes) })).filter(isLockShown);
   const sort = useSort(rows.slice(0, limit), columns, 'Time waited', 'rank');
   const [shown, more] = firstRows('ranked', sort.rows, firstRanked);
-  if (ranking === undefined) return <Loading />;
-  if (rows.length === 0)
-    return <Empty title="No contention">No request has waited for a lock that you may read.</Empty>;
   const mostWaitMs = Math.max(1, ...rows.map(({ waitMs }) => waitMs));
-  return (
+  const side = (
     <>
-      <table class="table ranking" aria-label="Contention">
-        <thead>
-          <tr>
-            <SortHeader sort={sort} by="Name" />
-            <SortHeader sort={sort} by="Time waited" class="time-waited" />
-            <SortHeader sort={sort} by="Waits" width="68px" class="number wide-only" />
-            <SortHeader sort={sort} by="Timeouts" width="82px" class="number" />
-            <SortHeader sort={sort} by="Wait avg / max" width="138px" class="number wide-only" />
-            <SortHeader sort={sort} by="Hold avg / max" width="138px" class="number widest-only" />
-            <SortHeader sort={sort} by="Held longest by" width="232px" class="widest-only" />
-          </tr>
-        </thead>
-        <tbody>
-          {shown.map((row) => (
-            <RankingRow key={`${row.kind} ${row.name}`} row={row} isLock={isLock} share={row.waitMs / mostWaitMs} />
-          ))}
-        </tbody>
-      </table>
-      {more}
-      <Cut shown={sort.rows.length} total={rows.length} more={isCut} />
+      <CountedSince span={span} since={query.value?.since} />
+      <div class="toolbar side">{children}</div>
     </>
+  );
+  return (
+    <Panel title={title} class="lock-panel" side={side} data={[query]}>
+      {query.value === undefined ? (
+        <Loading />
+      ) : rows.length === 0 ? (
+        <Empty title="No contention">No request has waited for a lock that you may read.</Empty>
+      ) : (
+        <table class="table ranking" aria-label="Contention">
+          <thead>
+            <tr>
+              <SortHeader sort={sort} by="Name" />
+              <SortHeader sort={sort} by="Time waited" class="time-waited" />
+              <SortHeader sort={sort} by="Waits" width="68px" class="number wide-only" />
+              <SortHeader sort={sort} by="Timeouts" width="82px" class="number" />
+              <SortHeader sort={sort} by="Wait avg / max" width="138px" class="number wide-only" />
+              <SortHeader sort={sort} by="Hold avg / max" width="138px" class="number widest-only" />
+              <SortHeader sort={sort} by="Held longest by" width="232px" class="widest-only" />
+            </tr>
+          </thead>
+          <tbody>{shown.map((row) => rankingRow(row, grouping === 'locks', row.waitMs / mostWaitMs))}</tbody>
+        </table>
+      )}
+      {more}
+      <Cut shown={sort.rows.length} total={rows.length} more={all.length === maxRanked} />
+    </Panel>
   );
 }
 
-interface RankingRowProps {
-  readonly row: Ranked;
-  readonly isLock: boolean;
-  /** The length of the bar, from 0 to 1. */
-  readonly share: number;
-}
-
-function RankingRow({ isLock, row, share }: RankingRowProps): JSX.Element {
+/** `share` is the length of the bar, from 0 to 1. */
+function rankingRow(row: Ranked, isLock: boolean, share: number): JSX.Element {
   const { holders, kind, name, timeouts } = row;
   return (
-    <tr onClick={isLock ? () => location.assign(hrefToLock(kind, name)) : undefined}>
+    <tr key={`${kind} ${name}`} onClick={isLock ? () => location.assign(hrefToLock(kind, name)) : undefined}>
       <td>
         {isLock ? <LockLink kind={kind} name={name} /> : <bdi class="mono">{name}</bdi>}
         {isLock ? null : <KindBadge kind={kind} />}

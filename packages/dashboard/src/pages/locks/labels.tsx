@@ -1,4 +1,4 @@
-import type { LockListing } from '@conclave/client/admin';
+import type { LockListing, LockRequestInfo } from '@conclave/client/admin';
 import { isJobLock } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { linkToSession, ProcessName, sanitizeLabel } from '../../cluster/sessions.tsx';
@@ -41,11 +41,7 @@ export function KindBadge({ kind }: Pick<LockId, 'kind'>): JSX.Element | null {
   return kind === 'lock' ? null : <span class="badge lock-kind">{kinds[kind]}</span>;
 }
 
-interface Identity {
-  readonly owner: string | null;
-  readonly process: string | null;
-  readonly session?: number;
-}
+type Identity = Pick<LockRequestInfo, 'owner' | 'process'> & { readonly session?: number };
 
 /** Names the process behind a request. The verified principal is a badge, which no process name can imitate. */
 export function Requester({ of: { owner, process, session } }: { readonly of: Identity }): JSX.Element {

@@ -46,7 +46,7 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
   const { figures, requests = [], since } = activity.value ?? {};
   const bars = toBars(requests, current.value, current.readMs ?? 0);
   return (
-    <section class="lock-page" aria-labelledby="lock">
+    <section class="stack lock-page" aria-labelledby="lock">
       <div class="page-head">
         <a class="button icon-only" href={hrefWith({ kind: null, lock: null })} aria-label="Back to the list">
           <Icon name="back" />

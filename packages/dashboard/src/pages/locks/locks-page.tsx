@@ -6,7 +6,7 @@ import { useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { JobInternalsToggle, showsJobInternals } from '../../job-internals.tsx';
-import { choiceOf, navigate, route } from '../../router.ts';
+import { choiceOf, navigate, route, setParameter } from '../../router.ts';
 import { parseKey } from '../keys/key-name.ts';
 import { Contention } from './contention.tsx';
 import { kinds, type LockId } from './labels.tsx';
@@ -29,13 +29,13 @@ export function LocksPage(): JSX.Element {
 function NamedLock({ name, possible }: { name: string; possible: readonly LockId['kind'][] }): JSX.Element {
   const readable = possible.filter((kind) => may.value.readLock(kind, name));
   const isAmbiguous = readable.length > 1;
-  const found = useQuery(isAmbiguous ? name : null, (signal) => findKind(readable, parseKey(name), signal), {
-    idleMs: Infinity,
-  });
-  const kind = found.value ?? readable[0];
+  const [kind] = readable;
+  const { error } = useQuery(isAmbiguous ? name : null, async (signal) =>
+    setParameter('kind', (await findKind(readable, parseKey(name), signal)) ?? kind ?? null),
+  );
   if (kind === undefined) return <NoPermission needs={`${possible[0]}s read ${name}`} />;
-  if (isAmbiguous && found.readMs === null && found.error === null && outage.value === null) return <Loading />;
-  return <LockDetail key={kind} kind={kind} name={name} />;
+  if (isAmbiguous && error === null && outage.value === null) return <Loading />;
+  return <LockDetail kind={kind} name={name} />;
 }
 
 function Lists(): JSX.Element {

@@ -1,6 +1,5 @@
 import { revokeLease, type WriteOptions } from '@conclave/client';
-import { type LeaseInfo, listLeaseKeys } from '@conclave/client/admin';
-import { describeLease, leaseTimesLeft } from '@conclave/client/internal';
+import { inspectLease, type LeaseDetails, listLeaseKeys } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -21,12 +20,6 @@ import { LockLink } from './labels.tsx';
 import { listLocksAfter } from './queries.ts';
 
 const maxListedKeys = 100;
-
-interface SessionData {
-  readonly info: LeaseInfo | null;
-  readonly leftMs: number | null;
-  readonly keys: readonly string[];
-}
 
 /** Shows a session or lease with its locks and attached keys. */
 export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
@@ -62,7 +55,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
       ) : info === null ? (
         <Empty title="No such session">It has ended or never existed, so it holds no locks or keys.</Empty>
       ) : (
-        <div class="body stack">
+        <div class="body stack long-name">
           {info.isSession ? <p class="muted">{aboutSessions}</p> : null}
           <dl class="facts">
             {info.owner === null ? null : (
@@ -75,7 +68,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
             )}
             <dt>Time left</dt>
             <dd>
-              <TimeLeft leftMs={data.leftMs} ttlMs={info.ttlMs} />
+              <TimeLeft leftMs={info.remainingMs} ttlMs={info.ttlMs} />
             </dd>
           </dl>
           <h3>{Object.keys(info.metadata).length === 0 ? 'No labels' : 'Labels from the client (not verified)'}</h3>
@@ -114,21 +107,19 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
   );
 }
 
-async function fetchSession(id: number, signal: AbortSignal): Promise<SessionData> {
-  const [info, timesLeft] = await Promise.all([
-    describeLease(client, id, { signal }),
-    leaseTimesLeft(client, [id], { signal }),
-  ]);
+async function fetchSession(id: number, signal: AbortSignal): Promise<{ info: LeaseDetails | null; keys: string[] }> {
+  const info = await inspectLease(client, id, { signal });
   const keys: string[] = [];
   if (info !== null && info.keys > 0) {
     for await (const key of listLeaseKeys(client, id, { signal }))
       if (keys.push(formatKey(key)) === maxListedKeys) break;
   }
-  return { info, leftMs: timesLeft[0] ?? null, keys };
+  return { info, keys };
 }
 
-interface RevokeSessionProps extends Pick<SessionData, 'info'> {
+interface RevokeSessionProps {
   readonly id: number;
+  readonly info: LeaseDetails | null;
   readonly onClose: () => void;
 }
 

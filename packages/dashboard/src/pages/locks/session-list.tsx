@@ -60,7 +60,7 @@ interface SessionTableProps {
 const narrowColumns: readonly Column[] = [
   { name: 'Session', width: '84px' },
   { name: 'Client' },
-  { name: 'Time left', width: '178px', class: 'wide-only' },
+  { name: 'Time left', width: '230px', class: 'wide-only' },
 ];
 const wideColumns: readonly Column[] = [
   ...narrowColumns,

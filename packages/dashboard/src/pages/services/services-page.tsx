@@ -62,7 +62,7 @@ function ServiceTable({ found, times }: { found: readonly Announced[]; times: Ti
             <SortHeader sort={sort} by="Instance" />
             <SortHeader sort={sort} by="Value" />
             <SortHeader sort={sort} by="Session" class="wide-only" />
-            <SortHeader sort={sort} by="Time left" class="wide-only" width="200px" />
+            <SortHeader sort={sort} by="Time left" class="wide-only" width="260px" />
           </tr>
         </thead>
         {[...Map.groupBy(shown, serviceOf)].map(([prefix, instances]) => (
