@@ -149,7 +149,7 @@ for (const role of ['viewer', 'operator']) {
     await expectOffer('Revoke hold');
     await visit(page, 'locks', 'No contention');
     await visit(page, 'services', 'no access');
-    await page.getByRole('region', { name: 'services/api/' }).getByRole('link', { name: /root/ }).click();
+    await page.getByRole('rowgroup', { name: 'services/api/' }).getByRole('link', { name: /root/ }).click();
     await expectText(page, 'services/api/web-1');
     await expectOffer('Revoke session');
     await visit(page, 'clients', `a-${role}`);
