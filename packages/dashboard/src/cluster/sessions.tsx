@@ -83,7 +83,7 @@ export function linkToSession(id: number): { readonly href?: string } {
   return may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
 }
 
-/** A link to a session, showing its principal, labels and ID. A list passes the `info` that it has, to save a request. */
+/** A link to a session, showing its principal, labels and ID. Passing `info` saves a request. */
 export function SessionLink({ id, info }: { readonly id: number; readonly info?: LeaseInfo }): JSX.Element {
   const session = info ?? loadSession(id);
   return (

@@ -153,7 +153,7 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
     jobs: 'text=Unreadable',
     'jobs?job=odd': '.runs li',
     'jobs?show=once&job=done': '.runs li',
-    services: '.instances',
+    services: '.services',
     clients: 'td >> text=root',
     access: 'text=everything',
     'access?show=roles': 'text=__proto__',
