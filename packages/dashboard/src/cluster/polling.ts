@@ -46,7 +46,9 @@ export function poll(refresh: (signal: AbortSignal) => Promise<void>, options: P
       () => idleMs,
       () => Math.min(idleMs, 1_000),
     );
-    dueMs = startedMs + Math.max(pauseMs, ((calls.requests - before) * polls.size * 1_000) / budget);
+    // The first load may cost much more than a refresh, and must not delay the next one for minutes.
+    const requests = dueMs === 0 ? 0 : calls.requests - before;
+    dueMs = startedMs + Math.max(pauseMs, (requests * polls.size * 1_000) / budget);
     isRunning = false;
   };
   const check = (isUrgent: boolean): void => {
