@@ -158,6 +158,49 @@ test('a killed leader is a failover and one time of being down, even under two l
   assert.match((await recorded(/failover/))[0]!.detail, new RegExp(`leader, member ${leader},`));
 });
 
+test('two members that are killed in turn were both down, during the outage and after it', async (context) => {
+  const { cluster, follower, harness, leader, other, recorded, startMs } = await startIdle(context);
+  for (const id of [follower, other]) {
+    await cluster.kill(id);
+    await harness.sleep(15_000);
+  }
+  const during = cluster
+    .member(leader)!
+    .stats.incidents.list(0)
+    .filter(({ kind }) => kind === 'memberDown');
+  assert.deepEqual(
+    during.map(({ member, untilMs }) => [member, untilMs]),
+    [
+      [follower, null],
+      [other, null],
+    ],
+  );
+  for (const id of [follower, other]) await cluster.restart(id);
+  const down = await recorded(/memberDown/);
+  assertSpan(
+    down.filter(({ member }) => member === follower),
+    startMs,
+    30_000,
+  );
+  assertSpan(
+    down.filter(({ member }) => member === other),
+    startMs + 15_000,
+    15_000,
+  );
+  assert.equal(down.length, 2);
+});
+
+test('members that were only cut off from each other were not down', async (context) => {
+  const { cluster, harness, recorded } = await startIdle(context);
+  for (const id of cluster.ids) cluster.isolate(id);
+  await harness.sleep(15_000);
+  for (const id of cluster.ids) cluster.rejoin(id);
+  assert.deepEqual(
+    (await recorded(/memberDown|outage/)).map(({ kind }) => kind),
+    ['outage'],
+  );
+});
+
 test("a follower's alarm is recorded with its start and end", async (context) => {
   const { cluster, follower, harness, recorded } = await startIdle(context);
   const setLow = async (isLow: boolean): Promise<number> => {

@@ -1,5 +1,12 @@
 import type { MemberId } from '@conclave/core';
-import { type Alarm, type AlarmSeverity, type Incident, statsLimits, truncateUtf8 } from '@conclave/protocol';
+import {
+  type Alarm,
+  type AlarmSeverity,
+  alarmSeverities,
+  type Incident,
+  statsLimits,
+  truncateUtf8,
+} from '@conclave/protocol';
 import type { Component, MemberContext } from '../component.ts';
 import type { InternalProposer } from '../leader/internal-proposer.ts';
 import type { LeaderRole } from '../leader/leader.ts';
@@ -66,7 +73,11 @@ export class IncidentRecorder implements Component {
     const unrecorded = this.#proposed.filter(
       (alarm) => !recorded.some((other) => other.untilMs === null && subjectOf(other) === subjectOf(alarm)),
     );
-    return [...recorded, ...unrecorded, ...(ongoing === null ? [] : [fit(ongoing)])];
+    return [
+      ...recorded,
+      ...unrecorded,
+      ...(ongoing === null ? [] : [fit(ongoing), ...this.#describeAbsent(ongoing, unrecorded)]),
+    ];
   }
 
   /** Called once a second with the current members and the alarms of all that are reachable. */
@@ -82,7 +93,7 @@ export class IncidentRecorder implements Component {
       proposer.proposeInternal(() =>
         leaderRole.current?.term === led.term ? { type: 'incidentSet', incident: fit(incident) } : null,
       );
-    if (outage !== null) propose(outage);
+    if (outage !== null) for (const incident of [...this.#describeAbsent(outage, alarms), outage]) propose(incident);
 
     const recorded = machine.incidents;
     for (const event of [led.election, this.#describeRepair()]) {
@@ -101,6 +112,23 @@ export class IncidentRecorder implements Component {
       .filter(({ kind }) => !unrecordedAlarms.has(kind))
       .map((alarm) => earlier.get(subjectOf(alarm)) ?? this.#describeAlarm(alarm));
     for (const incident of this.#proposed) propose(incident);
+  }
+
+  /** No leader could record the members whose loss caused an outage. */
+  #describeAbsent({ sinceMs, untilMs }: Incident, raised: readonly (Alarm | Incident)[]): Incident[] {
+    const recorded = this.#context.machine.incidents.filter((other) => (other.untilMs ?? sinceMs) >= sinceMs);
+    const known = new Set([...recorded, ...raised].map(subjectOf));
+    return this.outages.absent
+      .map((member) => ({
+        kind: 'memberDown',
+        severity: alarmSeverities.memberDown,
+        member,
+        document: null,
+        sinceMs,
+        untilMs: this.#sources.reports.get(member) === null ? null : untilMs,
+        detail: 'it could not be reached while there was no leader',
+      }))
+      .filter((incident) => !known.has(subjectOf(incident)));
   }
 
   #describeElection(): Incident {

@@ -57,6 +57,14 @@ export class OutageDetector {
     return isOut ? this.#outage(sinceMs, null) : null;
   }
 
+  /** The members that were missed in the outage. Two that have missed each other were both up. */
+  get absent(): MemberId[] {
+    const oneSided = [...this.#missed].flatMap(([reporter, missed]) =>
+      missed.filter((member) => !this.#missed.get(member)?.includes(reporter)),
+    );
+    return [...new Set(oneSided)];
+  }
+
   receive(peer: MemberId, { missed, servedAtMs }: QuorumReport): void {
     // A stamp from a clock that is far ahead would hide every outage until then.
     if (servedAtMs > this.#servedAtMs && servedAtMs < this.#wallMs + this.#minGapMs) this.#stamp(servedAtMs);
