@@ -36,6 +36,7 @@ export {
   inspectLockActivity,
   type LockActivity,
   listEpisodes,
+  listRecentEpisodes,
   type TopLocks,
   topLocks,
 } from './admin/lock-stats.ts';
@@ -106,11 +107,13 @@ export { createClient } from './connect.ts';
 export { CallGroup } from './exchange/call-group.ts';
 export { describeSkipped, skipCauses } from './jobs/cron-history.ts';
 export { type CronAction, controlCron, findHeldUp, type JobCheck } from './jobs/cron-state.ts';
-export { parseJob, parseStoredJob, readJob, runsForStatus } from './jobs/job-reader.ts';
+export { parseStoredJob, parseValidJob, readJob, runsForStatus } from './jobs/job-reader.ts';
 export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
+export { type JobId, readJobs, type StoredJob, wholeJobKey } from './jobs/many-jobs.ts';
 export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
 export { stopAndDeleteCron, stopJob } from './jobs/stop-job.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
+export { listEach } from './keys/list-each.ts';
 export { isConfidential } from './link/credentials.ts';
 export { defaultEndpoints } from './link/default-endpoints.ts';
 export { backoffMs } from './link/endpoints.ts';

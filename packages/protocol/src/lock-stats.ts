@@ -113,6 +113,14 @@ export const EpisodesQuery = variantBy('about', 'episodes', 9, { namespace: byte
 export interface EpisodesResult extends Infer<typeof EpisodesResult> {}
 export const EpisodesResult = variantBy('about', 'episodes', 9, { episodes });
 
+/** Selects the episodes of all namespaces that had not ended by `sinceMs`. Needs protocol version 2. */
+export interface RecentEpisodesQuery extends Infer<typeof RecentEpisodesQuery> {}
+export const RecentEpisodesQuery = variantBy('about', 'recentEpisodes', 10, { sinceMs: wallTimeMs });
+
+/** Only those whose locks the sender may read. If there are too many, the namespaces get equal shares. */
+export interface RecentEpisodesResult extends Infer<typeof RecentEpisodesResult> {}
+export const RecentEpisodesResult = variantBy('about', 'recentEpisodes', 10, { episodes });
+
 /** Ranks the locks and patterns that had waiters, and that the sender may read, by `waitMs`. */
 export interface TopLocksQuery extends Infer<typeof TopLocksQuery> {}
 export const TopLocksQuery = variantBy('about', 'topLocks', 4, {

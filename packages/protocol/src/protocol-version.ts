@@ -4,7 +4,7 @@
 //
 // History (version, schema hash, changes):
 // 1 f1b941b0f1a1c2f2 Initial version.
-// 2 16e99f1f215d4f3a Adds the query namespacesInUse.
+// 2 ef214beeb2e493f2 Adds the queries namespacesInUse and recentEpisodes.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 2;

@@ -7,6 +7,8 @@ import {
   EpisodesResult,
   LockActivityQuery,
   LockActivityResult,
+  RecentEpisodesQuery,
+  RecentEpisodesResult,
   TopLocksQuery,
   TopLocksResult,
 } from './lock-stats.ts';
@@ -214,6 +216,7 @@ export const StatsQuery = union('stats query', [
   TopLocksQuery,
   LockActivityQuery,
   EpisodesQuery,
+  RecentEpisodesQuery,
 ]);
 
 export type StatsResult = Infer<typeof StatsResult>;
@@ -227,6 +230,7 @@ export const StatsResult = union('stats result', [
   TopLocksResult,
   LockActivityResult,
   EpisodesResult,
+  RecentEpisodesResult,
 ]);
 
 /** Explanation of an alarm for operators. */

@@ -9,9 +9,11 @@ import type {
   RankedLock,
 } from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import { toBytes, toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import type { Key } from '../keys/key-space.ts';
+import { listNamespaces } from './namespaces.ts';
 import { queryStats } from './stats.ts';
 
 interface TopLocksOptions extends CallOptions {
@@ -95,6 +97,21 @@ export async function inspectLockActivity(
 export async function listEpisodes(client: Client, namespace: string, options: CallOptions = {}): Promise<Episode[]> {
   const query = { about: 'episodes', namespace: toBytes(namespace, 'namespace') } as const;
   return (await queryStats(client, query, options)).episodes.map(toEpisode);
+}
+
+/** Returns the episodes of all namespaces that had not ended by `since`, up to `lockStatsLimits.maxEpisodes`. */
+export async function listRecentEpisodes(client: Client, since: Date, options: CallOptions = {}): Promise<Episode[]> {
+  try {
+    const query = { about: 'recentEpisodes', sinceMs: Math.max(0, since.getTime()) } as const;
+    return (await queryStats(client, query, options)).episodes.map(toEpisode);
+  } catch (error) {
+    if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
+    // A member that speaks protocol version 1 lacks the query.
+    const created = await listNamespaces(client, { ...options, consistency: 'local' });
+    const prefixes = ['', ...created.map(({ prefix }) => prefix)];
+    const lists = await Promise.all(prefixes.map(async (prefix) => listEpisodes(client, prefix, options)));
+    return lists.flat().filter(({ isOngoing, until }) => isOngoing || until >= since);
+  }
 }
 
 function toRanked({ figures, name: { kind, name } }: RankedLock): TopLocks['locks'][number] {

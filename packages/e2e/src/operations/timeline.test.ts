@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { compact, listAuditEntries, revokeSession, setAccessMode, transferLeadership } from '@conclave/client/admin';
+import { CallGroup } from '@conclave/client/internal';
 import { cron, once } from '@conclave/client/jobs';
 import {
   approveRelease,
@@ -73,6 +74,58 @@ test('a failed release names its cause, a good one is not marked, and repeated f
   assert.match(good, /^\|\|A release of config\/limits completed/);
   assert.match(bad, /^\|bad\|.* failed and was rolled back\|.*too large/);
   assert.deepEqual(others, []);
+});
+
+test('a job that keeps failing is ongoing, and its count is a minimum once its history is trimmed', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect({ onError: () => {} });
+  let isBroken = true;
+  await using _job = cron(client, 'report', '*/2 * * * * *', () => (isBroken ? fail() : undefined));
+  const describe = async (): Promise<string[]> =>
+    (await readTimeline(client, { since })).entries.map(({ isOngoing, title }) => `${title}|${isOngoing}`);
+  await cluster.sleep(9_000);
+  assert.match((await describe()).join(), /^The job report failed \d times\|true$/);
+  await cluster.sleep(420_000);
+  assert.match((await describe()).join(), /^The job report failed at least 1\d\d times\|true$/);
+  isBroken = false;
+  await cluster.sleep(5_000);
+  assert.match((await describe()).join(), /^The job report failed at least 1\d\d times\|false$/);
+});
+
+test('a contention stops being ongoing when its last wait ends', async () => {
+  await using cluster = await ConfigCluster.start();
+  const [holder, waiter] = [await cluster.connect(), await cluster.connect()];
+  await createNamespace(holder, 'shop/');
+  const describe = async (): Promise<string[]> => {
+    const { entries } = await readTimeline(holder, { since });
+    return entries.filter(({ kind }) => kind === 'contention').map((each) => `${each.namespace}|${each.isOngoing}`);
+  };
+  const held = await holder.lock('shop/a');
+  const waiting = waiter.lock('shop/a');
+  await cluster.sleep(20_000);
+  assert.deepEqual(await describe(), ['shop/|true']);
+  await held.release();
+  await waiting;
+  await cluster.sleep(7_000);
+  assert.deepEqual(await describe(), ['shop/|false']);
+});
+
+test('more namespaces, empty or with jobs, take no more requests', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect();
+  const add = async (index: number): Promise<void> => {
+    await createNamespace(client, `empty${index}/`);
+    await once(client.namespace(`app${index}/`), 'import', fail).catch(() => {});
+  };
+  const count = async (): Promise<[requests: number, jobs: number]> => {
+    const calls = new CallGroup(client);
+    const { entries } = await readTimeline(client, { since, signal: calls.signal });
+    return [calls.requests, entries.filter(({ kind }) => kind === 'job').length];
+  };
+  await add(0);
+  const [requests] = await count();
+  for (let index = 1; index < 30; index++) await add(index);
+  assert.deepEqual(await count(), [requests, 30]);
 });
 
 test('a run that holds up a firing is in the timeline while it hangs, and afterward', async () => {

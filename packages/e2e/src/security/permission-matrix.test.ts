@@ -264,6 +264,7 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
         query: encodeStatsQuery({ about: 'lockActivity', span: '5m', name: { kind: 'lock', name: bytes('a') } }),
       }),
     ],
+    [everyone, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'recentEpisodes', sinceMs: 0 }) })],
     [everyone, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'episodes', namespace: bytes('') }) })],
     [monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })],
   ],

@@ -10,6 +10,7 @@ import {
   lockStatsLimits,
   missingForMessage,
   ProtocolError,
+  type RecentEpisodesQuery,
   type StatsQuery,
   type StatsRequest,
   type StatsResult,
@@ -33,7 +34,7 @@ import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
 import type { WritePipeline } from './writes/write-pipeline.ts';
 
-export type LockStatsQuery = TopLocksQuery | LockActivityQuery | EpisodesQuery;
+export type LockStatsQuery = TopLocksQuery | LockActivityQuery | EpisodesQuery | RecentEpisodesQuery;
 export type ClusterStatsQuery = Exclude<StatsQuery, LockStatsQuery>;
 
 /** The statistics that clients can read. */
@@ -116,7 +117,12 @@ export class AdminRequests {
     const { client } = request;
     const call = copyViews(message);
     const query = decodeStatsQuery(call.query);
-    if (query.about === 'topLocks' || query.about === 'lockActivity' || query.about === 'episodes')
+    if (
+      query.about === 'topLocks' ||
+      query.about === 'lockActivity' ||
+      query.about === 'episodes' ||
+      query.about === 'recentEpisodes'
+    )
       return this.#queryLocks(request, query);
     const admitReply = (stats: StatsResult): void => {
       const bytes = estimateStatsBytes(stats);
@@ -140,7 +146,7 @@ export class AdminRequests {
   #queryLocks(request: Request, query: LockStatsQuery): Job {
     const { client, id } = request;
     const reply = (stats: StatsResult): Reply => ({ type: 'statsResponse', id, result: encodeStatsResult(stats) });
-    const otherBytes = query.about === 'episodes' ? episodesBytes : activityBytes;
+    const otherBytes = query.about === 'lockActivity' ? activityBytes : episodesBytes;
     return this.#job(request, query.about === 'topLocks' ? query.limit * rankBytes : otherBytes, () => {
       const stats = this.#stats().queryLocks(client.caller, query);
       return stats instanceof Promise ? stats.then(reply) : reply(stats);

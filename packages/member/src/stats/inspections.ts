@@ -104,7 +104,8 @@ export class Inspections {
    * Members that have counted since the same command have the same figures.
    */
   locks(viewer: Viewer, query: LockStatsQuery): StatsResult | Promise<StatsResult> {
-    const isLocal = query.about === 'episodes' || (!this.#awaitsReports && this.#longestCounting() === null);
+    const isReplicated = query.about === 'episodes' || query.about === 'recentEpisodes';
+    const isLocal = isReplicated || (!this.#awaitsReports && this.#longestCounting() === null);
     if (isLocal) return this.#localLocks(viewer, query);
     const forward = async (): Promise<StatsResult> => this.#forwardLocks(viewer, query);
     const enqueue = async (): Promise<StatsResult> => {
@@ -152,6 +153,7 @@ export class Inspections {
   #localLocks(viewer: Viewer, query: LockStatsQuery): StatsResult {
     const { locks } = this.#sources;
     if (query.about === 'episodes') return locks.episodes(viewer, query);
+    if (query.about === 'recentEpisodes') return locks.recentEpisodes(viewer, query);
     return query.about === 'topLocks' ? locks.top(viewer, query) : locks.activity(viewer, query);
   }
 

@@ -23,7 +23,7 @@ export interface TimelineEntry {
     | 'release';
   readonly tone: 'bad' | 'warn' | '';
   readonly at: Date;
-  /** `null` for a moment, and while it is ongoing. */
+  /** `null` for a moment. While it is ongoing, this is its latest occurrence, or `null` if it is continuous. */
   readonly until: Date | null;
   readonly isOngoing: boolean;
   /** Empty for the root, and `null` for the cluster. */

@@ -5,15 +5,20 @@ import { sentences, type TimelineEntry } from './entry.ts';
 
 const holdings = { exclusive: 'held it exclusively', shared: 'held it in shared mode', permits: 'held permits' };
 
+/** While requests keep timing out, the leader records them every five seconds. */
+const recentMs = 8_000;
+
 /** `namespace` is `null` where the reader already knows it. */
 export function describeEpisode(episode: Episode, namespace: string | null): TimelineEntry {
-  const { isOngoing, kind, name, pattern, since, timeouts, until } = episode;
+  const { kind, name, pattern, since, timeouts, until, waiting } = episode;
+  // The leader keeps an episode open for half a minute after the last wait, so that later ones can join it.
+  const isOngoing = episode.isOngoing && (waiting > 0 || (timeouts > 0 && Date.now() - until.getTime() < recentMs));
   const verb = timeouts > 0 ? 'timed out' : 'waited long';
   return {
     kind: 'contention',
     tone: timeouts > 0 ? 'bad' : 'warn',
     at: since,
-    until: isOngoing ? null : until,
+    until,
     isOngoing,
     namespace,
     title: `Requests ${verb} for the ${pattern === null ? `${kind} ${name}` : `${kind}s ${pattern}`}`,

@@ -1,19 +1,23 @@
-import { type Client, ConclaveError, type Entry, type ReadOptions } from '@conclave/client';
+import type { Client, Entry, ReadOptions } from '@conclave/client';
 import {
+  findFailure,
   findHeldUp,
   type Job,
-  type JobName,
+  type JobId,
   jobFolders,
-  parseJob,
+  listEach,
   parseJobName,
+  parseValidJob,
   runsPrefix,
 } from '@conclave/client/internal';
+import { inFairOrder } from '@conclave/protocol';
 import { formatDuration } from '../durations.ts';
 import { moment, sentences, type Timeline, type TimelineEntry } from './entry.ts';
 
+/** In one namespace, of each kind. */
 const maxJobs = 10_000;
 /** Only the histories of the jobs that had a problem most recently are read. */
-const maxHistories = 100;
+const maxHistories = 200;
 /** The default history, with its older failures. */
 const maxRuns = 120;
 /** Applications date their own runs. One that lies further in the future is ignored, or it would stay on top. */
@@ -22,53 +26,76 @@ const maxClockErrorMs = 600_000;
 type Run = Exclude<Job['runs'][number], { readonly state: 'skipped' }>;
 type Description = Omit<TimelineEntry, 'kind' | 'namespace' | 'target'>;
 
+export type JobFolder = Omit<JobId, 'name'>;
+
+interface Found {
+  readonly id: JobId;
+  readonly record: Entry;
+  job: Job;
+  /** Whether there were runs before those of `job`. */
+  hadOlderRuns: boolean;
+}
+
 /** Returns an entry for each run that hangs now, and for each series of runs that had the same problem. */
 export async function readJobProblems(
   root: Client,
-  { kind, namespace }: { readonly kind: JobName['kind']; readonly namespace: string },
+  folders: readonly JobFolder[],
   since: Date,
   read: ReadOptions,
 ): Promise<Timeline> {
-  const prefix = namespace + jobFolders[kind];
-  const { entries: records, more } = await root.list({ prefix }, { ...read, limit: maxJobs });
-  const jobs = records.flatMap((record) => parseRecord(kind, record, prefix) ?? []);
-  const troubledMs = ({ job }: (typeof jobs)[number]): number => job.cron?.troubledAt?.getTime() ?? -1;
+  const lists = await listEach(
+    root,
+    folders.map((folder) => ({ select: { prefix: prefixOf(folder) }, limit: maxJobs })),
+    read,
+  );
+  const jobs = folders.flatMap((folder, index) =>
+    lists[index]!.entries.flatMap((record) => parseRecord(folder, record) ?? []),
+  );
+  const troubledMs = ({ job }: Found): number => job.cron?.troubledAt?.getTime() ?? -1;
   const troubled = jobs
     .filter((each) => troubledMs(each) >= since.getTime())
     .toSorted((a, b) => troubledMs(b) - troubledMs(a));
-  await Promise.all(
-    troubled.slice(0, maxHistories).map(async (each) => {
-      const history = await root.list(namespace + runsPrefix(each.name), { ...read, reverse: true, limit: maxRuns });
-      each.job = parseJob(kind, each.record, history.entries);
-    }),
-  );
-  const entries = jobs.flatMap(({ job, name }) => {
-    const runs = job.runs.filter((run): run is Run => run.state !== 'skipped' && run.endedAt >= since).toReversed();
-    const descriptions = [
-      ...describeHang(name, job),
-      ...findSeries(runs).map((series) => describeSeries(name, series)),
-    ];
-    const target = { type: 'job', namespace, kind, name } as const;
-    return descriptions.map((description): TimelineEntry => ({ kind: 'job', ...description, namespace, target }));
-  });
+  const chosen = inFairOrder(troubled, ({ id }) => [id.namespace]).slice(0, maxHistories);
+  const ranges = chosen.map(({ id }) => ({
+    select: { prefix: id.namespace + runsPrefix(id.name) },
+    limit: maxRuns,
+    reverse: true,
+  }));
+  for (const [index, history] of (await listEach(root, ranges, read)).entries()) {
+    const found = chosen[index]!;
+    found.job = parseValidJob('cron', found.record, history.entries) ?? found.job;
+    // The record is written at registration, and at the start and the end of each run. The last may be in progress.
+    found.hadOlderRuns = history.more || found.record.version > 2 * history.entries.length + 2;
+  }
   const isPlausible = ({ at, until }: TimelineEntry): boolean =>
     Math.max(at.getTime(), until?.getTime() ?? 0) <= Date.now() + maxClockErrorMs;
-  return { entries: entries.filter(isPlausible), more: more || troubled.length > maxHistories };
+  return {
+    entries: jobs.flatMap((found) => describeJob(found, since)).filter(isPlausible),
+    more: lists.some(({ more }) => more) || troubled.length > maxHistories,
+  };
+}
+
+function prefixOf({ kind, namespace }: JobFolder): string {
+  return namespace + jobFolders[kind];
 }
 
 /** Any application can write these keys, so an invalid record must not spoil the timeline. */
-function parseRecord(
-  kind: JobName['kind'],
-  record: Entry,
-  prefix: string,
-): { readonly name: string; readonly record: Entry; job: Job } | null {
-  const name = parseJobName(record.key.slice(prefix.length));
-  try {
-    return name === null ? null : { name, record, job: parseJob(kind, record, []) };
-  } catch (error) {
-    if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return null;
-    throw error;
-  }
+function parseRecord(folder: JobFolder, record: Entry): Found | null {
+  const name = parseJobName(record.key.slice(prefixOf(folder).length));
+  const job = parseValidJob(folder.kind, record, []);
+  return name === null || job === null ? null : { id: { ...folder, name }, record, job, hadOlderRuns: false };
+}
+
+function describeJob({ hadOlderRuns, id, job }: Found, since: Date): TimelineEntry[] {
+  const runs = job.runs.filter((run): run is Run => run.state !== 'skipped').toReversed();
+  const series = findSeries(runs)
+    .filter((each) => each.at(-1)!.endedAt >= since)
+    .map((each) => ({
+      ...describeSeries(id.name, each, hadOlderRuns && each[0] === runs[0]),
+      isOngoing: each.length > 1 && each.at(-1) === findFailure(job),
+    }));
+  const place = { namespace: id.namespace, target: { type: 'job', ...id } } as const;
+  return [...describeHang(id.name, job), ...series].map((description) => ({ kind: 'job', ...description, ...place }));
 }
 
 function describeHang(name: string, { cron }: Job): Description[] {
@@ -94,18 +121,21 @@ function findSeries(runs: readonly Run[]): Run[][] {
   return series;
 }
 
-function describeSeries(name: string, runs: readonly Run[]): Description {
+/** `isCut` says that the series may have begun before the first of `runs`. */
+function describeSeries(name: string, runs: readonly Run[], isCut: boolean): Description {
   const [first, last] = [runs[0]!, runs.at(-1)!];
   const isRepeated = runs.length > 1;
-  const times = isRepeated ? ` ${runs.length} times` : '';
+  const times = isRepeated ? ` ${isCut ? 'at least ' : ''}${runs.length} times` : '';
+  const start = isRepeated && isCut ? 'it may have begun earlier, because older runs are not kept' : '';
   const place = `${isRepeated ? 'last on' : 'on'} ${last.by}`;
   if (last.state === 'failed') {
-    const [title, detail] = [`The job ${name} failed${times}`, sentences(`${place}: ${last.error}`)];
+    const [title, detail] = [`The job ${name} failed${times}`, sentences(`${place}: ${last.error}`, start)];
     return { tone: 'bad', ...moment(first.endedAt), ...(isRepeated && { until: last.endedAt }), title, detail };
   }
   const title = `A run of the job ${name} held up the next one${times}`;
   const detail = sentences(
     `${place}, where it took ${formatDuration(last.endedAt.getTime() - last.startedAt.getTime())}`,
+    start,
   );
   return { tone: 'warn', ...moment(first.startedAt), until: last.endedAt, title, detail };
 }

@@ -3,20 +3,24 @@ import type { CallOptions, Client, KeyEntry } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
   jobFolders,
+  listEach,
   listEpisodes,
   listIncidents,
   listLostLocks,
   listNamespaces,
   listNamespacesInUse,
+  listRecentEpisodes,
+  lockStatsLimits,
+  pickCallOptions,
   unwrap,
 } from '@conclave/client/internal';
 import { configKeys, type NamespaceContent } from '@conclave/protocol';
-import { keepFairShares, type Timeline } from './entry.ts';
+import { keepFairShares, type Timeline, type TimelineEntry } from './entry.ts';
 import { describeEpisode } from './episodes.ts';
 import { describeIncident } from './incidents.ts';
-import { readJobProblems } from './jobs.ts';
+import { type JobFolder, readJobProblems } from './jobs.ts';
 import { describeLosses } from './lost-locks.ts';
-import { readReleases } from './releases.ts';
+import { type ReleaseCache, readReleases } from './releases.ts';
 
 interface TimelineOptions extends CallOptions {
   readonly since: Date;
@@ -26,6 +30,8 @@ interface TimelineOptions extends CallOptions {
   readonly limit?: number;
 }
 
+/** Each page has 1,000 namespaces. */
+const maxPages = 2;
 const maxLosses = 600;
 const maxReleaseRecords = 5_000;
 
@@ -34,10 +40,22 @@ const maxReleaseRecords = 5_000;
  * during an outage. It asks only for what is permitted, because a refusal would appear in the audit log.
  */
 export async function readTimeline(client: Client, options: TimelineOptions): Promise<Timeline> {
+  return (await openTimeline(client, options))(pickCallOptions(options));
+}
+
+/**
+ * Reads the past, and returns a function that completes the timeline with what can be ongoing. That takes few requests,
+ * so a page can call it often. With the same `cache`, this reads only the releases that have changed.
+ */
+export async function openTimeline(
+  client: Client,
+  options: TimelineOptions,
+  cache: ReleaseCache = new Map(),
+): Promise<(call: CallOptions) => Promise<Timeline>> {
   const { limit = 200, namespace: chosen, since, ...call } = options;
   const { root } = unwrap(client);
   const read = { ...call, consistency: 'local' } as const;
-  const listUsed = async (content: NamespaceContent) => listNamespacesInUse(root, content, { ...read, maxPages: 1 });
+  const listUsed = async (content: NamespaceContent) => listNamespacesInUse(root, content, { ...read, maxPages });
   const [{ allows }, created, withJobs, withDocuments] = await Promise.all([
     whoami(root, call),
     listNamespaces(root, read),
@@ -47,16 +65,12 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
   const select = (some: readonly string[]): readonly string[] => (chosen === undefined ? some : [chosen]);
   const declared = ['', ...created.map(({ prefix }) => prefix)];
   const everyNamespace = [...new Set([...declared, ...withJobs.namespaces, ...withDocuments.namespaces])];
-  const namespaces = select(everyNamespace);
+  const namespaces = new Set(select(everyNamespace));
   // A namespace that nobody created can lie within another.
   const known = chosen ? [chosen] : everyNamespace.toSorted((a, b) => b.length - a.length);
   const namespaceOf = (name: string): string => known.find((prefix) => name.startsWith(prefix)) ?? '';
   const mayRead = (prefix: string): boolean => allows('keys read', { prefix });
 
-  const incidents = async (): Promise<Timeline> => {
-    const found = allows('cluster read') ? await listIncidents(root, { ...call, since }) : [];
-    return { entries: found.map((incident) => describeIncident(incident, namespaceOf)), more: false };
-  };
   const losses = async (): Promise<Timeline> => {
     const prefix = chosen ?? '';
     const recent = (await listLostLocks(root, { ...read, prefix, since, limit: maxLosses })).map((loss) => ({
@@ -70,31 +84,50 @@ export async function readTimeline(client: Client, options: TimelineOptions): Pr
     const folders = select(withDocuments.namespaces).map(
       (namespace) => configKeys.release + namespace + configKeys.document,
     );
-    const list = async (prefix: string) => root.list({ prefix }, { ...read, keysOnly: true, limit: maxReleaseRecords });
-    const all = mayRead(whole) ? await list(whole) : null;
+    const keysOnly = { ...read, keysOnly: true } as const;
+    const all = mayRead(whole) ? await root.list({ prefix: whole }, { ...keysOnly, limit: maxReleaseRecords }) : null;
     // A list that is cut off would leave out the namespaces that sort last.
-    const lists = all?.more === false ? [all] : await Promise.all(folders.filter(mayRead).map(list));
+    const ranges = folders.filter(mayRead).map((prefix) => ({ select: { prefix }, limit: maxReleaseRecords }));
+    const lists = all?.more === false ? [all] : await listEach(root, ranges, keysOnly);
     const records = lists.flatMap(({ entries }): readonly KeyEntry[] => entries);
-    const found = await readReleases(root, records, namespaceOf, since, read);
+    const found = await readReleases(root, records, { cache, namespaceOf, since }, read);
     return { ...found, more: [found, ...lists].some(({ more }) => more) };
   };
-  const contention = select(declared).map(async (namespace): Promise<Timeline> => {
-    const recent = (await listEpisodes(root, namespace, call)).filter((each) => each.isOngoing || each.until >= since);
-    return { entries: recent.map((episode) => describeEpisode(episode, namespace)), more: false };
-  });
-  const jobs = select(withJobs.namespaces)
+  const folders = select(withJobs.namespaces)
     .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
     .filter(({ kind, namespace }) => mayRead(namespace + jobFolders[kind]))
-    .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs))
-    .map(async (place) => readJobProblems(root, place, since, read));
+    .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs));
+  const [jobs, ...others] = await Promise.all([readJobProblems(root, folders, since, read), losses(), releases()]);
 
-  const parts = await Promise.all([incidents(), losses(), releases(), ...contention, ...jobs]);
-  const entries = parts
-    .flatMap((part) => part.entries)
-    .filter(({ namespace }) => namespace === null || namespaces.includes(namespace))
-    .toSorted((a, b) => b.at.getTime() - a.at.getTime());
-  return {
-    entries: keepFairShares(entries, limit, (entry) => entry),
-    more: entries.length > limit || [...parts, withJobs, withDocuments].some(({ more }) => more),
+  // Only a scheduled job can have an ongoing problem.
+  const troubled = new Set(jobs.entries.flatMap(({ isOngoing, namespace }) => (isOngoing ? [namespace] : [])));
+  const isLive = ({ kind, namespace }: JobFolder): boolean => kind === 'cron' && troubled.has(namespace);
+  const isSettled = ({ target }: TimelineEntry): boolean => target?.type !== 'job' || !isLive(target);
+  const past = [...others, { ...jobs, entries: jobs.entries.filter(isSettled) }];
+
+  const incidents = async (next: CallOptions): Promise<Timeline> => {
+    const found = allows('cluster read') ? await listIncidents(root, { ...next, since }) : [];
+    return { entries: found.map((incident) => describeIncident(incident, namespaceOf)), more: false };
+  };
+  const contention = async (next: CallOptions): Promise<Timeline> => {
+    const found = await (chosen === undefined
+      ? listRecentEpisodes(root, since, next)
+      : listEpisodes(root, chosen, next));
+    const entries = found
+      .filter(({ isOngoing, until }) => isOngoing || until >= since)
+      .map((episode) => describeEpisode(episode, chosen ?? namespaceOf(episode.name)));
+    return { entries, more: found.length === lockStatsLimits.maxEpisodes };
+  };
+  return async (next) => {
+    const liveJobs = readJobProblems(root, folders.filter(isLive), since, { ...next, consistency: 'local' });
+    const parts = [...(await Promise.all([incidents(next), contention(next), liveJobs])), ...past];
+    const entries = parts
+      .flatMap((part) => part.entries)
+      .filter(({ namespace }) => namespace === null || namespaces.has(namespace))
+      .toSorted((a, b) => b.at.getTime() - a.at.getTime());
+    return {
+      entries: keepFairShares(entries, limit, (entry) => entry),
+      more: entries.length > limit || [...parts, withJobs, withDocuments].some(({ more }) => more),
+    };
   };
 }

@@ -126,7 +126,7 @@ const messages: Table<ClientMessage> = {
   statsRequest: (sender, { query }) => {
     const { about } = decodeStatsQuery(query);
     // The member leaves out the locks that the sender may not read.
-    return about === 'topLocks' || about === 'lockActivity' || about === 'episodes'
+    return about === 'topLocks' || about === 'lockActivity' || about === 'episodes' || about === 'recentEpisodes'
       ? null
       : missingForAll(sender, 'cluster read');
   },

@@ -4,12 +4,15 @@ import {
   type EpisodesQuery,
   type EpisodesResult,
   endOfPrefix,
+  inFairOrder,
   type LockActivityQuery,
   type LockActivityResult,
   type LockFigures,
   type LockName,
   lockStatsLimits,
   type RankedLock,
+  type RecentEpisodesQuery,
+  type RecentEpisodesResult,
   type TopLocksQuery,
   type TopLocksResult,
 } from '@conclave/protocol';
@@ -179,6 +182,16 @@ export class LockStats implements Component {
   episodes(viewer: Viewer, { namespace }: EpisodesQuery): EpisodesResult {
     const recorded = this.#context.machine.locks.episodes(toLatin1(namespace));
     return { about: 'episodes', episodes: visibleEpisodes(viewer, recorded) };
+  }
+
+  recentEpisodes(viewer: Viewer, { sinceMs }: RecentEpisodesQuery): RecentEpisodesResult {
+    const { locks } = this.#context.machine;
+    const found = ['', ...locks.namespaces].flatMap((namespace) => {
+      const recent = locks.episodes(namespace).filter((each) => each.isOngoing || each.untilMs >= sinceMs);
+      return visibleEpisodes(viewer, recent).map((episode) => ({ namespace, episode }));
+    });
+    const kept = inFairOrder(found, ({ namespace }) => [namespace]).slice(0, lockStatsLimits.maxEpisodes);
+    return { about: 'recentEpisodes', episodes: kept.map(({ episode }) => episode) };
   }
 
   #episodesOf(key: string): ContentionEpisode[] {

@@ -1,0 +1,53 @@
+import { limits, type Range, type RangeResult, rangeQuery } from '@conclave/protocol';
+import type { Client } from '../client.ts';
+import { getInternals } from '../client-handle.ts';
+import { type Entry, toEntry } from './entry.ts';
+import type { Selector } from './key-space.ts';
+import type { ReadOptions } from './read.ts';
+
+export interface RangeRequest {
+  /** A plain string is one key. */
+  readonly select: Selector;
+  /** Default: 1. */
+  readonly limit?: number;
+  readonly reverse?: boolean;
+}
+
+export interface RangePage {
+  readonly entries: readonly Entry[];
+  readonly more: boolean;
+}
+
+/** Leaves room for the encoding within `limits.maxOperationBytes`. */
+const maxKeyBytesPerRequest = 1_048_576;
+
+/** Returns the first page of each range. It reads up to a thousand ranges with one request. */
+export async function listEach(
+  client: Client,
+  requests: readonly RangeRequest[],
+  { keysOnly = false, ...read }: Omit<ReadOptions, 'revision'> & { readonly keysOnly?: boolean },
+): Promise<RangePage[]> {
+  const { core, space } = getInternals(client);
+  const steps = requests.map(({ limit = 1, reverse, select }) =>
+    rangeQuery(space.range(select), { keysOnly, limit, order: reverse ? 'descending' : 'ascending' }),
+  );
+  const pages: RangePage[] = [];
+  while (pages.length < steps.length) {
+    const then = takeBatch(steps, pages.length);
+    const { result } = await core.query('list', { type: 'txn', compares: [], then, else: [] }, read);
+    for (const [index, { entries, more }] of (result.results as readonly RangeResult[]).entries()) {
+      // Earlier results have left no room for this one, so it starts the next request.
+      if (index > 0 && more && entries.length < then[index]!.limit) break;
+      pages.push({ entries: entries.map((entry) => toEntry(entry, space)), more });
+    }
+  }
+  return pages;
+}
+
+function takeBatch(steps: readonly Range[], start: number): Range[] {
+  let bytes = 0;
+  return steps.slice(start, start + limits.maxTxnOperations).filter(({ range }) => {
+    bytes += range.key.length + (range.end?.length ?? 0);
+    return bytes <= maxKeyBytesPerRequest;
+  });
+}
