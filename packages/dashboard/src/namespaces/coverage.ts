@@ -32,11 +32,6 @@ export function coveredPart(prefix: string): string | null {
 
 /** Returns the covered namespaces, created or not, that have documents or jobs which the user may read, in order. */
 export async function findNamespacesInUse(content: NamespaceContent, abort: AbortSignal): Promise<string[]> {
-  const { more, namespaces: used } = await listNamespacesInUse(client, content, {
-    consistency: 'local',
-    maxPages: 1,
-    signal: abort,
-  });
-  const unlisted = more ? [chosenNamespace.peek(), ...(namespaces.peek() ?? [])] : [];
-  return [...new Set([...used, ...unlisted])].filter(isCovered).toSorted();
+  const used = await listNamespacesInUse(client, content, { consistency: 'local', signal: abort });
+  return used.namespaces.filter(isCovered).toSorted();
 }

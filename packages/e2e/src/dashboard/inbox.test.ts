@@ -126,6 +126,11 @@ test('a job is listed while it fails or nobody runs it, and returns after it was
   await navigationLink(page, 'Jobs 2').waitFor();
   await section(page, 'Failing jobs').getByRole('link', { name: 'shop/report' }).click();
   await expectText(section(page, 'report'), 'Overdue');
+
+  const requested = { last, next: new Date(Date.now() + 3_600_000), requestedAt: new Date(Date.now() - 10_900_000) };
+  await shop.put('jobs/cron/report', JSON.stringify({ schedule: '@hourly', timezone: 'UTC', ...requested }));
+  await navigationLink(page, 'Overview 2').click();
+  await expectText(section(page, 'Failing jobs').getByRole('link', { name: 'shop/report' }), /^3 h.* ago$/);
 });
 
 test('hundreds of completed releases and finished jobs hide no older proposal', options, async () => {
@@ -149,6 +154,14 @@ test('hundreds of completed releases and finished jobs hide no older proposal', 
   await expectText(section(reviewer.page, 'Waiting for your approval'), 'the oldest proposal');
   await expectText(reviewer.page, 'too many releases or jobs');
   await checkAppearance(reviewer.page, 'inbox');
+
+  // A page that needed a request for each job or release would now pause for minutes.
+  await shop.put('jobs/once/late', 'not a record');
+  await setConfigs(alice.client, [{ name: 'prices', text: '4' }], { reason: 'the newest proposal' });
+  for (const text of ['shop/late', 'the newest proposal']) await expectText(reviewer.page, text);
+  await reviewer.page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
+  await reviewer.page.getByRole('button', { name: 'One-time' }).click();
+  await expectText(reviewer.page.getByRole('row', { name: 'shop/fine' }), 'Succeeded');
 });
 
 test('on a phone, the menu shows the count, reaches every page, and closes', options, async () => {

@@ -198,12 +198,19 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
   });
 
   test('a lost quorum shows its length and the missing members, and the shop has answered 503', async () => {
-    assert.match(await shop.stage('lost-quorum'), /got 503/);
+    await using jobs = await browser.newPage();
+    await jobs.goto(`${shop.cluster.dashboardUrl}#/jobs`);
+    await submitToken(jobs, shop.onCall.token);
+    await expectText(jobs.getByRole('table'), 'Succeeded');
     await openFirstScreen();
     await click(link('Timeline'));
+    const staging = shop.stage('lost-quorum');
+    assert.doesNotMatch(await jobs.locator('.jobs.stale').innerText(), /Unreadable|Overdue/);
+    assert.match(await staging, /got 503/);
     const entry = incident('The cluster had no quorum');
     await expectText(entry, 'Member 1 could not reach member 2 or 3');
     await expectText(entry, /^for \d/);
+    for (const id of [2, 3]) await expectText(region('Entries'), `Member ${id} was down`);
   });
 
   test('after the crashes, the timeline still has the earlier incidents', async () => {

@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import type { Client } from '@conclave/client';
 import { revokeLock } from '@conclave/client/admin';
+import { controlCron } from '@conclave/client/internal';
 import { cron } from '@conclave/client/jobs';
 import { approveRelease, inspectRelease, setConfigs, updatePolicy } from '@conclave/config';
 import { requires } from '@conclave/harness/processes/requires';
@@ -110,7 +111,14 @@ test('on call sees the cause of a failure and its host, and pauses, runs and res
   await expectText(job, 'connect ECONNREFUSED');
   await expectText(job.locator('.runs'), `${process.pid}`);
   await checkAppearance(page, 'job-failed');
+  await button(job, 'Delete').click();
+  await controlCron(onCall, 'send-invoices', 'pause', { reason: 'the bank is down' });
+  await expectText(page.getByRole('dialog'), 'Paused: the bank is down');
+  assert.equal(await button(page.getByRole('dialog'), 'Delete').isEnabled(), false);
+  await button(page.getByRole('dialog'), 'Cancel').click();
+  await expectText(job.locator('.facts'), 'the bank is down');
   for (const [action, result] of [
+    ['Resume', 'Failed'],
     ['Pause', 'Paused'],
     ['Run', 'manual'],
     ['Resume', 'Succeeded'],
@@ -140,14 +148,21 @@ test('on call stops a run, and the history says who did', options, async () => {
   await button(job, 'Stop').waitFor({ state: 'detached' });
 });
 
-test('on a phone, a long namespace leaves room for the name of a job', options, async () => {
-  await using _job = cron(team.app.namespace('production/europe/orders/'), 'expire-carts', '0 0 29 2 *', () => {});
-  await goTo('Jobs');
-  await page.setViewportSize(phone);
-  const cell = page.getByRole('cell', { name: 'expire-carts' });
-  const [outer, name] = [await cell.boundingBox(), await cell.getByText('expire-carts').boundingBox()];
-  assert.ok(outer && name && name.x + name.width <= outer.x + outer.width, 'the name is cut off');
-  await page.setViewportSize(desktop);
+test('rows with long names show their namespace and the end of their name', options, async () => {
+  const name = 'expire-abandoned-carts-of-customers-who-have-not-signed-in-since-last-spring';
+  await using _europe = cron(team.app.namespace('production/orders/europe/'), name, '0 0 29 2 *', () => {});
+  await using _asia = cron(team.app.namespace('production/orders/asia/'), name, '0 0 29 2 *', () => {});
+  for (const job of ['', 'x'.repeat(2_000)]) {
+    await page.evaluate(`location.hash = '#/jobs?job=${job}'`);
+    await page.getByRole('cell', { name: `asia/${name}` }).waitFor();
+  }
+  await checkAppearance(page, 'jobs-long-names');
+  for (const size of [phone, desktop]) {
+    await page.setViewportSize(size);
+    const lines = page.getByRole('cell', { name: `asia/${name}` }).locator('a > span');
+    const fits = await lines.evaluateAll((all) => all.map((line) => line.clientWidth >= line.scrollWidth));
+    assert.deepEqual(fits, [true, true]);
+  }
 });
 
 test('the inbox names the changes of a small proposal, and does not read those of a huge one', options, async () => {

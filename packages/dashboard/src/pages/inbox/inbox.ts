@@ -1,43 +1,9 @@
-import type { AccessInfo } from '@conclave/client/admin';
-import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
-import { user } from '../../auth/user.ts';
-import { poll, type Reading } from '../../cluster/polling.ts';
-import { namespaces } from '../../namespaces/coverage.ts';
-import { chosenNamespace } from '../../router.ts';
-import { jobScanner } from './jobs.ts';
-import { releaseScanner } from './releases.ts';
-import type { Findings, Item, Scanner } from './scan.ts';
-
-export type Inbox = Findings & Reading;
-
-const loading: Inbox = { items: [], isPartial: false, readMs: null, error: null };
-
-/** Leaves out the expiry, so that a refreshed token does not restart the scans. */
-const access = computed(() => JSON.stringify([user.value?.principal, user.value?.roles, user.value?.grants]));
-
-function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => Scanner): ReadonlySignal<Inbox> {
-  const result = signal(loading);
-  effect(() => {
-    void [access.value, chosenNamespace.value];
-    const identity = user.peek();
-    result.value = loading;
-    // A scan without the namespaces could report that nothing is waiting.
-    if (identity === null || namespaces.value === null) return undefined;
-    let scan: Scanner | undefined;
-    return poll(async (stopped) => {
-      scan ??= createScanner(identity, stopped);
-      const next = await scan().then(
-        (findings) => ({ ...findings, readMs: Date.now(), error: null }),
-        (error: unknown) => ({ ...result.peek(), error }),
-      );
-      if (!stopped.aborted) result.value = next;
-    });
-  });
-  return result;
-}
-
-const releases = keepScanning(releaseScanner);
-const jobs = keepScanning((_, aborted) => jobScanner(aborted));
+import { computed, type ReadonlySignal, signal } from '@preact/signals';
+import type { Reading } from '../../cluster/polling.ts';
+import { jobList, maxDetailsPerKind } from '../jobs/job-list.ts';
+import { toItem } from './jobs.ts';
+import { releases } from './releases.ts';
+import type { Findings, Item } from './scan.ts';
 
 const storageKey = 'conclave.dismissed';
 const maxDismissed = 2_000;
@@ -55,13 +21,17 @@ export function dismiss(items: readonly Item[]): void {
 }
 
 /** The releases and jobs that concern the user. */
-export const inbox: ReadonlySignal<Inbox> = computed(() => {
-  const sources = [releases.value, jobs.value];
+export const inbox: ReadonlySignal<Findings<Item> & Reading> = computed(() => {
+  const [released, listed] = [releases.value, jobList.value];
+  const jobs = listed.value?.items ?? [];
   const hidden = new Set(dismissed.value);
+  const items = [...(released.value?.items ?? []), ...jobs.flatMap((job) => toItem(job) ?? [])];
   return {
-    items: sources.flatMap(({ items }) => items).filter((item) => !hidden.has(idOf(item))),
-    isPartial: sources.some(({ isPartial }) => isPartial),
-    readMs: Math.min(...sources.map(({ readMs }) => readMs ?? 0)) || null,
-    error: releases.value.error ?? jobs.value.error,
+    items: items.filter((item) => !hidden.has(idOf(item))),
+    isPartial:
+      [released, listed].some(({ value }) => value?.isPartial) ||
+      jobs.slice(maxDetailsPerKind).some(({ details }) => !details),
+    readMs: Math.min(released.readMs ?? 0, listed.readMs ?? 0) || null,
+    error: released.error ?? listed.error,
   };
 });

@@ -1,48 +1,58 @@
 import type { KeyEntry } from '@conclave/client';
 import { type AccessInfo, listKeyHistory } from '@conclave/client/admin';
+import { listEach } from '@conclave/client/internal';
 import type { Policy, Release } from '@conclave/config';
 import { configKeys, endingOf, isOpen, type ReleaseRecord, whyNotApprover } from '@conclave/config/internal';
+import type { ReadonlySignal } from '@preact/signals';
 import { may } from '../../auth/user.ts';
 import { author, client } from '../../cluster/connection.ts';
+import type { QueryResult } from '../../cluster/polling.ts';
 import { chosenNamespace, hrefTo } from '../../router.ts';
 import { type Document, documentAt } from '../config/document.ts';
 import { badgeOf } from '../config/state-badge.tsx';
 import { formatKey, parseKey } from '../keys/key-name.ts';
-import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
+import { type Findings, type Item, isRecent, keepScanning, watchKeys } from './scan.ts';
 
 /** Each record can take more than a megabyte. */
 const maxRecords = 200;
+const maxParallelReads = 20;
 /** Comparing a megabyte of JSON can freeze the page, and any editor can propose that much. */
 const maxChangeBytes = 65_536;
 
-/** Finds the releases that the user may approve, that have failed, or that the user has proposed. */
-export function releaseScanner(user: AccessInfo, signal: AbortSignal): Scanner {
-  // A release that is newer than its document is open or has failed. So completed ones never hide an old proposal.
-  const keepIfNewer = async (record: KeyEntry): Promise<KeyEntry | null> => {
-    const key = record.keyBytes.subarray(configKeys.release.length);
-    const [stored] = (await client.list({ key }, { keysOnly: true, consistency: 'local', signal })).entries;
-    return stored !== undefined && stored.modRevision < record.modRevision ? record : null;
-  };
-  const findUnfinished = cachedReader(keepIfNewer);
-  const readItems = cachedReader(async (record) => readItem(record, user, signal));
+/** The releases that the user may approve, that have failed, or that the user has proposed. */
+export const releases: ReadonlySignal<QueryResult<Findings<Item>>> = keepScanning((signal, user) => {
+  const listRecords = watchKeys(signal, (record) => (mayRelease(documentOf(record)) ? record : null));
+  /** What each version of a record has turned out to be. `null` if it does not concern the user. */
+  const known = new WeakMap<KeyEntry, Found | null>();
   return async () => {
-    const { keys, more } = await listNewest([configKeys.release + chosenNamespace.peek()], signal);
-    const unfinished = await findUnfinished(keys.filter(({ keyBytes }) => mayRelease(documentOf(keyBytes))));
-    const found = await readItems(unfinished.slice(0, maxRecords));
-    const current = await readEach(found, async (each) => {
-      // A forced change makes a failed release obsolete without changing its record.
-      const isObsolete =
-        each.item.section === 'releases' && (!isRecent(each.item) || !(await keepIfNewer(each.record)));
-      return isObsolete ? null : each;
-    });
+    const { isPartial, items: records } = await listRecords([configKeys.release + chosenNamespace.peek()]);
+    // A forced change makes a failed release obsolete without changing its record.
+    const unsure = records.filter((record) => !known.has(record) || known.get(record)?.item.section === 'releases');
+    const keys = unsure.map(({ keyBytes }) => ({ select: keyBytes.subarray(configKeys.release.length) }));
+    const documents = await listEach(client, keys, { keysOnly: true, signal });
+    // A release that is newer than its document is open or has failed. So completed ones never hide an old proposal.
+    for (const [index, record] of unsure.entries())
+      if ((documents[index]?.entries[0]?.modRevision ?? Infinity) >= record.modRevision) known.set(record, null);
+    const newest = records
+      .filter((record) => known.get(record) !== null)
+      .toSorted((a, b) => b.modRevision - a.modRevision);
+    const unread = newest.slice(0, maxRecords).filter((record) => !known.has(record));
+    while (unread.length > 0) {
+      const batch = unread.splice(0, maxParallelReads);
+      await Promise.all(batch.map(async (record) => known.set(record, await readItem(record, user, signal))));
+    }
+    const found = newest.flatMap((record) => known.get(record) ?? []);
     // A release has one record for each of its documents.
-    const items = [...Map.groupBy(current, ({ group }) => group).values()].flatMap(([first]) => first?.item ?? []);
-    return { items, isPartial: more || unfinished.length > maxRecords };
+    const items = [...new Map(found.toReversed().map(({ group, item }) => [group, item])).values()].toReversed();
+    return {
+      items: items.filter((item) => item.section !== 'releases' || isRecent(item)),
+      isPartial: isPartial || newest.some((record) => !known.has(record)),
+    };
   };
-}
+});
 
-function documentOf(recordKey: Uint8Array): Document | null {
-  return documentAt(formatKey(recordKey.subarray(configKeys.release.length)));
+function documentOf({ keyBytes }: KeyEntry): Document | null {
+  return documentAt(formatKey(keyBytes.subarray(configKeys.release.length)));
 }
 
 function mayRelease(document: Document | null): boolean {
@@ -55,14 +65,13 @@ function mayRelease(document: Document | null): boolean {
 }
 
 interface Found {
-  readonly record: KeyEntry;
   /** Equal for all records of one release. */
   readonly group: string;
   readonly item: Item;
 }
 
 async function readItem(record: KeyEntry, user: AccessInfo, signal: AbortSignal): Promise<Found | null> {
-  const document = documentOf(record.keyBytes);
+  const document = documentOf(record);
   const [latest] = (await listKeyHistory(client, record.keyBytes, { limit: 1, signal })).revisions;
   if (document === null || !latest?.entry) return null;
   const release = latest.entry.json() as ReleaseRecord;
@@ -83,7 +92,7 @@ async function readItem(record: KeyEntry, user: AccessInfo, signal: AbortSignal)
     ),
     ...(before && before.length + after.length <= maxChangeBytes && { change: { before, after } }),
   };
-  return { record, group: `${latest.revision} ${documents[0]}`, item };
+  return { group: `${latest.revision} ${documents[0]}`, item };
 }
 
 async function chooseSection(

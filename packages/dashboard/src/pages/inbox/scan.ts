@@ -1,10 +1,14 @@
-// Every open tab scans for the inbox, whichever page it shows. So a scan lists keys without their values, and reads
+// Every open tab scans for the inbox, whichever page it shows. So a scan watches keys without their values, and reads
 // only those that have changed since the previous one.
 
-import type { KeyEntry } from '@conclave/client';
-import { limits } from '@conclave/client/internal';
-import { may } from '../../auth/user.ts';
+import type { KeyEntry, Watcher } from '@conclave/client';
+import type { AccessInfo } from '@conclave/client/admin';
+import { listEach } from '@conclave/client/internal';
+import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
+import { may, user } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
+import { poll, type QueryResult } from '../../cluster/polling.ts';
+import { chosenNamespace } from '../../router.ts';
 
 /** One row of the inbox. */
 export interface Item {
@@ -20,19 +24,15 @@ export interface Item {
   readonly change?: { readonly before: Uint8Array; readonly after: Uint8Array };
 }
 
-export interface Findings {
-  readonly items: readonly Item[];
+export interface Findings<T> {
+  readonly items: readonly T[];
   /** Whether a limit cut the scan short. */
   readonly isPartial: boolean;
 }
 
-/** Returns the current items of one kind. It keeps what it has read between calls. */
-export type Scanner = () => Promise<Findings>;
+/** Returns a function that scans once, and keeps what it has read between calls. */
+type Scanner<T> = (signal: AbortSignal, user: AccessInfo) => () => Promise<T>;
 
-const maxListedKeys = 10_000;
-/** Leaves room for the root and for prefixes that are no namespace. */
-const maxRanges = limits.maxNamespaces + 100;
-const maxParallelReads = 20;
 /** A failure that will not repeat leaves the inbox after a week. */
 const maxAgeMs = 7 * 86_400_000;
 
@@ -40,42 +40,72 @@ export function isRecent({ timeMs }: Item): boolean {
   return timeMs !== null && Date.now() - timeMs < maxAgeMs;
 }
 
-/** Lists the readable keys under the prefixes, latest change first. */
-export async function listNewest(
-  prefixes: readonly string[],
-  signal: AbortSignal,
-): Promise<{ readonly keys: readonly KeyEntry[]; readonly more: boolean }> {
-  const ranges = prefixes.flatMap((prefix) => may.peek().readableRanges(prefix));
-  const keys: KeyEntry[] = [];
-  for (const range of ranges.slice(0, maxRanges)) {
-    const limit = maxListedKeys - keys.length;
-    if (limit > 0)
-      keys.push(...(await client.list(range, { keysOnly: true, consistency: 'local', limit, signal })).entries);
-  }
-  const more = ranges.length > maxRanges || keys.length === maxListedKeys;
-  return { keys: keys.toSorted((a, b) => b.modRevision - a.modRevision), more };
-}
+/** Leaves out the expiry, so that a refreshed token does not restart the scans. */
+const access = computed(() => JSON.stringify([user.value?.principal, user.value?.roles, user.value?.grants]));
 
-/** Like `map`, with a bounded number of calls in flight. Leaves out the results that are `null`. */
-export async function readEach<T, R>(inputs: readonly T[], read: (input: T) => Promise<R | null>): Promise<R[]> {
-  const results: (R | null)[] = [];
-  for (let start = 0; start < inputs.length; start += maxParallelReads)
-    results.push(...(await Promise.all(inputs.slice(start, start + maxParallelReads).map(read))));
-  return results.filter((result) => result !== null);
-}
-
-/** Returns a function like `readEach` that reuses the previous result for each key that has not changed. */
-export function cachedReader<R>(
-  read: (key: KeyEntry) => Promise<R | null>,
-): (keys: readonly KeyEntry[]) => Promise<R[]> {
-  const known = new Map<string, R | null>();
-  const idOf = ({ key, modRevision }: KeyEntry): string => `${modRevision} ${key}`;
-  return async (keys) => {
-    const current = new Set(keys.map(idOf));
-    for (const id of known.keys()) if (!current.has(id)) known.delete(id);
-    return readEach(keys, async (key) => {
-      if (!known.has(idOf(key))) known.set(idOf(key), await read(key));
-      return known.get(idOf(key)) ?? null;
+export function keepScanning<T>(createScanner: Scanner<T>): ReadonlySignal<QueryResult<T>> {
+  const loading = { value: undefined, error: null, readMs: null };
+  const result = signal<QueryResult<T>>(loading);
+  effect(() => {
+    void [access.value, chosenNamespace.value];
+    const identity = user.peek();
+    result.value = loading;
+    if (identity === null) return undefined;
+    let scan: (() => Promise<T>) | undefined;
+    return poll(async (stopped) => {
+      scan ??= createScanner(stopped, identity);
+      const next = await scan().then(
+        (value) => ({ value, error: null, readMs: Date.now() }),
+        (error: unknown) => ({ ...result.peek(), error }),
+      );
+      if (!stopped.aborted) result.value = next;
     });
+  });
+  return result;
+}
+
+const maxKeysPerRange = 10_000;
+/** Both kinds of jobs in every namespace, and in some prefixes that are no namespace. */
+const maxRanges = 2_200;
+const rangesPerWatch = 64;
+
+/** Returns a function that lists the readable keys under some prefixes, and leaves out those that `parse` rejects. */
+export function watchKeys<T>(
+  stopped: AbortSignal,
+  parse: (entry: KeyEntry) => T | null,
+): (prefixes: readonly string[]) => Promise<Findings<T>> {
+  let current: { readonly id: string; readonly keys: Map<string, T | null>; readonly isPartial: boolean } | undefined;
+  let watching = new AbortController();
+  stopped.addEventListener('abort', () => watching.abort());
+  const start = async (prefixes: readonly string[]): Promise<NonNullable<typeof current>> => {
+    const own = (watching = new AbortController());
+    const options = { keysOnly: true, signal: own.signal } as const;
+    const all = prefixes.flatMap((prefix) => may.peek().readableRanges(prefix));
+    const ranges = all.slice(0, maxRanges);
+    const groups = [...Map.groupBy(ranges, (_, index) => Math.floor(index / rangesPerWatch)).values()];
+    // The watches start first and hold back their events, so that no change is missed.
+    const watchers = await Promise.all(groups.map(async (group) => client.watch(group, options)));
+    const requests = ranges.map((select) => ({ select, limit: maxKeysPerRange }));
+    const pages = await listEach(client, requests, { keysOnly: true, signal: stopped });
+    const keys = new Map(pages.flatMap(({ entries }) => entries.map((entry) => [entry.key, parse(entry)] as const)));
+    const follow = async (watcher: Watcher<KeyEntry>): Promise<void> => {
+      for await (const batch of watcher) {
+        for (const event of batch.type === 'events' ? batch.events : [])
+          if (event.type === 'put') keys.set(event.key, parse(event.entry));
+          else keys.delete(event.key);
+      }
+    };
+    // After a failure, the next call starts over, and reports the error if it lasts.
+    for (const watcher of watchers) follow(watcher).catch(() => own.abort());
+    return { id: prefixes.join('\0'), keys, isPartial: all.length > maxRanges || pages.some(({ more }) => more) };
+  };
+  return async (prefixes) => {
+    if (current?.id !== prefixes.join('\0') || watching.signal.aborted) {
+      stopped.throwIfAborted();
+      watching.abort();
+      current = undefined;
+      current = await start(prefixes);
+    }
+    return { items: [...current.keys.values()].filter((item) => item !== null), isPartial: current.isPartial };
   };
 }

@@ -1,5 +1,5 @@
 import type { WriteOptions } from '@conclave/client';
-import { controlCron, type Job, type JobCheck } from '@conclave/client/internal';
+import { controlCron, type Job, type JobCheck, type JobId, wholeJobKey } from '@conclave/client/internal';
 import { deleteJob, requestRun, stopRun } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -7,7 +7,6 @@ import { may } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { clientIn } from '../../cluster/connection.ts';
 import { ActionButton } from '../../design/controls.tsx';
-import { type JobId, jobKey } from './job.ts';
 
 const actions = {
   run: { label: 'Run', effect: 'One instance runs the job as soon as no other run is in progress or due.' },
@@ -30,10 +29,10 @@ const afterStop = {
 /** Offers what on call can do to a job. `job` is `null` if its record is invalid, and `undefined` if there is none. */
 export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job | null | undefined }): JSX.Element {
   const [chosen, choose] = useState<Action | null>(null);
-  const stop: Action[] = job?.running && may.value.revokeLock('lock', jobKey(id)) ? ['stop'] : [];
+  const stop: Action[] = job?.running && may.value.revokeLock('lock', wholeJobKey(id)) ? ['stop'] : [];
   const controls: Action[] = job?.cron ? ['run', ...stop, job.cron.isPaused ? 'resume' : 'pause'] : [];
   const possible: Action[] = id.kind === 'cron' ? [...controls, 'delete'] : stop;
-  const offered = job !== undefined && may.value.writeKey(jobKey(id)) ? possible : [];
+  const offered = job !== undefined && may.value.writeKey(wholeJobKey(id)) ? possible : [];
   const basis = chosen && job !== undefined ? describeBasis(chosen, job) : null;
   return (
     <>
@@ -48,7 +47,7 @@ export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job 
       )}
       {chosen && (
         <ChangeDialog
-          target={jobKey(id)}
+          target={wholeJobKey(id)}
           title={`${actions[chosen].label} ${id.name}?`}
           action={actions[chosen].label}
           danger={chosen === 'stop' || chosen === 'delete'}

@@ -1,27 +1,31 @@
-import { assessJob, type Job, skipCauses, stringifyJson } from '@conclave/client/internal';
-import type { JSX } from 'preact';
+import { type Job, type JobId, type JobStatus, skipCauses, stringifyJson } from '@conclave/client/internal';
+import type { ComponentChildren, JSX } from 'preact';
+import { useQuery } from '../../cluster/polling.ts';
 import { sessionText } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
+import { Callout, Cut, Empty } from '../../design/feedback.tsx';
 import { formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { DateTime, Since, Until, useNow } from '../../design/time.tsx';
+import { DateTime, Since, Until } from '../../design/time.tsx';
 import { Panel } from '../../panel.tsx';
 import { choiceOf, hrefWith } from '../../router.ts';
-import type { JobId } from './job.ts';
 import { JobActions } from './job-actions.tsx';
-import { useJob } from './queries.ts';
+import { fetchJobs, withStatus } from './job-list.ts';
 
-const maxRuns = 100;
+/** The default history, with its older failures. */
+const maxRuns = 120;
 const maxResultLength = 500;
 
 type AnyRun = Job['runs'][number];
 
 /** Shows a job's schedule and runs. */
 export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
-  const query = useJob(id, maxRuns);
-  const { error, value: job } = query;
+  const query = useQuery('job', async (signal) => {
+    const startedMs = Date.now();
+    return (await fetchJobs([id], maxRuns, signal)).map((stored) => withStatus(stored, startedMs));
+  });
+  const { hasOlderRuns = false, job, status } = query.value?.[0] ?? {};
   const back = hrefWith({ job: null, prefix: null, runs: null });
   const header = (
     <>
@@ -30,7 +34,7 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
         <span class="muted">{id.namespace}</span>
         {id.name}
       </h2>
-      {job && <StatusBadge job={job} />}
+      {status && <StatusBadge {...status} />}
       <a class="button quiet icon-only side wide-only" href={back} aria-label="Close">
         <Icon name="close" />
       </a>
@@ -38,19 +42,20 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
   );
   return (
     <Panel title={id.namespace + id.name} header={header} data={[query]}>
-      {job === undefined && error === null ? <Loading /> : null}
-      {job === null ? <Empty title="Job not found" /> : null}
       <div class="body stack">
-        <JobActions id={id} job={job ?? (error === null ? undefined : null)} />
+        {query.value === undefined && query.error === null ? <Loading /> : null}
+        {query.value?.length === 0 ? <Empty title="Job not found" /> : null}
+        <JobActions id={id} job={job} />
+        {status?.advice && <Callout tone="warn">{status.advice}</Callout>}
         {job && <Facts job={job} />}
         {job && <Runs runs={job.runs} />}
       </div>
+      {job && <Cut shown={job.runs.length} total={job.runs.length + Number(hasOlderRuns)} more={hasOlderRuns} />}
     </Panel>
   );
 }
 
-export function StatusBadge({ job }: { readonly job: Job }): JSX.Element {
-  const { text, tone } = assessJob(job, useNow());
+export function StatusBadge({ text, tone }: JobStatus): JSX.Element {
   return <span class={`badge ${tone}`}>{text}</span>;
 }
 
@@ -69,55 +74,46 @@ export function Instance({ by }: { readonly by: string }): JSX.Element {
 
 function Facts({ job }: { readonly job: Job }): JSX.Element | null {
   const { cron, running } = job;
-  const { advice } = assessJob(job, useNow());
   if (cron === null && running === null) return null;
   return (
+    <dl class="facts">
+      {cron && (
+        <Fact name="Schedule">
+          <code>{cron.schedule}</code> <span class="muted">· {cron.timezone}</span>
+        </Fact>
+      )}
+      {cron && (
+        <Fact name="Next run">
+          <NextRun job={job} />
+          {cron.next && !cron.isPaused && (
+            <span class="muted">
+              {' · '}
+              <DateTime timeMs={cron.next.getTime()} />
+            </span>
+          )}
+        </Fact>
+      )}
+      {cron?.isPaused && cron.pauseReason && <Fact name="Paused because">{cron.pauseReason}</Fact>}
+      {running && (
+        <Fact name="Current run">
+          on <Instance by={running.by} /> for <Since timeMs={running.startedAt.getTime()} />
+          {formatNotes(running)}
+        </Fact>
+      )}
+      {cron?.requestedAt && (
+        <Fact name="Manual run">
+          waiting for <Since timeMs={cron.requestedAt.getTime()} />
+        </Fact>
+      )}
+    </dl>
+  );
+}
+
+function Fact({ children, name }: { readonly name: string; readonly children: ComponentChildren }): JSX.Element {
+  return (
     <>
-      {advice === undefined ? null : <Callout tone="warn">{advice}</Callout>}
-      <dl class="facts">
-        {cron === null ? null : (
-          <>
-            <dt>Schedule</dt>
-            <dd>
-              <code>{cron.schedule}</code> <span class="muted">· {cron.timezone}</span>
-            </dd>
-            <dt>Next run</dt>
-            <dd>
-              <NextRun job={job} />{' '}
-              <span class="muted">
-                {cron.next && !cron.isPaused && (
-                  <>
-                    · <DateTime timeMs={cron.next.getTime()} />
-                  </>
-                )}
-              </span>
-            </dd>
-          </>
-        )}
-        {cron?.isPaused && cron.pauseReason ? (
-          <>
-            <dt>Paused because</dt>
-            <dd>{cron.pauseReason}</dd>
-          </>
-        ) : null}
-        {running === null ? null : (
-          <>
-            <dt>Current run</dt>
-            <dd>
-              on <Instance by={running.by} /> for <Since timeMs={running.startedAt.getTime()} />
-              {formatNotes(running)}
-            </dd>
-          </>
-        )}
-        {cron?.requestedAt ? (
-          <>
-            <dt>Manual run</dt>
-            <dd>
-              waiting for <Since timeMs={cron.requestedAt.getTime()} />
-            </dd>
-          </>
-        ) : null}
-      </dl>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
     </>
   );
 }
@@ -156,12 +152,7 @@ function Skipped({ run }: { readonly run: AnyRun & { state: 'skipped' } }): JSX.
       </span>
       <div>
         <DateTime timeMs={firstFiring.getTime()} />
-        {firing > firstFiring ? (
-          <>
-            {' '}
-            to <DateTime timeMs={firing.getTime()} />
-          </>
-        ) : null}{' '}
+        {firing > firstFiring ? [' to ', <DateTime key="last" timeMs={firing.getTime()} />] : null}{' '}
         <span class="muted">skipped, because {skipCauses[cause]}</span>
       </div>
     </li>

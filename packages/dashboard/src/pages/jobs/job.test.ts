@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jobKey, parseJobKey } from './job.ts';
+import { wholeJobKey } from '@conclave/client/internal';
+import { parseJobKey } from './job.ts';
 
 test('job keys round-trip, and other keys are not taken for jobs', () => {
   const id = { namespace: 'shop/', kind: 'once', name: 'jobs/cron/100% ü' } as const;
-  assert.deepEqual(parseJobKey(jobKey(id)), id);
+  assert.deepEqual(parseJobKey(wholeJobKey(id)), id);
   for (const key of ['jobs/cron/', 'jobs/cron/%', 'jobs/cron/a b', 'jobs/cron/a/b', 'jobs/runs/a']) {
     assert.equal(parseJobKey(key), null, key);
   }

@@ -1,29 +1,28 @@
-import { assessJob, type Job, lastOutcome } from '@conclave/client/internal';
+import { type Job, type JobId, lastOutcome, wholeJobKey } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect } from 'preact/hooks';
 import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
-import { maxMatches } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
-import { Callout, Failure } from '../../design/feedback.tsx';
+import { Cut } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { useSort } from '../../design/sortable.tsx';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
-import { ListView } from '../../list-view.tsx';
 import { isCovered } from '../../namespaces/coverage.ts';
 import { Panel } from '../../panel.tsx';
-import { chosenNamespace, hrefTo, navigate, route } from '../../router.ts';
-import { type JobId, type JobKind, jobKey } from './job.ts';
+import { choiceOf, chosenNamespace, hrefWith, navigate, route } from '../../router.ts';
+import { parseJobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
-import { type ListedJob, useAllJobs, useJob, useJobIds, useJobNamespaces } from './queries.ts';
+import { jobList, type ListedJob, recentRuns, visibleJobs } from './job-list.ts';
+
+const kinds = { cron: 'Scheduled', once: 'One-time' };
 
 export function JobsPage(): JSX.Element {
-  const { job = null, prefix = chosenNamespace.value, show } = route.value.query;
-  const kind = show === 'once' ? 'once' : 'cron';
-  const { error, found: namespaces, isDone } = useJobNamespaces();
-  const selected: JobId | null = job === null ? null : { namespace: prefix, kind, name: job };
+  const { job = '', prefix = chosenNamespace.value } = route.value.query;
+  const [kind] = choiceOf('show', kinds);
+  const selected = parseJobKey(`${prefix}jobs/${kind}/${encodeURIComponent(job)}`);
   // Without any namespace that the user may read, an empty list would claim that there are no jobs.
   const isAllowed =
     may.value.readPrefix(`${prefix}jobs/`) ||
@@ -32,24 +31,12 @@ export function JobsPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Jobs</h1>
-        <Segments
-          label="Kind of job"
-          options={{ cron: 'Scheduled', once: 'One-time' }}
-          value={kind}
-          onChange={(next) => navigate('jobs', { show: next, prefix })}
-        />
+        <Segments label="Kind of job" options={kinds} value={kind} onChange={(show) => navigate('jobs', { show })} />
       </div>
-      <Failure error={error} />
       {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
-          <JobList
-            key={JSON.stringify([kind, namespaces])}
-            namespaces={namespaces}
-            isSearching={!isDone}
-            kind={kind}
-            selected={selected}
-          />
-          {selected === null ? null : <JobDetail key={jobKey(selected)} id={selected} />}
+          <JobList key={kind} kind={kind} selected={selected && wholeJobKey(selected)} />
+          {selected === null ? null : <JobDetail key={wholeJobKey(selected)} id={selected} />}
         </div>
       ) : (
         <NoPermission needs={`keys read ${prefix}jobs/`} />
@@ -63,16 +50,8 @@ interface JobColumn extends Column {
   readonly sortValue: (job: Job) => string | number | null;
 }
 
-const recentRuns = 12;
-
 const tonesByUrgency = ['', 'good', 'accent', 'warn', 'bad'];
 
-const status: JobColumn = {
-  name: 'Status',
-  width: '122px',
-  cell: (job) => <StatusBadge job={job} />,
-  sortValue: (job) => tonesByUrgency.indexOf(assessJob(job, Date.now()).tone),
-};
 const lastRun: JobColumn = {
   name: 'Last run',
   width: '132px',
@@ -83,12 +62,12 @@ const lastRun: JobColumn = {
   sortValue: (job) => latestRun(job)?.startedAt.getTime() ?? null,
 };
 
-/** The columns after the name. The `wide-only` ones are also hidden next to the detail panel. */
-const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
+/** The columns after the name and the status. The `wide-only` ones are also hidden next to the detail panel. */
+const columnsByKind: Readonly<Record<JobId['kind'], readonly JobColumn[]>> = {
   cron: [
-    status,
     {
       name: 'Schedule',
+      width: '180px',
       class: 'wide-only',
       cell: ({ cron }) => <code title={cron?.timezone}>{cron?.schedule}</code>,
       sortValue: ({ cron }) => cron?.schedule ?? null,
@@ -110,7 +89,6 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
     },
   ],
   once: [
-    status,
     {
       name: 'Run by',
       class: 'wide-only',
@@ -121,91 +99,93 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
   ],
 };
 
-interface JobListProps {
-  readonly namespaces: readonly string[];
-  /** Whether more namespaces may still be found. */
-  readonly isSearching: boolean;
-  readonly kind: JobKind;
-  readonly selected: JobId | null;
-}
-
-function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX.Element {
-  const list = useJobIds(namespaces, kind);
+/** `selected` is the key of a job. */
+function JobList({ kind, selected }: Pick<JobId, 'kind'> & { readonly selected: string | null }): JSX.Element {
+  const { error, value: { isPartial = false, items } = {} } = jobList.value;
+  const all = (items ?? []).filter(({ id }) => id.kind === kind).toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const columns = columnsByKind[kind].filter((column) => selected === null || !column.class?.includes('wide-only'));
-  const [isSorted, setSorted] = useState(false);
-  const all = useAllJobs(namespaces, kind, recentRuns, isSorted);
-  const sort = useSort<ListedJob, string>(all.found, {
+  const read = all.filter(({ details }) => details !== undefined);
+  const sort = useSort<ListedJob, string>(read, {
     Job: ({ id }) => id.namespace + id.name,
+    Status: ({ details }) => tonesByUrgency.indexOf(details?.status.tone ?? ''),
     ...Object.fromEntries(
-      columnsByKind[kind].map(({ name, sortValue }) => [name, ({ job }: ListedJob) => job && sortValue(job)]),
+      columnsByKind[kind].map(({ name, sortValue }) => [
+        name,
+        ({ details }: ListedJob) => (details?.job ? sortValue(details.job) : null),
+      ]),
     ),
   });
-  const choose = (by: string): void => {
-    setSorted(true);
-    sort.choose(by);
-  };
-  const row = (id: JobId, index: number): JSX.Element => (
-    <JobRow
-      key={jobKey(id)}
-      id={id}
-      index={index}
-      columns={columns}
-      isSelected={selected !== null && jobKey(id) === jobKey(selected)}
-    />
-  );
-  const empty = (
-    <NoneFound
-      title={kind === 'cron' ? 'No scheduled jobs found' : 'No one-time jobs found'}
-      seesAll={may.value.readPrefix(chosenNamespace.value)}
-    >
-      A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>.
-    </NoneFound>
-  );
+  const rows = sort.by === null ? all : sort.rows;
   return (
-    <Panel title="Job list" header={null} class="choices jobs" data={[list, all]}>
-      {all.found.length < maxMatches ? null : (
-        <Callout tone="plain">A sorted list has only the first {formatCount(maxMatches)} jobs by name.</Callout>
+    <Panel title="Job list" header={null} class="choices jobs" data={[jobList.value]}>
+      {items === undefined && error === null ? <Loading /> : null}
+      {items !== undefined && all.length === 0 ? (
+        <NoneFound
+          title={`No ${kinds[kind].toLowerCase()} jobs found`}
+          seesAll={may.value.readPrefix(chosenNamespace.value)}
+        >
+          A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>.
+        </NoneFound>
+      ) : null}
+      {all.length === 0 ? null : (
+        <VirtualTable
+          label="Jobs"
+          columns={[{ name: 'Job' }, { name: 'Status', width: '122px' }, ...columns]}
+          sort={sort}
+          items={rows}
+          row={(job, index) => <JobRow key={job.key} {...{ columns, index, job }} isSelected={job.key === selected} />}
+          onViewportChange={undefined}
+        />
       )}
-      <ListView list={list} search={null} empty={isSearching ? <Loading /> : empty}>
-        {(ids, onViewportChange) => (
-          <VirtualTable
-            label="Jobs"
-            columns={[{ name: 'Job' }, ...columns]}
-            sort={{ ...sort, choose }}
-            items={all.isDone ? sort.rows.map(({ id }) => id) : ids}
-            row={row}
-            onViewportChange={onViewportChange}
-          />
-        )}
-      </ListView>
+      {all.length === 0 || isPartial || rows.length < all.length ? null : (
+        <footer class="list-footer muted">{formatCount(all.length)} total</footer>
+      )}
+      <Cut shown={rows.length} total={all.length} more={isPartial}>
+        {rows.length < all.length ? 'A sorted list has only the jobs that changed last.' : null}
+      </Cut>
     </Panel>
   );
 }
 
 interface JobRowProps {
-  readonly id: JobId;
+  readonly job: ListedJob;
   readonly index: number;
   readonly columns: readonly JobColumn[];
   readonly isSelected: boolean;
 }
 
-function JobRow({ columns, id, index, isSelected }: JobRowProps): JSX.Element {
-  const { error, value: job = null } = useJob(id, recentRuns);
-  const query = { show: id.kind, prefix: id.namespace, job: id.name };
+function JobRow({ columns, index, isSelected, job: { details, id, key } }: JobRowProps): JSX.Element {
+  useEffect(() => {
+    visibleJobs.add(key);
+    return () => void visibleJobs.delete(key);
+  }, []);
+  const href = hrefWith({ prefix: id.namespace, job: id.name });
   return (
-    <tr aria-rowindex={index + 2} class={isSelected ? 'selected' : ''} onClick={() => navigate('jobs', query)}>
+    <tr aria-rowindex={index + 2} class={isSelected ? 'selected' : ''} onClick={() => location.assign(href)}>
       <td class="mono" aria-label={id.namespace + id.name}>
-        <a class="row-link job-name" href={hrefTo('jobs', query)} title={id.namespace + id.name}>
-          <span class="muted">{id.namespace}</span>
-          <span>{id.name}</span>
+        <a class="row-link job-name" href={href} title={id.namespace + id.name}>
+          <Line class="muted" text={id.namespace} />
+          <Line text={id.name} />
         </a>
       </td>
+      <td>{details && <StatusBadge {...details.status} />}</td>
       {columns.map((column) => (
         <td key={column.name} class={column.class}>
-          {error !== null && column === status ? <span class="badge warn">Unreadable</span> : job && column.cell(job)}
+          {details?.job && column.cell(details.job)}
         </td>
       ))}
     </tr>
+  );
+}
+
+/** Gives up the middle of a text that does not fit, because long names often differ only at their end. */
+function Line({ class: className, text }: { readonly class?: string; readonly text: string }): JSX.Element {
+  const [, start, end] = /^(.*?)(.{0,12})$/su.exec(text) ?? [];
+  return (
+    <span class={className}>
+      <span class="truncate">{start}</span>
+      {end}
+    </span>
   );
 }
 

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';
 import { sanitizeLabel } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
+import { Cut } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
 import { DateTime, Since } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
@@ -46,6 +47,7 @@ function FoldedEntries({ fold: [newest, ...older] }: { readonly fold: Fold }): J
             {members.size > 1 ? `, on ${members.size} members in all` : ''}
           </summary>
           {isOpen ? older.slice(0, maxUnfolded).map((entry, index) => <Entry key={index} entry={entry} />) : null}
+          <Cut shown={maxUnfolded} total={older.length} />
         </details>
       )}
     </li>
@@ -54,6 +56,7 @@ function FoldedEntries({ fold: [newest, ...older] }: { readonly fold: Fold }): J
 
 function Entry({ entry }: { readonly entry: TimelineEntry }): JSX.Element {
   const { at, detail, isOngoing, kind, namespace, title, tone, until } = entry;
+  const length = until && formatDuration(until.getTime() - at.getTime());
   // Red asks for action, so an incident that is over is not red, unless it stopped every application.
   const dot = tone === '' ? 'routine' : isOngoing || kind === 'outage' ? tone : 'warn';
   return (
@@ -62,13 +65,8 @@ function Entry({ entry }: { readonly entry: TimelineEntry }): JSX.Element {
       <div>
         <a href={hrefOf(entry)}>{sanitizeLabel(title)}</a>{' '}
         {namespace && !title.includes(namespace) ? <span class="muted">in {namespace} </span> : null}
-        {isOngoing ? (
-          <span class={`badge ${tone}`}>
-            <Since timeMs={at.getTime()} /> so far
-          </span>
-        ) : (
-          until && <span class="badge">for {formatDuration(until.getTime() - at.getTime())}</span>
-        )}
+        {isOngoing ? <span class={`badge ${tone}`}>{length ?? <Since timeMs={at.getTime()} />} so far</span> : null}
+        {!isOngoing && length !== null ? <span class="badge">for {length}</span> : null}
         <p class="muted">
           {sanitizeLabel(detail.slice(0, maxDetailLength).replaceAll('\n', ' '))}
           {detail.length > maxDetailLength ? '…' : null}

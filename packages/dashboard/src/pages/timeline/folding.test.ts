@@ -11,7 +11,12 @@ function lost(name: string, timeMs: number): TimelineEntry {
 
 const titles = (folds: readonly Fold[]): string[] => folds.map((fold) => fold.map(({ title }) => title).join(' '));
 
-test('locks under one prefix fold while they are close in time', () => {
+test('locks with different names do not fold', () => {
+  const names = ['billing-run', 'tenant:7:import', 'deploy', 'shop/billing', 'shop/deploy'];
+  assert.deepEqual(titles(foldIncidents(names.map((name) => lost(name, 1)))), names);
+});
+
+test('locks that differ only in an ID fold while they are close in time', () => {
   const entries = [lost('a/1', 100), lost('b/1', 95), lost('a/2', 90), lost('a/3', 80), lost('a/4', 69)];
   assert.deepEqual(titles(foldSimilar(entries, 10)), ['a/1 a/2 a/3', 'b/1', 'a/4']);
 });

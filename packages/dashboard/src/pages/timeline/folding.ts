@@ -33,8 +33,8 @@ export function topicOf(entry: TimelineEntry): string {
 function subjectOf({ kind, target, title }: TimelineEntry): unknown {
   if (kind === 'alarm') return withoutNumbers(title);
   if (kind === 'contention') return title;
-  if (target?.type === 'lock') return [target.kind, prefixOf(target.name)];
-  return target?.type === 'job' && target.kind === 'once' ? prefixOf(target.name) : target;
+  if (target?.type === 'lock') return [target.kind, withoutIds(target.name)];
+  return target?.type === 'job' && target.kind === 'once' ? withoutIds(target.name) : target;
 }
 
 /** Returns the part of an entry's text that says why it happened. A fold must not hide another cause. */
@@ -53,6 +53,6 @@ function withoutNumbers(text: string): string {
 }
 
 /** Applications name locks and one-time jobs after an order or a user, as in `orders/42`. */
-function prefixOf(name: string): string {
-  return name.slice(0, name.lastIndexOf('/') + 1);
+function withoutIds(name: string): string {
+  return name.replaceAll(/\w+/g, (word) => (/\d/.test(word) ? '*' : word));
 }
