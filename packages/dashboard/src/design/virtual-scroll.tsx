@@ -34,7 +34,8 @@ function useViewport<T>({ items, onViewportChange, row }: VirtualRowsProps<T>, r
     const last = Math.ceil((scrollTop + clientHeight) / rowHeight) + overscanRows;
     if (first !== viewport.first || last !== viewport.last) setViewport({ first, last });
   };
-  useLayoutEffect(measure, []);
+  // The height of a short list depends on its length.
+  useLayoutEffect(measure, [items.length]);
   useLayoutEffect(() => onViewportChange?.(viewport.first, viewport.last), [viewport, onViewportChange]);
   const first = Math.min(viewport.first, items.length);
   return {
