@@ -1,6 +1,7 @@
 import { compareBytes } from '@conclave/client/internal';
+import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { useEdit } from './auth/kept-edits.ts';
 import { ReasonField, toReasonOption } from './design/controls.tsx';
 import { Dialog, type DialogProps, Modal } from './design/dialog.tsx';
@@ -31,6 +32,8 @@ export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'>, Target
    * this changes while the dialog is open, the user must look at the difference before confirming.
    */
   readonly basis: string | Uint8Array | null;
+  /** Names what `basis` describes, if the user can choose that in the dialog. Another choice is no conflict. */
+  readonly basisName?: string;
   /** Must write on the condition that the state from which `basis` was rendered still holds, and throw otherwise. */
   readonly change: (options: ChangeOptions) => Promise<unknown>;
   /** Default: `optional`. */
@@ -42,7 +45,8 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
   const { action, basis, change, children, danger, onClose, onDone = onClose, reason: asked, target, title } = props;
   const [reason, setReason] = useEdit(`reason ${location.hash} ${title}`, '');
   const current = useMemo(() => (typeof basis === 'string' ? new TextEncoder().encode(basis) : basis), [basis]);
-  const [seen, setSeen] = useState(current);
+  const accepted = useMemo(() => signal(current), [props.basisName]);
+  const seen = accepted.value;
   const write = async (signal: AbortSignal): Promise<void> =>
     change({ signal, ...toReasonOption(reason) }).then(onDone);
   const { canSubmit, cancel, feedback, isBusy, isOver, submit } = useChange(title.replace(/\?$/, ''), write, onClose);
@@ -54,7 +58,7 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
       {children}
       {asked === 'none' ? null : <ReasonField value={reason} onInput={setReason} />}
       {hasChanged && !isBusy && !isOver ? (
-        <Conflict before={seen} after={current} onAccept={() => setSeen(current)} />
+        <Conflict before={seen} after={current} onAccept={() => (accepted.value = current)} />
       ) : (
         feedback
       )}
