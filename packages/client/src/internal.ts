@@ -23,11 +23,13 @@ export {
   type MemberSample,
   type NamespaceContent,
   originalClusterId,
+  rangeQuery,
   type SnapshotDelivery,
   type StatsSpan,
   statsSpans,
   suggestName,
   type Timings,
+  wireLimits,
 } from '@conclave/protocol';
 export { type LostLock, listIncidents, listLostLocks } from './admin/incidents.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
@@ -44,7 +46,7 @@ export { connectedMember } from './admin/members.ts';
 export { listNamespaces, listNamespacesInUse, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
 export { perform } from './admin/perform.ts';
 export { findProblems, type Problem } from './admin/problems.ts';
-export { type AccessRules, getAccessRules } from './admin/rules.ts';
+export { type AccessRules, getAccessRules, type RuleChangeOptions } from './admin/rules.ts';
 export { clusterHealth, inspectMember, memberStats, snapshotDeliveries, watchStats } from './admin/stats.ts';
 export { assessUpgrade } from './admin/upgrade.ts';
 export { compileGrants } from './admin/whoami.ts';

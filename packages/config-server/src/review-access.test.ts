@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { createToken, deleteRole, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
-import { unwrap } from '@conclave/client/internal';
+import { perform, unwrap } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import {
   approveRelease,
@@ -216,7 +216,8 @@ test('a policy under which nobody could approve is refused, but a lost role bloc
   await refused(write({ approval: 'admin', people: 'okta' }), 'approval', /there is no issuer okta/);
   await setRole(admin, 'lead', []);
   for (const approval of ['shop-reviewer', 'lead']) await write({ approval });
-  await deleteRole(admin, 'lead');
+  await assert.rejects(deleteRole(admin.namespace('bank/'), 'lead'), /in use by the policy of shop\/config\/limits$/);
+  await perform(admin, { type: 'rulesSet', changes: [{ type: 'roleDelete', name: 'lead' }], ifIndex: null });
   await propose(admin.namespace('shop/'), '2', true);
 });
 

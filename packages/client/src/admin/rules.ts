@@ -3,6 +3,7 @@
 import {
   type AccessMode,
   builtInRoles,
+  configKeys,
   deriveRoles,
   type Issuer,
   limits,
@@ -27,11 +28,11 @@ import {
   shortText,
   textRecord,
 } from '../call/argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
+import { type CallOptions, callRules, pickCallOptions, type WriteOptions, writeRules } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
-import { beginCall, getCore, getInternals } from '../client-handle.ts';
+import { beginCall, getCore, getInternals, unwrap } from '../client-handle.ts';
 import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
 
@@ -130,6 +131,13 @@ export interface IssuerDefinition {
   readonly rules: readonly ClaimRule[];
 }
 
+/** Every function that changes a role, a principal or a token accepts these. Not public API. */
+export interface RuleChangeOptions extends WriteOptions {
+  /** Changes nothing and throws unless this is still the `index` of `getAccessRules`. */
+  readonly ifIndex?: number;
+}
+
+const maxNamedPolicies = 10;
 const dayMs = 86_400_000;
 const tokenIdBytes = 6;
 const tokenSecretBytes = 32;
@@ -137,8 +145,9 @@ const tokenSecretBytes = 32;
 const nameRule = shortText(limits.maxAuthorBytes, 1);
 const principalRule = shortText(limits.maxPrincipalBytes, 1);
 const textRule = shortText(limits.maxRuleTextBytes);
+const changeRules: Rules<RuleChangeOptions> = { ...writeRules, ifIndex: { ...integer(0), isHidden: true } };
 const tokenRules: Rules<CreateTokenOptions> = {
-  ...writeRules,
+  ...changeRules,
   roles: array,
   ttlMs: orNull(integer(1_000, 3_650 * dayMs)),
   note: textRule,
@@ -234,13 +243,25 @@ export async function setRole(
 }
 
 /**
- * Deletes a role that no principal or issuer uses.
+ * Deletes a role that no principal, issuer or policy uses.
  * @throws `NOT_FOUND` if the role does not exist.
  */
 export async function deleteRole(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
   checkArgumentCount('deleteRole', arguments, 3);
   check('name', name, nameRule);
-  await change(client, 'deleteRole', [{ type: 'roleDelete', name }], options);
+  const call = beginCall(client, options, changeRules);
+  // The state machine checks principals and issuers, but does not parse policies.
+  const documents: string[] = [];
+  for await (const policy of unwrap(client).root.list(configKeys.policy, pickCallOptions(call))) {
+    if ((policy.json() as { readonly approval?: string }).approval === name)
+      documents.push(policy.key.slice(configKeys.policy.length));
+  }
+  if (documents.length > 0) {
+    const named = documents.slice(0, maxNamedPolicies).join(', ');
+    const more = documents.length > maxNamedPolicies ? ` and ${documents.length - maxNamedPolicies} more` : '';
+    throw new ConclaveError('INVALID_ARGUMENT', `role ${name} is still in use by the policy of ${named}${more}`);
+  }
+  await change(client, 'deleteRole', [{ type: 'roleDelete', name }], call);
 }
 
 /**
@@ -385,8 +406,10 @@ async function change(
   client: Client,
   label: string,
   changes: readonly RuleChange[],
-  options: WriteOptions,
+  options: RuleChangeOptions,
 ): Promise<void> {
-  checkOptions(options, writeRules);
-  await getCore(client).mutate(label, { type: 'rulesSet', changes, ifIndex: null }, options);
+  checkOptions(options, changeRules);
+  const { ifIndex = null } = options;
+  const { succeeded } = await getCore(client).mutate(label, { type: 'rulesSet', changes, ifIndex }, options);
+  if (!succeeded) throw new ConclaveError('INVALID_ARGUMENT', 'the access rules have just changed. Try again');
 }
