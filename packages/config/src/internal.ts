@@ -9,6 +9,7 @@ export { applyConfigs, type PolicyResult, replaceDocument } from './documents.ts
 export * from './fleet.ts';
 export { readVersions } from './history.ts';
 export { workDefaults } from './instance/trial.ts';
+export { withJson } from './json-edit.ts';
 export { childrenOf, compactText, type JsonNode, locateJson, pointer } from './json-text.ts';
 export { findLiveRelease, undoLiveRelease } from './live-release.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';

@@ -6,20 +6,21 @@ import { after, before, test } from 'node:test';
 import {
   blockPrincipal,
   createToken,
-  deleteRole,
   listKeyHistory,
   revokeToken,
   setIssuer,
+  setPrincipal,
   setRole,
   whoami,
 } from '@conclave/client/admin';
+import { getAccessRules, perform } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { updatePolicy } from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
-import { buildDashboard, checkAppearance, desktop, expectText, submitToken } from './harness.ts';
+import { buildDashboard, checkAppearance, desktop, expectConflict, expectText, submitToken } from './harness.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -219,13 +220,18 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   await button(page, 'Principals').click();
   await button(page, 'New token').click();
   await page.getByRole('dialog').getByLabel('Principal').fill('billing');
-  await page.getByRole('checkbox', { name: 'payments' }).check();
+  for (const name of ['payments', 'operator']) await page.getByRole('checkbox', { name }).check();
   await checkAppearance(page, 'new-token');
   await button(page, 'Create token').click();
   const token = await page.getByRole('dialog').locator('pre').innerText();
   await submitDialog(page, 'Done');
   await button(page, 'Edit roles: billing').click();
   await page.getByRole('checkbox', { name: 'viewer' }).check();
+  const stale = { reason: 'too late', ifIndex: (await getAccessRules(cluster.admin)).index };
+  await setPrincipal(cluster.admin, 'billing', ['payments']);
+  await assert.rejects(setPrincipal(cluster.admin, 'billing', ['admin'], stale), /have just changed/);
+  await expectConflict(page, 'role operator', 'Save');
+  await button(page, 'Continue with my change').click();
   await submitDialog(page, 'Save');
   await using billing = await cluster.connect(token);
   await billing.put('payments/7', 'paid');
@@ -304,10 +310,18 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
   await cluster.admin.put('config/limits', '1');
   await setRole(cluster.admin, 'opertaor', []);
   await updatePolicy(cluster.admin, 'limits', () => policy);
-  await deleteRole(cluster.admin, 'opertaor');
   await updatePolicy(cluster.admin, 'absent', () => ({ schema: { type: 'number' } }));
   await using tab = await openTab(cluster.adminToken);
   const { page } = tab;
+  await visit(page, 'access?show=roles', 'opertaor');
+  await button(page, 'Delete: opertaor').click();
+  await button(page, 'Delete').click();
+  await expectText(page.getByRole('alert'), 'still in use by the policy of config/limits');
+  await perform(cluster.admin, {
+    type: 'rulesSet',
+    changes: [{ type: 'roleDelete', name: 'opertaor' }],
+    ifIndex: null,
+  });
   await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
   await visit(page, 'config?key=config/limits&show=policy', 'There is no role opertaor. Did you mean operator?');
   await expectText(page, 'No running instance of limits has the label teir=canary');

@@ -3,12 +3,28 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { inspectConfig, instance, listInstances, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
+import {
+  deleteConfig,
+  inspectConfig,
+  instance,
+  listInstances,
+  rollbackConfig,
+  setConfigs,
+  updatePolicy,
+} from '@conclave/config';
 import { requires } from '@conclave/harness/processes/requires';
 import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { Locator, Page } from 'playwright-core';
-import { checkAppearance, editorText, expectText, phone, replaceText, saveScreenshot } from './harness.ts';
+import {
+  checkAppearance,
+  editorText,
+  expectConflict,
+  expectText,
+  phone,
+  replaceText,
+  saveScreenshot,
+} from './harness.ts';
 import { button, confirm, startTeam, type Team, waitTimeoutMs } from './team.ts';
 
 const skip = requires('chromium');
@@ -87,9 +103,9 @@ test('an edit survives a syntax error, a refusal, another page and a concurrent 
   await alice.getByRole('link', { name: 'Events' }).click();
   await shop.put('config/limits', stored(11));
   await alice.goBack();
-  await expectText(alice, 'The key was changed while you were editing.');
+  await expectText(alice, 'This has changed since you opened it.');
   assert.equal(await editorText(editor), limits('"many"'));
-  await button(alice, 'Overwrite with my value').click();
+  await button(alice, 'Continue with my change').click();
   // The digits are also shortcuts to other pages. Tab must lead out of the editor.
   await editor.focus();
   for (const stroke of ['Control+Home', 'ArrowDown', 'ArrowDown', 'End', 'ArrowLeft']) await editor.press(stroke);
@@ -106,16 +122,18 @@ test('only the admin edits the policy, and sees where it is wrong', options, asy
   for (const page of [alice, admin]) await button(page, 'Policy').click();
   await expectText(alice, 'Read-only');
   await button(admin, 'Edit policy').click();
-  const save = async (steps: readonly string[]): Promise<void> => {
-    const policy = { schema, approval: 'shop-reviewer', rollout: { steps, bakeMs: 0, maxFailedPercent: 5 } };
-    await replaceText(admin.getByLabel('New value'), JSON.stringify(policy, null, 2));
-    await button(admin, 'Save').click();
-  };
-  await save(['canary', '100%']);
-  await expectText(admin.locator('.problem-line'), '"canary"');
-  await save(['tier=canary', '50%', '100%']);
+  await admin.getByLabel(/^Approval/).fill('shop-reviewer');
+  await admin.getByLabel(/^Steps/).fill('canary');
+  await button(admin, 'Save').click();
+  await expectText(admin.getByRole('alert'), 'must be a label such as tier=canary');
+  await admin.getByLabel(/^Steps/).fill('tier=canary, 50%');
+  await admin.getByLabel(/^Bake time/).fill('0');
+  await checkAppearance(admin, 'config-policy-form');
+  await button(admin, 'Save').click();
   await expectText(alice, 'by a second principal with the role shop-reviewer');
   await checkAppearance(alice, 'config-policy');
+  const rollout = { steps: ['tier=canary', '50%', '100%'], bakeMs: 0, maxFailedPercent: 5 };
+  assert.deepEqual((await inspectConfig(shop, 'limits')).policy, { schema, approval: 'shop-reviewer', rollout });
 });
 
 test('an approval or a rejection applies only to the release that was shown', options, async () => {
@@ -129,21 +147,14 @@ test('an approval or a rejection applies only to the release that was shown', op
   await button(reviewer, 'Approve').click();
   await rollbackConfig(shop, 'limits');
   await setConfigs(shop, [{ name: 'limits', text: stored(666) }]);
-  await expectText(reviewer, '/perSecond: 666');
   const dialog = reviewer.getByRole('dialog');
-  await expectText(dialog, '/perSecond: 50');
-  await button(dialog, 'Approve').click();
-  await expectText(dialog, 'nothing was approved');
+  await expectConflict(reviewer, '/perSecond: 666', 'Approve');
   await confirm(reviewer, 'Cancel');
   await button(reviewer, 'Reject').click();
   await rollbackConfig(shop, 'limits');
   await setConfigs(shop, [{ name: 'limits', text: stored(777) }]);
-  await expectText(reviewer, '/perSecond: 777');
-  await expectText(dialog, '/perSecond: 666');
-  await button(dialog, 'Reject').click();
-  await expectText(dialog, 'nothing was done');
-  await confirm(reviewer, 'Cancel');
-  await button(reviewer, 'Reject').click();
+  await expectConflict(reviewer, '/perSecond: 777', 'Reject');
+  await button(dialog, 'Continue with my change').click();
   await dialog.getByLabel('Reason').fill('the database cannot take it');
   await checkAppearance(reviewer, 'config-reject');
   await reviewer.setViewportSize(phone);
@@ -184,12 +195,13 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   };
   await setConfigs(shop, [{ name: 'limits', text: stored(20) }]);
   await approve();
+  await expectText(reviewer, 'slow pending');
   await button(reviewer, 'Roll back').click();
   await rollbackConfig(shop, 'limits');
+  await expectText(reviewer, 'stopped early');
+  assert.equal(await reviewer.getByText('pending').count(), 0);
   await setConfigs(shop, [{ name: 'limits', text: stored(21) }]);
-  await expectText(reviewer, '/perSecond: 21');
-  await button(reviewer.getByRole('dialog'), 'Roll back').click();
-  await expectText(reviewer.getByRole('dialog'), 'nothing was rolled back');
+  await expectConflict(reviewer, '/perSecond: 21', 'Roll back');
   await confirm(reviewer, 'Cancel');
   await rollbackConfig(shop, 'limits');
   await expectState(reviewer, 'Withdrawn');
@@ -249,6 +261,9 @@ test('a restore proposes a release, and the list of all namespaces keeps its ord
   await expectState(reviewer, 'Proposed');
 
   await cluster.admin.put('config/logging', '{"level":"debug"}', { reason: 'incident 4711' });
+  await cluster.admin.put('nginx/config/site.conf', 'server {}');
+  await cluster.admin.put('search/config/synonyms', '{}', { reason: 'after nginx' });
+  await expectText(rows(admin), 'after nginx');
   await expectText(rows(admin).first(), 'root: incident 4711');
   await rows(admin).filter({ hasText: 'Proposed' }).waitFor();
   assert.deepEqual(await rows(admin).locator('strong').allInnerTexts(), [
@@ -293,8 +308,8 @@ test('a new document replaces no other, and JSON on one line is edited indented'
   await expectText(alice, 'This is not valid JSON');
   await replaceText(editor, '{"freeFrom":50}');
   await shop.put('config/shipping', '{"freeFrom":40}');
-  await expectText(alice, 'The key was changed while you were editing.');
-  await button(alice, 'Overwrite with my value').click();
+  await expectText(alice, 'This has changed since you opened it.');
+  await button(alice, 'Continue with my change').click();
   await button(alice, 'Save').click();
   await expectText(alice, /in revision \d+ by alice/);
   assert.doesNotMatch(await alice.getByRole('main').innerText(), /Hex|Lease/);
@@ -307,6 +322,33 @@ test('a new document replaces no other, and JSON on one line is edited indented'
   await button(alice, 'Save').click();
   await expectText(alice.getByLabel('Value', { exact: true }), '"freeFrom": 60');
   assert.equal(await textOf('shipping'), '{"freeFrom":60}');
+});
+
+test('a policy is created from an empty form and deleted, and a deleted document is restored', options, async () => {
+  await rows(admin).filter({ hasText: 'ranking' }).click();
+  for (const name of ['Policy', 'Edit policy', 'Save']) await button(admin, name).click();
+  await expectText(admin, 'any JSON');
+  await button(admin, 'Delete policy').click();
+  await confirm(admin, 'Delete');
+  await expectText(admin, 'No policy');
+
+  // Nothing is left of this namespace.
+  const search = cluster.admin.namespace('search/');
+  for (const name of ['ranking', 'synonyms']) await deleteConfig(search, name, { reason: 'by mistake' });
+  await cluster.admin.delete('nginx/config/site.conf');
+  await admin.goto(admin.url().replace(/#.*/, '#/config'));
+  await button(admin, 'Deleted').click();
+  await rows(admin)
+    .filter({ hasText: /ranking.*by mistake/ })
+    .click();
+  await button(admin, /prefer newer results/).click();
+  await checkAppearance(admin, 'config-deleted');
+  assert.equal(await rows(admin).count(), 2);
+  await button(admin, 'Restore this revision').click();
+  await confirm(admin, 'Restore');
+  assert.equal((await inspectConfig(search, 'ranking')).text, '{"freshness":0.4}');
+  await rows(admin).filter({ hasText: 'ranking' }).waitFor({ state: 'detached' });
+  await button(admin, 'Current').click();
 });
 
 test('an instance that rejects the stable value is shown with its reason', options, async () => {

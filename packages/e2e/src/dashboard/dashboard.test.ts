@@ -17,6 +17,7 @@ import {
   checkAppearance,
   desktop,
   editorText,
+  expectConflict,
   expectText,
   phone,
   replaceText,
@@ -179,6 +180,8 @@ test(`Keys: browses, scrolls and searches ${manyKeysShown} keys`, options, async
   await page.getByLabel('Search keys').fill(`${manyKeys - 1}`);
   await page.getByRole('link', { name: last }).click();
   await expectText(page.getByRole('region', { name: `many/${last}` }), 'Modified at');
+  await page.getByLabel('Search keys').fill('');
+  await expectText(list, '000017');
 });
 
 test('Keys: edits a document, detects a conflict and restores an old revision', options, async () => {
@@ -198,9 +201,9 @@ test('Keys: edits a document, detects a conflict and restores an old revision', 
   assert.equal(await button('Save').isDisabled(), true);
   await replaceText(value, '{"max":30}');
   await client.put(key, '{"max":25}');
-  await expectText(panel, 'The key was changed while you were editing.');
+  await expectText(panel, 'This has changed since you opened it.');
   assert.equal(await button('Save').isDisabled(), true);
-  await button('Overwrite with my value').click();
+  await button('Continue with my change').click();
   await page.getByLabel('Reason').fill('black friday');
   await button('Save').click();
   await expectText(panel, /by dashboard: black friday/);
@@ -211,12 +214,19 @@ test('Keys: edits a document, detects a conflict and restores an old revision', 
   await expectText(panel, '/max: 10');
   await saveScreenshot(page, 'history');
   await button('Restore this revision').click();
+  await client.put(key, '{"max":35}');
+  await expectConflict(page, '/max: 35', 'Restore');
+  await button('Continue with my change').click();
   await confirm('it was enough', 'Restore');
   await waitFor(
     async () => (await client.get(key))?.text() === '{"max":20}',
     waitTimeoutMs,
     () => 'the value was not restored',
   );
+  await button('Delete').click();
+  await client.put(key, '{"max":40}');
+  await expectConflict(page, '/max: 40', 'Delete');
+  await button('Cancel').click();
 });
 
 test('Keys: an edit preserves long numbers, line endings, binary data and the lease', options, async () => {
@@ -240,6 +250,15 @@ test('Keys: an edit preserves long numbers, line endings, binary data and the le
   const changed = await edit('exact/document', (shown) => shown.replace('1.50', '2'));
   assert.equal(Buffer.from(changed ?? []).toString(), document.replace('1.50', '2'));
   assert.equal((await client.get('exact/document'))?.lease, lease);
+
+  await open('#/keys');
+  await button('New key').click();
+  await page.getByRole('dialog').getByRole('textbox').fill('0xdeadbeef');
+  for (const name of ['Continue', 'Create', 'Save']) await button(name).click();
+  await expectText(page, 'Modified at');
+  assert.equal((await client.get('0xdeadbeef'))?.text(), '');
+  await client.put('exact/json', '{"a":1}');
+  assert.equal(Buffer.from((await edit('exact/json', () => 'text')) ?? []).toString(), 'text');
 
   const binary = Uint8Array.from({ length: 256 }, (_, i) => i);
   await client.put('exact/binary', binary);

@@ -69,6 +69,13 @@ export async function expectText(where: Page | Locator, text: string | RegExp): 
   }
 }
 
+/** Waits until the open dialog shows another change that includes `text`, and checks that `action` is off. */
+export async function expectConflict(page: Page, text: string | RegExp, action: string): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  await expectText(dialog.locator('.callout').filter({ hasText: 'This has changed' }), text);
+  assert.equal(await dialog.getByRole('button', { name: action, exact: true }).isDisabled(), true);
+}
+
 /** Returns the text of a CodeMirror editor whose lines are all in view. */
 export async function editorText(editor: Locator): Promise<string> {
   await editor.waitFor();

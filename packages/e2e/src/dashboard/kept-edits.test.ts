@@ -24,7 +24,7 @@ test('an edit survives the end of a sign-in, but only for its author', options, 
   await signInAgain('alice', 'alice');
   await page.locator('.cm-line').waitFor();
   assert.equal(await editorText(page.getByLabel('New value')), '{"perSecond": unfinished');
-  assert.equal(await page.getByText('The key was changed').count(), 0);
+  assert.equal(await page.getByText('This has changed').count(), 0);
   await signInAgain('alice', 'bo');
   await expectText(page, 'perSecond');
   assert.doesNotMatch(await page.content(), /unfinished/);

@@ -8,7 +8,7 @@ import { assertNoPlaintext } from '@conclave/harness/processes/plaintext-search'
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { buildDashboard, checkAppearance, desktop, expectText, submitToken } from './harness.ts';
+import { buildDashboard, checkAppearance, desktop, expectConflict, expectText, submitToken } from './harness.ts';
 
 const options = { skip: requires('chromium'), timeout: 180_000 };
 
@@ -46,10 +46,14 @@ test('a secret is encrypted in the browser, and shown only as changed', options,
   await expectText(page, '"password": (secret)');
   await checkAppearance(page, 'config-secrets');
   await enter('Set /tls/key', `BEGIN\n${line}\nEND\n`);
+  await shop.put('config/db', (await shop.get('config/db'))!.text().replace('{', '{"port":5432,'));
+  await expectConflict(page, '/port: 5432', 'Save');
+  await dialog.getByRole('button', { name: 'Continue with my change' }).click();
   await submit('Save');
   const stored = (await shop.get('config/db'))?.text() ?? '';
   assert.deepEqual(JSON.parse(await decryptSecrets(key, stored, await createDecrypt(identity))), {
     host,
+    port: 5_432,
     password,
     tls: { key: `BEGIN\n${line}\nEND\n` },
   });

@@ -1,37 +1,32 @@
-import { type AccessRules, getAccessRules } from '@conclave/client/internal';
+import { getAccessRules } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { useRef } from 'preact/hooks';
 import { user } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { type QueryResult, useQuery } from '../../cluster/polling.ts';
+import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
-import { Callout, Failure } from '../../design/feedback.tsx';
-import { navigate, route } from '../../router.ts';
+import { Callout } from '../../design/feedback.tsx';
+import { Panel } from '../../panel.tsx';
+import { choiceOf, navigate } from '../../router.ts';
 import { AuditTrail } from './audit-trail.tsx';
 import { Issuers } from './issuers.tsx';
 import { Principals } from './principals.tsx';
 import { Roles } from './roles.tsx';
 
-const views = { principals: Principals, roles: Roles, issuers: Issuers, audit: AuditTrail } as const;
+const views = { principals: Principals, roles: Roles, issuers: Issuers } as const;
+const titles = { principals: 'Principals', roles: 'Roles', issuers: 'JWT issuers', audit: 'Audit trail' } as const;
 
 export function AccessPage(): JSX.Element {
-  const { show = '' } = route.value.query;
-  const name = Object.hasOwn(views, show) ? (show as keyof typeof views) : 'principals';
-  const View = views[name];
-  const { error, value: rules } = useRules();
+  const [name] = choiceOf('show', titles);
+  const rules = useRead(`${user.value?.rulesIndex}`, (signal) => getAccessRules(client, { signal }));
+  const View = name === 'audit' ? null : views[name];
   const mode = user.value?.mode;
   return (
     <>
       <div class="page-head">
         <h1>Access control</h1>
         {mode === 'enforce' ? <span class="badge good">Enforced</span> : null}
-        <Segments
-          label="View"
-          options={{ principals: 'Principals', roles: 'Roles', issuers: 'JWT issuers', audit: 'Audit trail' }}
-          value={name}
-          onChange={(next) => navigate('access', { show: next })}
-        />
+        <Segments label="View" options={titles} value={name} onChange={(show) => navigate('access', { show })} />
       </div>
       {mode === 'enforce' ? null : (
         <Callout tone="warn">
@@ -42,18 +37,13 @@ export function AccessPage(): JSX.Element {
           Once every client has a token, run <code>conclave auth {mode === 'observe' ? 'enforce' : 'observe'}</code>.
         </Callout>
       )}
-      <Failure error={error} />
-      {rules === undefined ? <Loading /> : <View rules={rules} />}
+      {View === null ? (
+        <AuditTrail />
+      ) : (
+        <Panel title={titles[name]} header={null} data={[rules]}>
+          {rules.value === undefined ? <Loading /> : <View rules={rules.value} />}
+        </Panel>
+      )}
     </>
   );
-}
-
-/** The rules can be large, so they are fetched again only after they have changed. */
-function useRules(): QueryResult<AccessRules> {
-  const latest = useRef<AccessRules | null>(null);
-  const index = user.value?.rulesIndex;
-  const { error } = useQuery(`rules ${index}`, async (signal) => {
-    if (latest.current?.index !== index) latest.current = await getAccessRules(client, { signal });
-  });
-  return { error, value: latest.current ?? undefined };
 }

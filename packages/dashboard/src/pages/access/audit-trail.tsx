@@ -1,42 +1,38 @@
 import { listAuditEntries } from '@conclave/client/admin';
 import type { JSX } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useRef } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Empty, Failure } from '../../design/feedback.tsx';
+import { Cut, Empty } from '../../design/feedback.tsx';
 import { DateTime } from '../../design/time.tsx';
-import { searchText as urlSearch } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { searchText } from '../../router.ts';
 
 const maxRecords = 500;
 
 /** Lists the latest administrative actions, newest first. */
 export function AuditTrail(): JSX.Element {
-  const searchText = urlSearch.value;
   const latest = useRef<Awaited<ReturnType<typeof listAuditEntries>>>([]);
-  const { error, value: records } = useQuery('audit', async (signal) => {
+  const query = useQuery('audit', async (signal) => {
     const [newest] = await listAuditEntries(client, { limit: 1, signal });
     if (newest?.revision !== latest.current[0]?.revision) {
       latest.current = await listAuditEntries(client, { limit: maxRecords, signal });
     }
     return latest.current;
   });
+  const records = query.value;
   const shown = (records ?? []).filter(({ details, principal, reason, subject }) =>
-    [principal, subject, reason, ...details].join(' ').toLowerCase().includes(searchText.toLowerCase()),
+    [principal, subject, reason, ...details].join(' ').toLowerCase().includes(searchText.value.toLowerCase()),
   );
+  const header = <SearchBox label="Filter the audit trail" placeholder="Filter by principal, action or reason" />;
   return (
-    <section class="panel" aria-label="Audit trail">
-      <header>
-        <SearchBox label="Filter the audit trail" placeholder="Filter by principal, action or reason" />
-      </header>
-      <Failure error={error} />
-      {shown.length === 0 ? (
-        records === undefined ? (
-          <Loading />
-        ) : (
-          <Empty title="No actions to show" />
-        )
+    <Panel title="Audit trail" header={header} data={[query]}>
+      {records === undefined ? (
+        <Loading />
+      ) : shown.length === 0 ? (
+        <Empty title="No actions to show" />
       ) : (
         <ol class="audit">
           {shown.map(({ details, principal, reason, revision, subject, time }) => (
@@ -54,10 +50,13 @@ export function AuditTrail(): JSX.Element {
           ))}
         </ol>
       )}
+      <Cut shown={shown.length} total={shown.length} more={records?.length === maxRecords}>
+        Only the latest {maxRecords} actions are searched.
+      </Cut>
       <footer class="list-footer muted">
-        The latest {maxRecords} administrative actions, until history is compacted. For a permanent record that includes
-        refused requests, start members with <code>--audit-log</code>.
+        Actions stay until history is compacted. For a permanent record that includes refused requests, start members
+        with <code>--audit-log</code>.
       </footer>
-    </section>
+    </Panel>
   );
 }

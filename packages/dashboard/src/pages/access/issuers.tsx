@@ -6,7 +6,7 @@ import { Empty } from '../../design/feedback.tsx';
 /** Lists the trusted identity providers, and the claims for which their JWTs get roles. */
 export function Issuers({ rules: { issuers } }: { readonly rules: AccessRules }): JSX.Element {
   return (
-    <section class="panel" aria-label="JWT issuers">
+    <>
       {issuers.length === 0 ? (
         <Empty title="No JWT issuers">
           People can sign in with your identity provider, and workloads with JWTs from Kubernetes or GitHub Actions.
@@ -54,6 +54,6 @@ export function Issuers({ rules: { issuers } }: { readonly rules: AccessRules })
       <footer class="list-footer muted">
         Manage issuers with <code>conclave issuer</code>.
       </footer>
-    </section>
+    </>
   );
 }

@@ -6,24 +6,23 @@ import {
   setPrincipal,
   unblockPrincipal,
 } from '@conclave/client/admin';
-import { type AccessRules, suggestName } from '@conclave/client/internal';
+import { type AccessRules, type RuleChangeOptions, suggestName } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
 import { user } from '../../auth/user.ts';
-import { ChangeDialog, TargetDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { refreshNow } from '../../cluster/polling.ts';
 import { Field, Segments, TextField } from '../../design/controls.tsx';
 import { SecretDialog } from '../../design/dialog.tsx';
 import { Callout } from '../../design/feedback.tsx';
+import { RulesDialog, type RulesProps } from './rules-dialog.tsx';
 
-export type Token = AccessRules['tokens'][number];
-export type PrincipalAction = 'Edit roles' | 'Block' | 'Unblock' | 'Delete';
-
-interface RulesProps {
-  readonly rules: AccessRules;
-  readonly onClose: () => void;
+export interface Choice {
+  readonly action: 'Edit roles' | 'Block' | 'Unblock' | 'Delete' | 'Revoke';
+  /** The principal. */
+  readonly name: string;
+  /** The ID of the token to revoke. */
+  readonly token?: string;
 }
 
 const disconnects = 'Clients are disconnected within a second, and their locks are released after their TTL.';
@@ -32,57 +31,52 @@ const confirmations = {
   Block: [blockPrincipal, `Its tokens stop working until you unblock it. ${disconnects}`],
   Unblock: [unblockPrincipal, 'Its credentials will work again.'],
   Delete: [deletePrincipal, `This permanently revokes all of its tokens. ${disconnects}`],
+  Revoke: [revokeToken, `This cannot be undone. ${disconnects}`],
 } as const;
 
-interface PrincipalDialogProps extends RulesProps {
-  readonly action: PrincipalAction;
-  readonly name: string;
+function rolesOf({ principals }: AccessRules, name: string): readonly string[] | undefined {
+  return principals.find((principal) => principal.name === name)?.roles;
 }
 
-export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialogProps): JSX.Element {
-  const [roles, setRoles] = useState(rules.principals.find((principal) => principal.name === name)?.roles ?? []);
+/** Lists what is known about a principal, or only about one of its tokens. */
+function describe(rules: AccessRules, name: string, token?: string): string[] | undefined {
+  if (token !== undefined) return rules.tokens.some(({ id }) => id === token) ? [`token ${token}`] : undefined;
+  const roles = rolesOf(rules, name)?.map((role) => `role ${role}`);
+  return rules.blocked.includes(name) ? [...(roles ?? []), 'blocked'] : roles;
+}
+
+export function PrincipalDialog({ action, name, token, ...dialog }: Choice & RulesProps): JSX.Element {
+  const [roles, picker] = useRolePicker(dialog.rules, rolesOf(dialog.rules, name));
+  const common = { ...dialog, describe: (rules: AccessRules) => describe(rules, name, token) };
   if (action === 'Edit roles') {
     return (
-      <ChangeDialog
-        target={null}
+      <RulesDialog
+        {...common}
         title={`Edit the roles of ${name}`}
         action="Save"
-        onClose={onClose}
-        change={async (options) => setPrincipal(client, name, roles, options)}
+        disabled={rolesOf(dialog.rules, name) === undefined}
+        write={async (options) => setPrincipal(client, name, roles, options)}
       >
-        <RolePicker rules={rules} value={roles} onChange={setRoles} />
-      </ChangeDialog>
+        {picker}
+      </RulesDialog>
     );
   }
   const [perform, consequence] = confirmations[action];
   return (
-    <ChangeDialog
-      target={null}
-      title={`${action} ${name}?`}
+    <RulesDialog
+      {...common}
+      title={`${action} ${token === undefined ? '' : `token ${token} of `}${name}?`}
       action={action}
       danger={action !== 'Unblock'}
-      onClose={onClose}
-      change={async (options) => perform(client, name, options)}
+      disabled={
+        common.describe(dialog.rules) === undefined ||
+        action === (dialog.rules.blocked.includes(name) ? 'Block' : 'Unblock')
+      }
+      write={async (options) => perform(client, token ?? name, options)}
     >
       <p>{consequence}</p>
-    </ChangeDialog>
-  );
-}
-
-export function RevokeToken({ onClose, token }: { readonly token: Token; readonly onClose: () => void }): JSX.Element {
-  const { id, principal } = token;
-  return (
-    <ChangeDialog
-      target={null}
-      title={`Revoke token ${id} of ${principal}?`}
-      action="Revoke"
-      danger
-      onClose={onClose}
-      change={async (options) => revokeToken(client, id, options)}
-    >
-      <p>This cannot be undone. {disconnects}</p>
-      {id === user.value?.tokenId ? <Callout tone="warn">You are signed in with this token.</Callout> : null}
-    </ChangeDialog>
+      {token === user.value?.tokenId ? <Callout tone="warn">You are signed in with this token.</Callout> : null}
+    </RulesDialog>
   );
 }
 
@@ -92,7 +86,7 @@ const lifetimes = { '12': '12 hours', '168': '7 days', '2160': '90 days', '8760'
 
 export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
   const [name, setName] = useState('');
-  const [roles, setRoles] = useState<readonly string[]>([]);
+  const [roles, picker] = useRolePicker(rules);
   const [hours, setHours] = useState<keyof typeof lifetimes>('12');
   const [note, setNote] = useState('');
   const [secret, setSecret] = useState<string | null>(null);
@@ -103,23 +97,25 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
       </SecretDialog>
     );
   }
-  const existing = rules.principals.find((principal) => principal.name === name);
+  const existing = rolesOf(rules, name);
   const known = rules.principals.map((principal) => principal.name);
   const suggestion = existing === undefined ? suggestName(name, known) : '';
-  const create = async (): Promise<void> => {
-    const options = { note, ttlMs: Number(hours) * hourMs, ...(existing === undefined && { roles }) };
-    setSecret((await createToken(client, name, options)).token);
-    refreshNow();
+  const create = async (options: RuleChangeOptions): Promise<void> => {
+    const settings = { note, ttlMs: Number(hours) * hourMs, ...(existing === undefined && { roles }) };
+    setSecret((await createToken(client, name, { ...options, ...settings })).token);
   };
   return (
-    <TargetDialog
-      target={null}
+    <RulesDialog
+      rules={rules}
+      describe={(latest) => describe(latest, name)}
+      basisName={name}
+      reason="none"
       title="New token"
       action="Create token"
       disabled={existing === undefined && roles.length === 0}
       onClose={onClose}
       onDone={() => {}}
-      onSubmit={create}
+      write={create}
     >
       <TextField
         label="Principal"
@@ -130,29 +126,26 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
       />
       {suggestion === '' ? null : <Callout tone="warn">{`The principal ${name} is new${suggestion}`}</Callout>}
       {existing === undefined ? (
-        <RolePicker rules={rules} value={roles} onChange={setRoles} />
+        picker
       ) : (
         <Field label="Roles" hint={`All tokens of ${name} have the same roles.`} isGroup>
-          <RoleList roles={existing.roles} />
+          <RoleList roles={existing} />
         </Field>
       )}
       <Field label="Expires after" isGroup>
         <Segments label="Expires after" options={lifetimes} value={hours} onChange={setHours} />
       </Field>
       <TextField label="Note" hint="Optional. Where the token is used." value={note} onInput={setNote} />
-    </TargetDialog>
+    </RulesDialog>
   );
 }
 
-interface RolePickerProps extends Pick<RulesProps, 'rules'> {
-  readonly value: readonly string[];
-  readonly onChange: (roles: readonly string[]) => void;
-}
-
-function RolePicker({ onChange, rules, value }: RolePickerProps): JSX.Element {
-  const toggle = (name: string): void =>
-    onChange(value.includes(name) ? value.filter((role) => role !== name) : [...value, name]);
-  return (
+/** Keeps only the user's own choices, so that a role which another admin removes meanwhile stays removed. */
+function useRolePicker(rules: AccessRules, stored: readonly string[] = []): [string[], JSX.Element] {
+  const [choices, setChoices] = useState(new Map<string, boolean>());
+  const value = [...new Set([...stored, ...choices.keys()])].filter((role) => choices.get(role) ?? true);
+  const toggle = (role: string): void => setChoices(new Map(choices).set(role, !value.includes(role)));
+  const picker = (
     <Field label="Roles" isGroup>
       <div class="role-picker">
         {rules.roles.map(({ grants, name }) => (
@@ -164,4 +157,5 @@ function RolePicker({ onChange, rules, value }: RolePickerProps): JSX.Element {
       </div>
     </Field>
   );
+  return [value, picker];
 }

@@ -3,104 +3,85 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
 import { user } from '../../auth/user.ts';
-import { RowAction, SearchBox } from '../../design/controls.tsx';
-import { Empty } from '../../design/feedback.tsx';
-import { formatCount } from '../../design/format.ts';
+import { ActionButton, RowAction, SearchBox } from '../../design/controls.tsx';
+import { Cut, Empty } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
-import { nowMs, Until } from '../../design/time.tsx';
-import { searchText as urlSearch } from '../../router.ts';
-import { NewToken, type PrincipalAction, PrincipalDialog, RevokeToken, type Token } from './principal-dialogs.tsx';
+import { Until, useNow } from '../../design/time.tsx';
+import { searchText } from '../../router.ts';
+import { type Choice, NewToken, PrincipalDialog } from './principal-dialogs.tsx';
+
+type Token = AccessRules['tokens'][number];
 
 const maxPrincipals = 100;
 const maxTokensEach = 20;
 
 /** Lists people and services with their roles and tokens. Also lists blocked workloads, which have neither. */
 export function Principals({ rules }: { readonly rules: AccessRules }): JSX.Element {
-  const searchText = urlSearch.value;
-  const [isAdding, setAdding] = useState(false);
+  const [choice, choose] = useState<Choice | 'new' | null>(null);
+  const search = searchText.value.toLowerCase();
   const roles = new Map(rules.principals.map((principal) => [principal.name, principal.roles]));
   const tokens = Map.groupBy(rules.tokens.toReversed(), ({ principal }) => principal);
-  const matches = (...texts: string[]): boolean => texts.join(' ').toLowerCase().includes(searchText.toLowerCase());
+  const matches = (...texts: string[]): boolean => texts.join(' ').toLowerCase().includes(search);
   const found = [...new Set([...roles.keys(), ...rules.blocked])].toSorted().flatMap((name) => {
     const isMatch = matches(name, ...(roles.get(name) ?? []));
     const own = (tokens.get(name) ?? []).filter(({ id, note }) => isMatch || matches(id, note));
-    return isMatch || own.length > 0 ? [{ name, tokens: own }] : [];
+    return isMatch || own.length > 0 ? [{ name, own }] : [];
   });
+  const row = ({ name, own }: (typeof found)[number]): JSX.Element => {
+    const [isBlocked, isSelf] = [rules.blocked.includes(name), name === user.value?.principal];
+    const block = isBlocked ? 'Unblock' : 'Block';
+    // Admins are not offered the actions that would lock themselves out.
+    const actions: Choice['action'][] = isSelf ? [] : roles.has(name) ? ['Edit roles', block, 'Delete'] : [block];
+    return (
+      <li key={name}>
+        <div class="toolbar">
+          <strong>{name}</strong>
+          {isSelf ? <span class="muted">(you)</span> : null}
+          {roles.has(name) ? <RoleList roles={roles.get(name) ?? []} /> : null}
+          {isBlocked ? <span class="badge bad">Blocked</span> : null}
+          <span class="side">
+            {actions.map((action) => (
+              <RowAction key={action} text={action} subject={name} onClick={() => choose({ action, name })} />
+            ))}
+          </span>
+        </div>
+        {own.slice(0, maxTokensEach).map((token) => (
+          <TokenRow key={token.id} token={token} onRevoke={() => choose({ action: 'Revoke', name, token: token.id })} />
+        ))}
+        <Cut shown={maxTokensEach} total={own.length}>
+          Search for a token’s ID or note.
+        </Cut>
+      </li>
+    );
+  };
+  const dialog = { rules, onClose: () => choose(null) };
   return (
-    <section class="panel" aria-label="Principals">
+    <>
       <header class="toolbar">
         <SearchBox class="grow" label="Search principals" placeholder="Search by name, role or token" />
-        <button type="button" class="button" onClick={() => setAdding(true)}>
+        <ActionButton onClick={() => choose('new')}>
           <Icon name="add" />
           New token
-        </button>
+        </ActionButton>
       </header>
       {found.length === 0 ? (
-        <Empty title={searchText === '' ? 'No principals yet' : 'No matching principals'}>
+        <Empty title={search === '' ? 'No principals yet' : 'No matching principals'}>
           A principal is a person or a service. Select “New token” to add one.
         </Empty>
       ) : (
-        <ul class="rules">
-          {found.slice(0, maxPrincipals).map((principal) => (
-            <Principal key={principal.name} {...principal} roles={roles.get(principal.name) ?? null} rules={rules} />
-          ))}
-        </ul>
+        <ul class="rules">{found.slice(0, maxPrincipals).map(row)}</ul>
       )}
-      {found.length > maxPrincipals ? (
-        <footer class="list-footer muted">
-          Showing {maxPrincipals} of {formatCount(found.length)}. Search to find the others.
-        </footer>
-      ) : null}
-      {isAdding ? <NewToken rules={rules} onClose={() => setAdding(false)} /> : null}
-    </section>
+      <Cut shown={maxPrincipals} total={found.length}>
+        Search to find the others.
+      </Cut>
+      {choice === 'new' ? <NewToken {...dialog} /> : choice && <PrincipalDialog {...dialog} {...choice} />}
+    </>
   );
 }
 
-interface PrincipalProps {
-  readonly name: string;
-  /** `null` if the rules know this name only as blocked. */
-  readonly roles: readonly string[] | null;
-  readonly tokens: readonly Token[];
-  readonly rules: AccessRules;
-}
-
-function Principal({ name, roles, rules, tokens }: PrincipalProps): JSX.Element {
-  const [action, setAction] = useState<PrincipalAction | null>(null);
-  const isBlocked = rules.blocked.includes(name);
-  const isSelf = name === user.value?.principal;
-  const block = isBlocked ? 'Unblock' : 'Block';
-  // Admins are not offered the actions that would lock themselves out.
-  const actions: readonly PrincipalAction[] = isSelf ? [] : roles === null ? [block] : ['Edit roles', block, 'Delete'];
-  return (
-    <li>
-      <div class="toolbar">
-        <strong>{name}</strong>
-        {isSelf ? <span class="muted">(you)</span> : null}
-        {roles === null ? null : <RoleList roles={roles} />}
-        {isBlocked ? <span class="badge bad">Blocked</span> : null}
-        <span class="side">
-          {actions.map((text) => (
-            <RowAction key={text} text={text} subject={name} onClick={() => setAction(text)} />
-          ))}
-        </span>
-      </div>
-      {tokens.slice(0, maxTokensEach).map((token) => (
-        <TokenRow key={token.id} token={token} />
-      ))}
-      {tokens.length > maxTokensEach ? (
-        <p class="muted">{formatCount(tokens.length - maxTokensEach)} more. Search for a token’s ID or note.</p>
-      ) : null}
-      {action === null ? null : (
-        <PrincipalDialog action={action} name={name} rules={rules} onClose={() => setAction(null)} />
-      )}
-    </li>
-  );
-}
-
-function TokenRow({ token }: { readonly token: Token }): JSX.Element {
-  const [isRevoking, setRevoking] = useState(false);
+function TokenRow({ onRevoke, token }: { readonly token: Token; readonly onRevoke: () => void }): JSX.Element {
   const { expiresAt, id, note } = token;
-  const isExpired = expiresAt !== null && expiresAt.getTime() <= nowMs.value;
+  const isExpired = useNow() >= (expiresAt?.getTime() ?? Infinity);
   return (
     <div class="token">
       <Icon name="key" />
@@ -112,8 +93,7 @@ function TokenRow({ token }: { readonly token: Token }): JSX.Element {
           {expiresAt && <Until timeMs={expiresAt.getTime()} />}
         </span>
       </p>
-      <RowAction text="Revoke" subject={id} onClick={() => setRevoking(true)} />
-      {isRevoking ? <RevokeToken token={token} onClose={() => setRevoking(false)} /> : null}
+      <RowAction text="Revoke" subject={id} onClick={onRevoke} />
     </div>
   );
 }

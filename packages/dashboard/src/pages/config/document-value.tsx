@@ -1,10 +1,9 @@
 import type { Release } from '@conclave/config';
 import { abbreviateSecrets } from '@conclave/config/internal';
 import type { JSX } from 'preact';
-import { Empty } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
-import { ValueText } from '../keys/key-detail.tsx';
+import { NotFound, ValueText } from '../keys/key-detail.tsx';
 import type { LiveEntry } from '../keys/queries.ts';
 import { detectView, formatValue } from '../keys/value.ts';
 
@@ -18,8 +17,7 @@ export interface DocumentValueProps {
 export function DocumentValue({ live, release }: DocumentValueProps): JSX.Element {
   const { entry, time } = live;
   const { author, reason } = release ?? live;
-  if (entry === null)
-    return <Empty title="Document not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
+  if (entry === null) return <NotFound title="Document not found" author={author} />;
   return (
     <>
       <ValueText

@@ -1,5 +1,5 @@
 import { configKeys } from '@conclave/config/internal';
-import { formatKey, parseKey } from '../keys/key-name.ts';
+import { formatKey, nameOfText, parseKey } from '../keys/key-name.ts';
 
 /** A configuration document, whether it exists or not. Its keys are in the form that `formatKey` returns. */
 export interface Document {
@@ -13,21 +13,19 @@ export interface Document {
   readonly instances: string;
 }
 
-const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** Returns the document that is stored at `key`, or `null` if that cannot be the key of a document. */
 export function documentAt(key: string): Document | null {
   const text = decoder.decode(parseKey(key));
   const [, namespace, name] = /^(?!conclave\/)(.*?)config\/(.+)$/s.exec(text) ?? [];
-  const format = (whole: string): string => formatKey(encoder.encode(whole));
-  if (namespace === undefined || name === undefined || format(text) !== formatKey(parseKey(key))) return null;
+  if (namespace === undefined || name === undefined || nameOfText(text) !== formatKey(parseKey(key))) return null;
   return {
     key,
     namespace,
     name,
-    policy: format(configKeys.policy + text),
-    release: format(configKeys.release + text),
-    instances: format(`${configKeys.instances}${text}@`),
+    policy: nameOfText(configKeys.policy + text),
+    release: nameOfText(configKeys.release + text),
+    instances: nameOfText(`${configKeys.instances}${text}@`),
   };
 }

@@ -1,13 +1,18 @@
-import type { KeyEntry } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
+import { listNamespacesInUse } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
 import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
+import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { findNamespacesInUse, isCovered } from '../../namespaces/coverage.ts';
+import { type Reading, useQuery } from '../../cluster/polling.ts';
+import { useRead } from '../../cluster/use-read.ts';
+import { isCovered } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 import { type Document, documentAt } from './document.ts';
+import { isDocument } from './recognition.ts';
+import { useRevisions } from './use-revisions.ts';
 
 /** The latest change to a document or its release. */
 export interface LatestChange extends Omit<KeyRevision, 'entry' | 'emergency'> {
@@ -16,77 +21,70 @@ export interface LatestChange extends Omit<KeyRevision, 'entry' | 'emergency'> {
   readonly release: Release | null;
 }
 
-const maxKeysPerRange = 10_000;
-const maxParallelReads = 50;
-
-/** Returns a function that lists the readable documents, newest change first. It rereads only those that changed. */
-export function documentLister(): (signal: AbortSignal) => AsyncGenerator<LatestChange, void, void> {
-  let known = new Map<string, LatestChange>();
-  return async function* listDocuments(signal) {
-    const revisions = await listRevisions(signal);
-    const newest = [...revisions].toSorted(([, a], [, b]) => b - a);
-    const previous = known;
-    known = new Map();
-    while (newest.length > 0) {
-      const reads = newest.splice(0, maxParallelReads).map(async ([key, revision]) => {
-        const cached = previous.get(key);
-        return cached?.revision === revision ? cached : readLatestChange(key, signal);
-      });
-      for (const change of (await Promise.all(reads)).filter((item) => item !== null)) {
-        known.set(change.document.key, change);
-        yield change;
-      }
-    }
-  };
+export interface Listing {
+  /** In the order of their keys. `undefined` while loading. */
+  readonly rows: readonly LatestChange[] | undefined;
+  /** The number of matches that have no row, because the others changed later. */
+  readonly omitted: number;
+  readonly data: readonly Reading[];
 }
 
-/** Returns the key of each document with the latest revision of its value and its release. */
-async function listRevisions(signal: AbortSignal): Promise<Map<string, number>> {
-  const list = async (prefix: string): Promise<KeyEntry[]> => {
-    const options = { keysOnly: true, limit: maxKeysPerRange, signal } as const;
-    const ranges = may.peek().readableRanges(prefix);
-    return (await Promise.all(ranges.map(async (range) => client.list(range, options)))).flatMap(
-      (page) => page.entries,
-    );
-  };
-  const listRecords = async (prefix: string): Promise<Map<string, number>> =>
-    new Map(
-      (await list(prefix + chosenNamespace.peek())).map((entry) => [
-        formatKey(entry.keyBytes.subarray(prefix.length)),
-        entry.modRevision,
-      ]),
-    );
-  const [used, releases] = await Promise.all([
-    findNamespacesInUse('documents', signal),
-    listRecords(configKeys.release),
-  ]);
+/** Each row takes up to two requests when it appears or changes. */
+const maxRows = 100;
+
+/** Follows the readable documents whose keys contain `search`, or else those that were deleted. */
+export function useDocuments(search: string, isDeleted: boolean): Listing {
+  const used = useQuery('namespaces', listNamespaces);
+  const folders = used.value?.map((namespace) => namespace + configKeys.document);
+  const stored = useRevisions(folders && [...folders, configKeys.release + chosenNamespace.value], 'put');
+  const deleted = useRevisions(isDeleted ? [chosenNamespace.value] : undefined, 'delete');
+  const found = [...((isDeleted ? deleted : stored).value ?? [])]
+    .flatMap(([key, written]) => {
+      const document = key.toLowerCase().includes(search.toLowerCase()) ? documentAt(key) : null;
+      if (document === null || stored.value?.has(key) === isDeleted) return [];
+      const released = stored.value?.get(document.release) ?? 0;
+      return { document, revision: Math.max(written, released), isReleased: released >= written };
+    })
+    .toSorted((a, b) => b.revision - a.revision);
+  const newest = found.slice(0, maxRows);
+  const isKnown = stored.value !== undefined && (!isDeleted || deleted.value !== undefined);
+  const cache = useRef(new Map<string, readonly [revision: number, change: LatestChange | null]>()).current;
+  const version = JSON.stringify([isKnown, newest.map(({ document, revision }) => [document.key, revision])]);
+  const rows = useRead(version, async (signal) => {
+    if (!isKnown) return undefined;
+    const reads = newest.map(async ({ document, isReleased, revision }) => {
+      if (cache.get(document.key)?.[0] !== revision)
+        cache.set(document.key, [revision, await readLatestChange(document, isReleased, signal)]);
+      return cache.get(document.key)?.[1] ?? [];
+    });
+    return (await Promise.all(reads)).flat().toSorted((a, b) => a.document.key.localeCompare(b.document.key));
+  });
+  return { rows: rows.value, omitted: found.length - newest.length, data: [used, stored, deleted, rows] };
+}
+
+async function listNamespaces(signal: AbortSignal): Promise<string[]> {
+  const { namespaces } = await listNamespacesInUse(client, 'documents', { consistency: 'local', signal });
   // The cluster names only the namespaces in which the user may read every document.
-  const granted = may
-    .peek()
-    .readableRanges('')
-    .flatMap(({ from }) => documentAt(formatKey(from))?.namespace ?? []);
-  const prefixes = [...new Set([...used, ...granted.filter(isCovered)])];
-  const documents = await Promise.all(prefixes.map(async (prefix) => list(prefix + configKeys.document)));
-  return new Map(
-    documents.flat().map(({ keyBytes, modRevision }) => {
-      const key = formatKey(keyBytes);
-      return [key, Math.max(modRevision, releases.get(key) ?? 0)];
-    }),
-  );
+  const granted = may.value.readableRanges('').flatMap(({ from }) => documentAt(formatKey(from))?.namespace ?? []);
+  return [...new Set([...namespaces, ...granted])].filter(isCovered);
 }
 
-async function readLatestChange(key: string, signal: AbortSignal): Promise<LatestChange | null> {
-  const document = documentAt(key);
-  if (document === null) return null;
-  const readLatest = async (name: string): Promise<KeyRevision | undefined> =>
-    may.peek().readKey(name)
-      ? (await listKeyHistory(client, parseKey(name), { limit: 1, signal })).revisions[0]
-      : undefined;
-  const [value, record] = await Promise.all([readLatest(key), readLatest(document.release)]);
+/** Returns `null` if the key turns out to be no document. `isReleased` says that its release has changed last. */
+async function readLatestChange(
+  document: Document,
+  isReleased: boolean,
+  signal: AbortSignal,
+): Promise<LatestChange | null> {
+  const readLatest = async (name: string, before?: number): Promise<KeyRevision | undefined> =>
+    (await listKeyHistory(client, parseKey(name), { limit: 1, signal, ...(before && { before }) })).revisions[0];
+  const [value, record] = await Promise.all([
+    readLatest(document.key),
+    isReleased ? readLatest(document.release) : null,
+  ]);
   if (value === undefined) return null;
-  const { entry: _, ...written } = value;
-  if (record === undefined || record.entry === null || record.revision < value.revision)
-    return { ...written, document, release: null };
+  const { entry, ...written } = value;
+  if (!isDocument(document, (entry ?? (await readLatest(document.key, value.revision))?.entry)?.value)) return null;
+  if (!record?.entry || entry === null) return { ...written, document, release: null };
   const { text: _candidate, ...release } = record.entry.json() as ReleaseRecord;
   const { author, outcome, reason, state } = release;
   // After an undo or a forced value, the author of the change is the principal who made it.

@@ -4,16 +4,14 @@ import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { TargetDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { TextField } from '../../design/controls.tsx';
+import { ActionButton, TextField } from '../../design/controls.tsx';
 import { Icon } from '../../design/icon.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { navigate } from '../../router.ts';
 import { drafts, startDraft } from '../keys/drafts.ts';
-import { formatKey } from '../keys/key-name.ts';
+import { nameOfText } from '../keys/key-name.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { documentAt } from './document.ts';
-
-const encoder = new TextEncoder();
 
 /** Offers to create a document if the user may do so in any namespace that the page covers. */
 export function NewDocument(): JSX.Element | null {
@@ -22,10 +20,10 @@ export function NewDocument(): JSX.Element | null {
   if (namespace === undefined) return null;
   return (
     <>
-      <button type="button" class="button side" onClick={() => setOpen(true)}>
+      <ActionButton class="side" onClick={() => setOpen(true)}>
         <Icon name="add" />
         New document
-      </button>
+      </ActionButton>
       {isOpen ? <NameDialog suggested={namespace} onClose={() => setOpen(false)} /> : null}
     </>
   );
@@ -37,14 +35,14 @@ function NameDialog({ onClose, suggested }: { readonly suggested: string; readon
   const prefix = namespace.trim().replace(/[^/]$/, '$&/');
   const text = prefix + configKeys.document + name.trim();
   const openEditor = async (): Promise<void> => {
-    const key = formatKey(encoder.encode(text));
+    const key = nameOfText(text);
     if (key !== text) throw new Error('The name has invisible or ambiguous characters. Type it instead of pasting it.');
     if (key.includes('@')) throw new Error('The name must not contain @, or the document could never have a policy.');
     if (documentAt(key) === null) throw new Error('The namespace conclave/ is reserved.');
     if (!may.value.writeKey(key) || !may.value.readKey(key))
       throw new Error(`Your roles do not allow you to create ${key}.`);
     if ((await client.get(key)) !== null) throw new Error(`${key} already exists.`);
-    if (!drafts.value.has(key)) startDraft(key, null, encoder.encode('{\n  \n}\n'));
+    if (!drafts.value.has(key)) startDraft(key, null, new TextEncoder().encode('{\n  \n}\n'));
     navigate('config', { key });
   };
   return (

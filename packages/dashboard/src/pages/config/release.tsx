@@ -1,67 +1,100 @@
-import type { Entry, WriteOptions } from '@conclave/client';
+import type { Entry } from '@conclave/client';
 import { approveRelease, inspectRelease, type Release, type ReleaseStatus, rollbackConfig } from '@conclave/config';
 import { isOpen, type ReleasedDocument, reveal, whyNotApprover } from '@conclave/config/internal';
 import type { JSX } from 'preact';
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { may, user } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
-import { author, client, clientIn } from '../../cluster/connection.ts';
-import { type QueryResult, useQuery } from '../../cluster/polling.ts';
+import { ChangeDialog, type ChangeOptions } from '../../change-dialog.tsx';
+import { author, clientIn } from '../../cluster/connection.ts';
+import type { QueryResult } from '../../cluster/polling.ts';
+import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
-import { Callout, Empty, Failure, notify } from '../../design/feedback.tsx';
+import { ActionButton } from '../../design/controls.tsx';
+import { Callout, Empty, notify } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
 import { Ago } from '../../design/time.tsx';
-import { navigate } from '../../router.ts';
+import { setParameter } from '../../router.ts';
 import { Diff } from '../keys/diff.tsx';
 import { drafts, startDraft } from '../keys/drafts.ts';
-import { parseKey } from '../keys/key-name.ts';
 import type { LiveEntry } from '../keys/queries.ts';
+import { changedMeanwhile } from '../keys/saving.tsx';
 import type { Document } from './document.ts';
 import { InstanceProgress } from './instances.tsx';
 import { StateBadge, stateBadges } from './state-badge.tsx';
 
 const encoder = new TextEncoder();
 
-/** A release that has ended is read only once, because its reports can take megabytes. */
-function useReleaseStatus({ key, name, namespace, release }: Document): QueryResult<ReleaseStatus | null> {
-  const last = useRef<ReleaseStatus | null>(null);
-  return useQuery(key, async (signal) => {
-    const known = last.current;
-    if (known !== null && !isOpen(known.release)) {
-      const record = await client.get(parseKey(release), { ifModifiedSince: known.revision, signal });
-      if (record === 'unchanged') return known;
-    }
-    last.current = await inspectRelease(clientIn(namespace), name, { signal });
-    return last.current;
-  });
+/** Reads the status when its record changes, and polls it only while instances are trying the candidate. */
+export function useReleaseStatus(
+  { name, namespace }: Document,
+  record: LiveEntry | undefined,
+): QueryResult<ReleaseStatus | null | undefined> {
+  const isRolling = (record?.entry?.json() as Release | undefined)?.state === 'rolling';
+  const read = async (signal: AbortSignal) => record && inspectRelease(clientIn(namespace), name, { signal });
+  return useRead(`${record && (record.entry?.modRevision ?? 0)}`, read, isRolling);
 }
 
 export interface LatestReleaseProps {
   readonly document: Document;
   /** The stable value. */
   readonly entry: Entry | null;
-  readonly record: LiveEntry | undefined;
+  readonly status: ReleaseStatus | null | undefined;
+  /** When the release last changed. */
+  readonly time: Date | null | undefined;
 }
 
-export function LatestRelease({ document, entry, record }: LatestReleaseProps): JSX.Element {
-  const { error, value: status } = useReleaseStatus(document);
-  if (status === undefined) return error === null ? <Loading /> : <Failure error={error} />;
-  if (status === null) return <Empty title="No releases">A policy with approval or steps makes each change one.</Empty>;
+export function LatestRelease(props: LatestReleaseProps): JSX.Element {
+  const { status } = props;
+  const [decision, setDecision] = useState<Decision | null>(null);
+  if (status === undefined) return <Loading />;
+  return (
+    <>
+      {status === null ? (
+        <Empty title="No releases">A policy with approval or steps makes each change one.</Empty>
+      ) : (
+        <Status {...props} status={status} onDecide={setDecision} />
+      )}
+      {decision === null ? null : <DecisionDialog {...props} decision={decision} onClose={() => setDecision(null)} />}
+    </>
+  );
+}
+
+interface StatusProps extends LatestReleaseProps {
+  readonly status: ReleaseStatus;
+  readonly onDecide: (decision: Decision) => void;
+}
+
+function Status({ document, entry, onDecide, status, time }: StatusProps): JSX.Element {
+  const { key } = document;
   const { documents, policy, release, waitingFor } = status;
   const needsApproval = isOpen(release) && policy?.approval !== undefined && release.approver === undefined;
   const obstacle = needsApproval && user.value !== null ? whyNotApprover(policy, release, user.value) : null;
-  const changedMs = record?.time?.getTime() ?? null;
+  const candidate = documents.find((item) => item.key === key)?.candidate;
+  // Starting from the candidate would silently undo a later change to the document.
+  const canRevise =
+    release.state === 'rolled-back' && candidate !== undefined && (entry?.modRevision ?? 0) < status.revision;
+  const revise = (): void => {
+    if (!drafts.value.has(key)) startDraft(key, entry, encoder.encode(candidate));
+    setParameter('show', null);
+  };
+  const mayAct = may.value.writeKey(key) && may.value.writeKey(document.release);
   return (
     <>
-      <Failure error={error} />
       <div class="toolbar">
         <output>
           <StateBadge release={release} />
         </output>
-        <span class="muted release-time">{changedMs === null ? null : <Ago timeMs={changedMs} />}</span>
-        {may.value.writeKey(document.key) && may.value.writeKey(document.release) ? (
-          <Actions document={document} entry={entry} status={status} />
-        ) : null}
+        <span class="muted release-time">{time && <Ago timeMs={time.getTime()} />}</span>
+        {(mayAct ? decisionsOn(status, entry) : []).map((decision) => (
+          <ActionButton
+            key={decision}
+            class={decision === 'Approve' ? 'primary' : ''}
+            onClick={() => onDecide(decision)}
+          >
+            {decision}
+          </ActionButton>
+        ))}
+        {mayAct && canRevise ? <ActionButton onClick={revise}>Revise</ActionButton> : null}
       </div>
       {release.outcome === undefined ? null : <Callout tone="warn">{release.outcome}</Callout>}
       {waitingFor === null ? null : (
@@ -89,7 +122,7 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
       {documents.map((item) => (
         <div key={item.key} class="stack">
           <Change item={item} />
-          {item.progress === null ? null : <InstanceProgress progress={item.progress} />}
+          {item.progress === null ? null : <InstanceProgress progress={item.progress} isOpen={isOpen(release)} />}
         </div>
       ))}
       {documents.length > 0 ? null : <p class="muted">The values and reports of this release have been compacted.</p>}
@@ -127,97 +160,63 @@ function Change({ isUndo = false, item }: { readonly item: ReleasedDocument; rea
   );
 }
 
-type Decision = 'approve' | 'reject' | 'undo';
+const closing = 'No application gets these values. The history keeps the proposal with your reason.';
+const undoing = 'Every instance that has the new values returns to the old ones at once, without approval or steps.';
 
-const consequences: Readonly<Partial<Record<Decision, string>>> = {
-  reject: 'No application gets these values. The history keeps the proposal with your reason.',
-  undo: 'Every instance that has the new values returns to the old ones at once, without approval or steps.',
-};
+/** The object, the consequence and the confirmation of each decision. */
+const decisions = {
+  Approve: ['release', null, 'Approved the release of'],
+  Reject: ['proposal', closing, 'Closed the proposal for'],
+  Withdraw: ['proposal', closing, 'Closed the proposal for'],
+  'Roll back': ['release', undoing, 'Rolled back the release of'],
+} as const;
 
-interface ActionsProps extends Omit<LatestReleaseProps, 'record'> {
-  readonly status: ReleaseStatus;
+type Decision = keyof typeof decisions;
+
+function decisionsOn({ policy, release, revision }: ReleaseStatus, entry: Entry | null): Decision[] {
+  const { approver, state } = release;
+  if (state === 'rolling' || (state === 'completed' && entry?.modRevision === revision)) return ['Roll back'];
+  if (state !== 'proposed') return [];
+  const ending = release.author === (user.value?.principal ?? author) ? 'Withdraw' : 'Reject';
+  const mayApprove = approver === undefined && user.value !== null && !whyNotApprover(policy, release, user.value);
+  return mayApprove ? ['Approve', ending] : [ending];
 }
 
-function Actions({ document: { key, name, namespace }, entry, status }: ActionsProps): JSX.Element {
-  const [decision, setDecision] = useState<Decision | null>(null);
-  /** The release as it was when the user made the decision. A newer one must not take its place. */
-  const [seen, setSeen] = useState(status);
-  const decide = (next: Decision): void => {
-    setDecision(next);
-    setSeen(status);
-  };
-  const { documents, policy, release, revision } = status;
-  const principal = user.value?.principal;
-  const isApprover = user.value !== null && whyNotApprover(policy, release, user.value) === null;
-  const canUndo = entry?.modRevision === revision;
-  const canRollBack = release.state === 'rolling' || (release.state === 'completed' && canUndo);
-  const candidate = documents.find((item) => item.key === key)?.candidate;
-  // Starting from the candidate would silently undo a later change to the document.
-  const canRevise = release.state === 'rolled-back' && candidate !== undefined && (entry?.modRevision ?? 0) < revision;
-  const approve = async (options: WriteOptions): Promise<void> => {
-    const { ok } = await approveRelease(clientIn(namespace), name, { ...options, ifRevision: seen.revision });
-    if (!ok) throw new Error('The release has changed, so nothing was approved. Cancel, and review it again.');
-    notify(`Approved the release of ${key}.`);
-  };
-  const reject = async (options: WriteOptions): Promise<void> => {
-    const { ok } = await rollbackConfig(clientIn(namespace), name, { ...options, ifRevision: seen.revision });
-    if (!ok) throw new Error('The release has changed, so nothing was done. Cancel, and review it again.');
-    notify(`Closed the proposal for ${key}.`);
-  };
-  const rejectLabel = (proposal: Release): string =>
-    proposal.author === (principal ?? author) ? 'Withdraw' : 'Reject';
-  const undo = async (options: WriteOptions): Promise<void> => {
-    // This compares the values, because each step changes the release's revision.
-    if (valuesOf(seen.documents) !== valuesOf(documents))
-      throw new Error('Another release has replaced this one, so nothing was rolled back. Cancel, and review it.');
-    const { ok } = await rollbackConfig(clientIn(namespace), name, { ...options, ifRevision: revision });
-    if (!ok) throw new Error('The release has just changed, so nothing was rolled back. Check it, and try again.');
-    notify(`Rolled back the release of ${key}.`);
-  };
-  const revise = (): void => {
-    if (!drafts.value.has(key)) startDraft(key, entry, encoder.encode(candidate));
-    navigate('config', { key });
-  };
-  const rejection = rejectLabel(seen.release);
-  const dialogs = {
-    approve: { title: 'Approve this release?', action: 'Approve', change: approve },
-    reject: { title: `${rejection} this proposal?`, action: rejection, danger: true, change: reject },
-    undo: { title: 'Roll back this release?', action: 'Roll back', danger: true, change: undo },
+/** Describes a release without its progress, which changes by itself. */
+function basisOf({ documents, release: { approver, author, outcome, reason } }: ReleaseStatus): string {
+  const values = documents.map(({ candidate, key }) => `,${JSON.stringify(key)}:${candidate}`);
+  return `{"release":${JSON.stringify({ author, reason, approver, outcome })}${values.join('')}}`;
+}
+
+function DecisionDialog(
+  props: LatestReleaseProps & { readonly decision: Decision; readonly onClose: () => void },
+): JSX.Element {
+  const { decision, document, entry, onClose, status } = props;
+  const [object, consequence, confirmation] = decisions[decision];
+  const change = async (options: ChangeOptions): Promise<void> => {
+    const decide = decision === 'Approve' ? approveRelease : rollbackConfig;
+    const { ok } = await decide(clientIn(document.namespace), document.name, {
+      ...options,
+      ifRevision: status?.revision ?? 0,
+    });
+    if (!ok) throw new Error(changedMeanwhile);
+    notify(`${confirmation} ${document.key}.`);
   };
   return (
-    <>
-      {isApprover && release.state === 'proposed' && release.approver === undefined ? (
-        <button type="button" class="button primary" onClick={() => decide('approve')}>
-          Approve
-        </button>
-      ) : null}
-      {release.state === 'proposed' ? (
-        <button type="button" class="button" onClick={() => decide('reject')}>
-          {rejectLabel(release)}
-        </button>
-      ) : null}
-      {canRollBack ? (
-        <button type="button" class="button" onClick={() => decide('undo')}>
-          Roll back
-        </button>
-      ) : null}
-      {canRevise ? (
-        <button type="button" class="button" onClick={revise}>
-          Revise
-        </button>
-      ) : null}
-      {decision === null ? null : (
-        <ChangeDialog target={key} {...dialogs[decision]} onClose={() => setDecision(null)}>
-          {consequences[decision] && <p>{consequences[decision]}</p>}
-          {seen.documents.map((item) => (
-            <Change key={item.key} item={item} isUndo={decision === 'undo'} />
-          ))}
-        </ChangeDialog>
-      )}
-    </>
+    <ChangeDialog
+      target={document.key}
+      title={`${decision} this ${object}?`}
+      action={decision}
+      danger={decision !== 'Approve'}
+      basis={status ? basisOf(status) : null}
+      disabled={!status || !decisionsOn(status, entry).includes(decision)}
+      change={change}
+      onClose={onClose}
+    >
+      {consequence && <p>{consequence}</p>}
+      {status?.documents.map((item) => (
+        <Change key={item.key} item={item} isUndo={decision === 'Roll back'} />
+      ))}
+    </ChangeDialog>
   );
-}
-
-function valuesOf(documents: readonly ReleasedDocument[]): string {
-  return JSON.stringify(documents.map(({ base, candidate, key }) => [key, base, candidate]));
 }

@@ -12,8 +12,8 @@ import {
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { TargetDialog } from '../../change-dialog.tsx';
-import { Field, ReasonField, toReasonOption } from '../../design/controls.tsx';
+import { ChangeDialog, type ChangeOptions } from '../../change-dialog.tsx';
+import { ActionButton, Field } from '../../design/controls.tsx';
 import { Callout } from '../../design/feedback.tsx';
 import { useSaving } from '../keys/saving.tsx';
 import type { Document } from './document.ts';
@@ -25,12 +25,11 @@ interface SecretFieldsProps {
 }
 
 /** Lists the secret fields of a document, and lets an editor set them. */
-export function SecretFields(props: SecretFieldsProps): JSX.Element | null {
+export function SecretFields(props: SecretFieldsProps): JSX.Element {
   const { document, entry, policy } = props;
   const [edited, setEdited] = useState<string | null>(null);
   const paths = secretPaths(policy?.schema);
-  if (paths.length === 0) return null;
-  const secrets = secretsIn(entry?.text() ?? '{}');
+  const secrets = secretsIn((paths.length > 0 && entry?.text()) || '{}');
   const row = (path: string): JSX.Element => {
     const encrypted = secrets.get(path);
     const verb = encrypted === undefined ? 'Set' : 'Replace';
@@ -47,19 +46,21 @@ export function SecretFields(props: SecretFieldsProps): JSX.Element | null {
           </span>
         )}
         {may.value.writeKey(document.key) ? (
-          <button type="button" class="button" aria-label={`${verb} ${nameOf(path)}`} onClick={() => setEdited(path)}>
+          <ActionButton aria-label={`${verb} ${nameOf(path)}`} onClick={() => setEdited(path)}>
             {verb}
-          </button>
+          </ActionButton>
         ) : null}
       </li>
     );
   };
   return (
-    <section class="secret-fields" aria-labelledby="secrets">
-      <h3 id="secrets">Secrets</h3>
-      <ul class="rows">{paths.map(row)}</ul>
+    <>
+      <section class="secret-fields" aria-labelledby="secrets" hidden={paths.length === 0}>
+        <h3 id="secrets">Secrets</h3>
+        <ul class="rows">{paths.map(row)}</ul>
+      </section>
       {edited === null ? null : <SetSecretDialog {...props} path={edited} onClose={() => setEdited(null)} />}
-    </section>
+    </>
   );
 }
 
@@ -71,23 +72,24 @@ function SetSecretDialog(
   props: SecretFieldsProps & { readonly path: string; readonly onClose: () => void },
 ): JSX.Element {
   const { document, entry, onClose, path, policy } = props;
-  const [[input, setInput], [reason, setReason]] = [useState(''), useState('')];
-  const { action, notice, save, warning } = useSaving(document.key, 'Save');
+  const [input, setInput] = useState('');
+  const { action, isBlocked, notice, save, warning } = useSaving(document.key, 'Save');
   const [secret, recipients] = [withoutLineEnd(input), policy?.recipients ?? []];
-  const submit = async (): Promise<void> => {
+  const change = async (options: ChangeOptions): Promise<void> => {
     const key = document.namespace + configKeys.document + document.name;
     const encrypted = await encryptSecret({ key, path }, secret, recipients);
     const text = withString(entry?.text() ?? '{}', path, encrypted);
-    await save(entry, new TextEncoder().encode(text), toReasonOption(reason));
+    await save(entry, new TextEncoder().encode(text), options);
   };
   return (
-    <TargetDialog
+    <ChangeDialog
       target={document.key}
       title={`Set ${nameOf(path)}`}
       action={action}
-      disabled={secret === '' || !isSecureContext}
+      disabled={secret === '' || !isSecureContext || isBlocked}
       onClose={onClose}
-      onSubmit={submit}
+      basis={entry?.value ?? null}
+      change={change}
     >
       {warning}
       {isSecureContext ? null : <Callout tone="warn">Browsers encrypt only on pages that use HTTPS.</Callout>}
@@ -110,7 +112,6 @@ function SetSecretDialog(
         ))}
       </Field>
       {notice}
-      <ReasonField value={reason} onInput={setReason} />
-    </TargetDialog>
+    </ChangeDialog>
   );
 }

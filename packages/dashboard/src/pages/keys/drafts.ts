@@ -5,6 +5,7 @@ import { configKeys } from '@conclave/config/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { areEditsKept, edits, restored } from '../../auth/kept-edits.ts';
 import { client } from '../../cluster/connection.ts';
+import type { Settings } from '../config/policy-settings.ts';
 import { type Editable, toEditable, toIndented } from './editable.ts';
 import { parseKey } from './key-name.ts';
 
@@ -15,6 +16,8 @@ export interface Draft {
   /** The text that the editor started with. */
   readonly initialText: string;
   readonly reason: string;
+  /** Set for the form of a policy. `editable` is then only its schema. */
+  readonly settings?: Settings | undefined;
 }
 
 const current = signal<ReadonlyMap<string, Draft>>(new Map());
@@ -26,10 +29,11 @@ export function startDraft(
   name: string,
   base: Entry | null,
   value: Uint8Array = base?.value ?? new Uint8Array(0),
+  settings?: Settings,
 ): void {
   // The key of a policy contains the key of its document.
   const editable = name.includes(configKeys.document) ? toIndented(value) : toEditable(value);
-  setDraft(name, { base, editable, initialText: editable.text, reason: '' });
+  setDraft(name, { base, editable, initialText: editable.text, reason: '', settings });
 }
 
 /** `null` discards the draft. */
@@ -38,28 +42,29 @@ export function setDraft(name: string, draft: Draft | null): void {
   if (draft === null) next.delete(name);
   else next.set(name, draft);
   current.value = next;
-  if (draft === null || !name.includes(configKeys.document) || draft.editable.notation !== 'text') {
-    edits.delete(editPrefix + name);
-    return;
-  }
-  const { base, editable, reason } = draft;
-  edits.set(editPrefix + name, { revision: base?.modRevision ?? 0, text: editable.text, reason } satisfies KeptDraft);
+  if (draft?.editable.notation === 'text' && name.includes(configKeys.document)) {
+    const { base, editable, ...rest } = draft;
+    edits.set(editPrefix + name, {
+      ...rest,
+      revision: base?.modRevision ?? 0,
+      text: editable.text,
+    } satisfies KeptDraft);
+  } else edits.delete(editPrefix + name);
 }
 
 const editPrefix = 'draft ';
 
-interface KeptDraft {
+interface KeptDraft extends Omit<Draft, 'base' | 'editable'> {
   readonly revision: number;
   readonly text: string;
-  readonly reason: string;
 }
 
-async function restoreDraft(name: string, { reason, revision, text }: KeptDraft): Promise<void> {
+async function restoreDraft(name: string, { revision, text, ...rest }: KeptDraft): Promise<void> {
   const entry = await client.get(parseKey(name)).catch(() => null);
   const editable = toIndented(entry?.value ?? new Uint8Array(0));
   // Without a base, the editor warns that the key has changed.
   const base = entry?.modRevision === revision ? entry : null;
-  setDraft(name, { base, editable: { ...editable, notation: 'text', text }, initialText: editable.text, reason });
+  setDraft(name, { ...rest, base, editable: { ...editable, notation: 'text', text } });
 }
 
 void restored.then(() => {
@@ -68,7 +73,7 @@ void restored.then(() => {
 });
 
 addEventListener('beforeunload', (event) => {
-  const isLost = ([name, { editable, initialText }]: [string, Draft]): boolean =>
-    editable.text !== initialText && !(areEditsKept() && edits.has(editPrefix + name));
+  const isLost = ([name, { editable, initialText, settings }]: [string, Draft]): boolean =>
+    (editable.text !== initialText || settings !== undefined) && !(areEditsKept() && edits.has(editPrefix + name));
   if ([...current.value].some(isLost)) event.preventDefault();
 });

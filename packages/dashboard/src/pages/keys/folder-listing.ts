@@ -12,6 +12,7 @@ export interface Item {
 export type ReadKeys = (
   from: Uint8Array,
   limit: number,
+  signal?: AbortSignal,
 ) => Promise<{ readonly entries: readonly KeyEntry[]; readonly more: boolean }>;
 
 type ReadKind = 'load' | 'refresh';
@@ -72,14 +73,14 @@ export class FolderListing {
   }
 
   /** Reloads items `first` through `last`. The range may lie past the end, even of an empty listing. */
-  async refresh(first: number, last: number): Promise<void> {
+  async refresh(first: number, last: number, signal?: AbortSignal): Promise<void> {
     await this.#enqueue('refresh', async () => {
       first = Math.max(0, Math.min(first, this.#items.length - 1));
       const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
       const end = this.#items[last + 1]?.start ?? this.#next;
       const reloaded: Item[] = [];
       for (let next: Uint8Array | null = from; next !== null; ) {
-        const page = await this.#page(next, refreshPageSize, end);
+        const page = await this.#page(next, refreshPageSize, end, signal);
         for (const item of page.items) reloaded.push(item);
         next = page.next;
         // If many keys were appended, leave the rest to on-demand loading.
@@ -114,8 +115,9 @@ export class FolderListing {
     from: Uint8Array,
     limit: number,
     end: Uint8Array | null,
+    signal?: AbortSignal,
   ): Promise<{ items: Item[]; next: Uint8Array | null }> {
-    const { entries, more } = await this.#read(from, limit);
+    const { entries, more } = await this.#read(from, limit, signal);
     const items: Item[] = [];
     for (const { keyBytes: key } of entries) {
       if (!startsWith(key, this.#prefix) || (end !== null && compareBytes(key, end) >= 0)) return { items, next: null };

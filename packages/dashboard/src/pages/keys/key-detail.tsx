@@ -1,69 +1,47 @@
-import type { Entry, WriteOptions } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { may } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
-import { client } from '../../cluster/connection.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
-import { BackLink, Segments } from '../../design/controls.tsx';
-import { Empty, notify } from '../../design/feedback.tsx';
+import { Segments } from '../../design/controls.tsx';
+import { Empty } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
 import { DateTime } from '../../design/time.tsx';
+import { choiceOf } from '../../router.ts';
 import { drafts, startDraft } from './drafts.ts';
 import { KeyEditor } from './key-editor.tsx';
 import { KeyHistory } from './key-history.tsx';
-import { parseKey } from './key-name.ts';
+import { KeyPanel } from './key-panel.tsx';
 import { type LiveEntry, useEntry } from './queries.ts';
-import { detectView, formatValue, type View } from './value.ts';
+import { detectView, formatValue } from './value.ts';
 
-type Tab = 'value' | 'history';
+const sections = { value: 'Value', history: 'History' } as const;
+const deletion = { label: 'Delete', consequence: 'You can restore the key from its history until that is compacted.' };
 
-export function KeyDetail({ back, name }: { readonly name: string; readonly back: string }): JSX.Element {
+export function KeyDetail({ name }: { readonly name: string }): JSX.Element {
   const live = useEntry(name);
-  const [tab, setTab] = useState<Tab>('value');
+  const [section, setSection] = choiceOf('show', sections);
   const draft = drafts.value.get(name);
-  const isEditing = live !== undefined && draft !== undefined;
-  const [isDeleting, setDeleting] = useState(false);
   const entry = live?.entry ?? null;
+  const edit = { label: entry === null ? 'Create' : 'Edit', start: () => startDraft(name, entry) };
   return (
-    <section class="panel" aria-labelledby="key">
-      <header>
-        <BackLink href={back} />
-        <h2 id="key" class="mono key-title">
-          {name}
-        </h2>
-        {may.value.writeKey(name) ? (
-          <div class="toolbar side">
-            <button
-              type="button"
-              class="button"
-              disabled={live === undefined || isEditing}
-              onClick={() => startDraft(name, entry)}
-            >
-              {entry === null ? 'Create' : 'Edit'}
-            </button>
-            <button type="button" class="button" disabled={entry === null} onClick={() => setDeleting(true)}>
-              Delete
-            </button>
-          </div>
-        ) : (
-          <span class="badge side">Read-only</span>
-        )}
-      </header>
-      <div class="body stack">
-        {isEditing ? (
-          <KeyEditor name={name} draft={draft} entry={entry} />
-        ) : (
-          <>
-            <Segments label="Section" options={{ value: 'Value', history: 'History' }} value={tab} onChange={setTab} />
-            {tab === 'history' ? <KeyHistory name={name} entry={entry} /> : <Value live={live} />}
-          </>
-        )}
-      </div>
-      {isDeleting && entry !== null ? <DeleteKey name={name} entry={entry} onClose={() => setDeleting(false)} /> : null}
-    </section>
+    <KeyPanel title={name} name={name} live={live} edit={edit} deletion={deletion}>
+      {live === undefined ? (
+        <Loading />
+      ) : draft !== undefined ? (
+        <KeyEditor name={name} draft={draft} entry={entry} />
+      ) : (
+        <>
+          <Segments label="Section" options={sections} value={section} onChange={setSection} />
+          {section === 'history' ? <KeyHistory name={name} entry={entry} /> : <Value live={live} />}
+        </>
+      )}
+    </KeyPanel>
   );
+}
+
+/** Stands in for the value of a key that does not exist. */
+export function NotFound({ author, title }: { readonly title: string; readonly author: string | null }): JSX.Element {
+  return <Empty title={title}>{author === null ? undefined : `Deleted by ${author}. Restore it under History.`}</Empty>;
 }
 
 /** Longer values are truncated until the user expands them, because rendering a megabyte is slow. */
@@ -86,25 +64,17 @@ export function ValueText({ revision, text }: { readonly revision: number; reado
   );
 }
 
-function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
-  const [selected, setSelected] = useState<View | null>(null);
-  if (live === undefined) return <Loading />;
-  const { author, entry, reason, time } = live;
-  if (entry === null) {
-    return <Empty title="Key not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
-  }
+const views = { json: 'JSON', text: 'Text', hex: 'Hex' } as const;
+
+function Value({ live: { author, entry, reason, time } }: { readonly live: LiveEntry }): JSX.Element {
+  if (entry === null) return <NotFound title="Key not found" author={author} />;
   const { createRevision, lease, modRevision, value, version } = entry;
-  const view = selected ?? detectView(value);
+  const [view, setView] = choiceOf('view', views, detectView(value));
   return (
     <>
       <ValueText revision={modRevision} text={formatValue(value, view)} />
       <div class="toolbar">
-        <Segments
-          label="View"
-          options={{ json: 'JSON', text: 'Text', hex: 'Hex' }}
-          value={view}
-          onChange={setSelected}
-        />
+        <Segments label="View" options={views} value={view} onChange={setView} />
         <span class="muted">{formatBytes(value.length)}</span>
       </div>
       <dl class="facts">
@@ -122,24 +92,5 @@ function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element 
         <dd>{lease === null ? 'none' : <SessionLink id={lease} />}</dd>
       </dl>
     </>
-  );
-}
-
-interface DeleteKeyProps {
-  readonly name: string;
-  readonly entry: Entry;
-  readonly onClose: () => void;
-}
-
-function DeleteKey({ entry, name, onClose }: DeleteKeyProps): JSX.Element {
-  const remove = async (options: WriteOptions): Promise<void> => {
-    const result = await client.delete(parseKey(name), { ifRevision: entry.modRevision, ...options });
-    if (!result.ok) throw new Error('The key was just changed by another client. Review the new value and try again.');
-    notify(`Deleted ${name}.`);
-  };
-  return (
-    <ChangeDialog target={name} title={`Delete ${name}?`} action="Delete" danger onClose={onClose} change={remove}>
-      <p>You can restore the key from its history until that is compacted.</p>
-    </ChangeDialog>
   );
 }

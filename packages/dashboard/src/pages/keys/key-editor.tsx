@@ -2,13 +2,17 @@ import type { Entry } from '@conclave/client';
 import { configKeys } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { Conflict } from '../../change-dialog.tsx';
 import { CodeEditor } from '../../design/code-editor.tsx';
 import { Field, ReasonField, Segments, toReasonOption } from '../../design/controls.tsx';
-import { Callout, Failure } from '../../design/feedback.tsx';
+import { Callout } from '../../design/feedback.tsx';
 import { formatError } from '../../design/format.ts';
-import { useSubmit } from '../../design/use-submit.ts';
 import { TargetNamespace } from '../../namespaces/target-namespace.tsx';
-import { Diff } from './diff.tsx';
+import { useChange } from '../../use-change.tsx';
+import { documentAt } from '../config/document.ts';
+import { PolicyFields } from '../config/policy-fields.tsx';
+import { toPolicy } from '../config/policy-settings.ts';
+import { isDocument } from '../config/recognition.ts';
 import { type Draft, setDraft } from './drafts.ts';
 import { type Editable, type Notation, toBytes, toEditableAs } from './editable.ts';
 import { locateRefusal } from './refusal.ts';
@@ -24,95 +28,94 @@ export interface KeyEditorProps {
   readonly isJsonOnly?: boolean;
 }
 
+const schemaHint = 'A JSON Schema that every value must match, such as {"type": "object"}. Empty allows any JSON.';
+
 /** Edits the key's draft, and saves it with compare-and-swap against the revision the user has seen. */
 export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorProps): JSX.Element {
-  const { base, editable, reason } = draft;
+  const { base, editable, reason, settings } = draft;
   const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
-  const setEditable = (next: Editable): void => update({ editable: next });
+  const setText = (next: string): void => update({ editable: { ...editable, text: next } });
   const { action, isBlocked, isManaged, notice, save, warning } = useSaving(name, 'Save');
   const [submittedText, setSubmittedText] = useState<string | null>(null);
-  const [refusedNotation, setRefusedNotation] = useState<Notation | null>(null);
   const { notation, text } = editable;
   const { hexError, value } = tryEncode(editable);
   const isPolicy = name.startsWith(configKeys.policy);
-  const wasJson = base !== null && detectView(base.value) === 'json';
-  const mustBeJson = isJsonOnly || isPolicy || isManaged || wasJson || name.startsWith(configKeys.document);
-  const jsonError = mustBeJson && value !== null ? validateJson(value) : null;
-  const pretty = mustBeJson && notation === 'text' && value !== null ? prettyJson(value) : null;
+  const mustBeJson = isJsonOnly || isPolicy || isManaged || isDocument(documentAt(name), base?.value);
+  const isJson = notation === 'text' && (mustBeJson || (base !== null && detectView(base.value) === 'json'));
+  const isEmptySchema = settings !== undefined && text.trim() === '';
+  const jsonError = (mustBeJson || isJson) && value !== null && !isEmptySchema ? validateJson(value) : null;
+  const pretty = isJson && value !== null ? prettyJson(value) : null;
   const indented = pretty === null ? text : `${pretty}${text.endsWith('\n') ? '\n' : ''}`;
   const hasNotations = !isJsonOnly || notation === 'hex';
   const isOutdated = (entry?.modRevision ?? 0) !== (base?.modRevision ?? 0);
+  const [refused, setRefused] = useState<Editable | null>(null);
   const editAs = (next: Notation): void => {
     const changed = value === null ? null : toEditableAs(value, next);
-    if (changed !== null) setEditable(changed);
-    setRefusedNotation(changed === null ? next : null);
+    if (changed === null) setRefused(editable);
+    else update({ editable: changed });
   };
-  const { error, isBusy, submit } = useSubmit(async () => {
-    setRefusedNotation(null);
+  const close = (): void => setDraft(name, null);
+  const write = async (signal: AbortSignal): Promise<void> => {
     setSubmittedText(text);
-    await save(base, toBytes(editable), toReasonOption(reason));
-    setDraft(name, null);
-  });
-  const label = base === null ? 'Value' : 'New value';
-  const isJson = mustBeJson && notation === 'text';
-  const refusal = useMemo(
-    () => (isJson && jsonError === null && text === submittedText ? locateRefusal(error, text, isPolicy) : null),
-    [error, text],
-  );
+    await save(base, settings ? toPolicy(settings, text) : toBytes(editable), { signal, ...toReasonOption(reason) });
+    close();
+  };
+  const { canSubmit, cancel, error, feedback, isBusy, isOver, submit } = useChange(`${action} ${name}`, write, close);
+  const label = settings ? 'Schema' : base === null ? 'Value' : 'New value';
+  const hint = settings
+    ? schemaHint
+    : notation === 'hex'
+      ? 'Two hexadecimal digits per byte'
+      : mustBeJson
+        ? 'JSON'
+        : undefined;
+  const isLocatable = isJson && jsonError === null && text === submittedText && settings === undefined;
+  const refusal = useMemo(() => (isLocatable ? locateRefusal(error, text, isPolicy) : null), [error, text]);
+  const problem = hexError ?? (refused === editable ? 'This value cannot be edited as text.' : null);
+  const isValid = value !== null && (jsonError === null || !mustBeJson);
   return (
     <form class="stack" onSubmit={submit}>
       {warning}
-      <Field
-        isGroup
-        label={label}
-        hint={notation === 'hex' ? 'Two hexadecimal digits per byte' : mustBeJson ? 'JSON' : undefined}
-      >
+      {settings && <PolicyFields value={settings} onChange={(next) => update({ settings: next })} />}
+      <Field isGroup label={label} hint={hint}>
         <CodeEditor
           label={label}
           text={text}
           isJson={isJson}
           problem={isJson && jsonError !== null ? 'syntax' : refusal}
-          onInput={(next) => setEditable({ ...editable, text: next })}
+          onInput={setText}
         />
       </Field>
-      <Failure error={refusedNotation === null ? error : `This value cannot be edited as ${refusedNotation}.`} />
-      {hasNotations || indented !== text ? (
-        <div class="toolbar">
-          {hasNotations ? (
-            <Segments label="Edit as" options={{ text: 'Text', hex: 'Hex' }} value={notation} onChange={editAs} />
-          ) : null}
-          {indented === text ? null : (
-            <button type="button" class="button" onClick={() => setEditable({ ...editable, text: indented })}>
-              Format
-            </button>
-          )}
-        </div>
-      ) : null}
-      {hexError === null ? null : <Callout tone="warn">{hexError}</Callout>}
-      {jsonError === null ? null : <Callout tone="warn">This is not valid JSON: {jsonError}</Callout>}
-      {isOutdated ? (
-        <Callout tone="warn">
-          <p>
-            <strong>The key was changed while you were editing.</strong> Saving would make these changes to it:
-          </p>
-          <Diff before={entry?.value ?? null} after={value} />
-          <button type="button" class="button" onClick={() => update({ base: entry })}>
-            Overwrite with my value
+      <div class="toolbar">
+        {hasNotations ? (
+          <Segments label="Edit as" options={{ text: 'Text', hex: 'Hex' }} value={notation} onChange={editAs} />
+        ) : null}
+        {indented === text ? null : (
+          <button type="button" class="button" onClick={() => setText(indented)}>
+            Format
           </button>
+        )}
+      </div>
+      {problem === null ? null : <Callout tone="warn">{problem}</Callout>}
+      {jsonError === null ? null : (
+        <Callout tone="warn">
+          This is not valid JSON{isValid && ', and will be saved as text'}: {jsonError}
         </Callout>
-      ) : null}
+      )}
+      {isOutdated && !isBusy && !isOver ? (
+        <Conflict before={base?.value ?? null} after={entry?.value ?? null} onAccept={() => update({ base: entry })} />
+      ) : (
+        feedback
+      )}
       <TargetNamespace target={name} />
       {notice}
       <ReasonField value={reason} onInput={(next) => update({ reason: next })} />
       <div class="toolbar">
-        <button
-          class="button primary"
-          disabled={isBusy || isBlocked || value === null || jsonError !== null || isOutdated}
-        >
-          {action}
+        <button class="button primary" disabled={!canSubmit || isBlocked || !isValid || isOutdated}>
+          {isBusy ? 'Working…' : action}
         </button>
-        <button type="button" class="button" onClick={() => setDraft(name, null)}>
-          Cancel
+        <button type="button" class="button" onClick={cancel}>
+          {isOver ? 'Close' : 'Cancel'}
         </button>
       </div>
     </form>

@@ -1,5 +1,5 @@
 import type { Entry } from '@conclave/client';
-import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
+import { listKeyHistory } from '@conclave/client/admin';
 import {
   type DocumentHistory,
   type DocumentRevision,
@@ -8,14 +8,16 @@ import {
   type PolicyChange,
 } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
+import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
+import { ActionButton } from '../../design/controls.tsx';
 import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
-import { documentAt } from '../config/document.ts';
+import { hrefWith, route } from '../../router.ts';
 import { StateBadge } from '../config/state-badge.tsx';
 import { Diff } from './diff.tsx';
 import { summarize } from './diff-rows.ts';
@@ -35,35 +37,26 @@ export interface KeyHistoryProps {
 
 /** Lists the revisions of a key. Each one expands to a diff and can be restored. */
 export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): JSX.Element {
-  const [loaded, setLoaded] = useState<DocumentHistory | null>(null);
-  const [failure, setFailure] = useState<unknown>(null);
-  const [restoring, setRestoring] = useState<KeyRevision | null>(null);
+  const [restoring, setRestoring] = useState<Entry | null>(null);
+  const before = Number(/^\d{1,15}$/.exec(route.value.query['before'] ?? '')?.[0] ?? 0);
   const newest = entry?.modRevision ?? null;
-  const read = async (before: DocumentHistory | null, signal?: AbortSignal): Promise<void> => {
-    const from = before?.next ?? undefined;
-    const options = { limit: pageSize, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
-    try {
-      const { compacted, next, revisions } = await (recordRevisions === undefined
+  const { error, value: loaded } = useRead<DocumentHistory>(
+    `${newest} ${recordRevisions} ${before}`,
+    async (signal) => {
+      const options = { limit: pageSize, signal, ...(before > 0 && { before }) };
+      return recordRevisions === undefined
         ? listKeyHistory(client, parseKey(name), options)
-        : listDocumentHistory(client, decoder.decode(parseKey(name)), options));
-      setLoaded({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
-      setFailure(null);
-    } catch (error) {
-      if (signal?.aborted !== true) setFailure(error);
-    }
-  };
-  useEffect(() => {
-    const abort = new AbortController();
-    void read(null, abort.signal);
-    return () => abort.abort();
-  }, [name, newest, recordRevisions]);
-  if (failure !== null) return <Failure error={failure} />;
-  if (loaded === null) return <Loading />;
+        : listDocumentHistory(client, decoder.decode(parseKey(name)), options);
+    },
+  );
+  if (loaded === undefined) return error === null ? <Loading /> : <Failure error={error} />;
   const written = loaded.revisions.filter((item) => 'entry' in item);
   const valueBefore = (item: { readonly revision: number }): Uint8Array | undefined =>
     written.find(({ revision }) => revision < item.revision)?.entry?.value;
   return (
     <div class="stack">
+      <Failure error={error} />
+      {before > 0 ? <a href={hrefWith({ before: null })}>Show the newest revisions</a> : null}
       <ol class="history">
         {loaded.revisions.map((item) =>
           'policy' in item ? (
@@ -80,35 +73,18 @@ export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): J
             >
               <Change name={name} revision={item.revision} after={item.entry?.value ?? null} />
               {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
-                <button type="button" class="button" onClick={() => setRestoring(item)}>
-                  Restore this revision
-                </button>
+                <ActionButton onClick={() => setRestoring(item.entry)}>Restore this revision</ActionButton>
               )}
             </Row>
           ),
         )}
       </ol>
-      {loaded.next === null ? null : (
-        <button type="button" class="button" onClick={() => void read(loaded)}>
-          Load more
-        </button>
-      )}
+      {loaded.next === null ? null : <a href={hrefWith({ before: `${loaded.next}` })}>Show older revisions</a>}
       {loaded.compacted === null ? null : (
         <p class="muted">History before revision {formatCount(loaded.compacted)} has been compacted.</p>
       )}
       {restoring === null ? null : (
-        <RestoreDialog
-          title={`Restore this value of ${name}?`}
-          action="Restore"
-          name={name}
-          entry={entry}
-          value={restoring.entry?.value ?? new Uint8Array(0)}
-          restores={restoring.revision}
-          onClose={() => setRestoring(null)}
-        >
-          <p>This writes a new revision. The current value stays in the history.</p>
-          {documentAt(name) === null ? null : <p>The policy stays as it is.</p>}
-        </RestoreDialog>
+        <RestoreDialog name={name} entry={entry} older={restoring} onClose={() => setRestoring(null)} />
       )}
     </div>
   );
@@ -131,7 +107,7 @@ function Row({ after, badge, before, children, item }: RowProps): JSX.Element {
   const summary = useMemo(() => summarize(before, after), [before, after]);
   return (
     <li>
-      <button type="button" class="history-row" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      <button type="button" class="history-row choice" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         <span class="mono">{formatCount(revision)}</span>
         <span class={isOpen ? '' : 'truncate'}>
           {badge} {emergency === null ? null : <span class="badge warn">{emergencies[emergency]}</span>}{' '}
@@ -203,12 +179,9 @@ interface ChangeProps {
 
 /** Compares a value with the one before `revision`, which may not be on a page that has been loaded. */
 function Change({ after, name, revision }: ChangeProps): JSX.Element {
-  const [view, setView] = useState(<Loading />);
-  useEffect(() => {
-    listKeyHistory(client, parseKey(name), { before: revision, limit: 1 }).then(
-      ({ revisions: [previous] }) => setView(<Diff before={previous?.entry?.value ?? null} after={after} />),
-      (error: unknown) => setView(<Failure error={error} />),
-    );
-  }, []);
-  return view;
+  const { error, value } = useRead(name, (signal) =>
+    listKeyHistory(client, parseKey(name), { before: revision, limit: 1, signal }),
+  );
+  if (value === undefined) return error === null ? <Loading /> : <Failure error={error} />;
+  return <Diff before={value.revisions[0]?.entry?.value ?? null} after={after} />;
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { formatKey, parseKey } from './key-name.ts';
 
 test('every key round-trips through its display name', () => {
-  const texts = ['config/payments', 'ключ', '0x', '0xAB', '0x6162', ' blank ', ''];
+  const texts = ['config/payments', 'ключ', '0x', '0xAB', '0x6162', '"0x6162"', '"0x61', ' blank ', ''];
   const bytes = [...texts.map((text) => new TextEncoder().encode(text)), Uint8Array.of(0, 101, 255), Uint8Array.of(10)];
   const names = bytes.map(formatKey);
   assert.deepEqual(names.map(parseKey), bytes);
@@ -17,5 +17,6 @@ test('visually ambiguous keys are shown in hexadecimal', () => {
     assert.match(formatKey(key), /^0x[\da-f]+$/, JSON.stringify(text));
     assert.deepEqual(parseKey(formatKey(key)), key);
   }
-  for (const text of ['a b', 'größe', '键/🔑']) assert.equal(formatKey(new TextEncoder().encode(text)), text);
+  for (const text of ['a b', 'größe', '键/🔑', '山田\u3000太郎', '0xdead/a'])
+    assert.equal(formatKey(new TextEncoder().encode(text)), text);
 });

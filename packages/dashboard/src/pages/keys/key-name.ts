@@ -2,22 +2,30 @@ const encoder = new TextEncoder();
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 const hexPrefix = '0x';
+/** A name in hexadecimal, within any number of quotes. Text that looks like this is shown with one more pair. */
+const hexName = /^("*)0x(?:[\da-f]{2})*\1$/;
 
 /**
  * Matches invisible or confusable text: control, format, private-use and unassigned characters, unusual whitespace, and
- * leading, trailing or repeated spaces.
+ * leading, trailing or repeated spaces. The full-width space U+3000 is ordinary in Japanese and Chinese.
  */
-const ambiguous = /[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?! )\p{Zs}|^ | $| {2}/u;
+const ambiguous = /[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?![ \u3000])\p{Zs}|^\s|\s$|\s{2}/u;
 
 /** Returns an unambiguous name for display and URLs. `parseKey` is the inverse. */
 export function formatKey(key: Uint8Array): string {
   const text = readableText(key);
-  if (text !== null && !text.startsWith(hexPrefix)) return text;
+  if (text !== null) return hexName.test(text) ? `"${text}"` : text;
   return hexPrefix + Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
+/** Returns the name of the key that consists of this text. */
+export function nameOfText(text: string): string {
+  return formatKey(encoder.encode(text));
+}
+
 export function parseKey(name: string): Uint8Array {
-  if (!/^0x(?:[\da-f]{2})*$/.test(name)) return encoder.encode(name);
+  if (!hexName.test(name)) return encoder.encode(name);
+  if (name.startsWith('"')) return encoder.encode(name.slice(1, -1));
   const digits = name.slice(hexPrefix.length).match(/../g) ?? [];
   return Uint8Array.from(digits, (pair) => Number.parseInt(pair, 16));
 }

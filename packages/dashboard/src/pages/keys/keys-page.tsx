@@ -1,18 +1,20 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import { MissingGrant, NoneFound, NoPermission } from '../../auth/no-permission.tsx';
+import { useCallback, useState } from 'preact/hooks';
+import { MissingGrant, NoneFound } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { TargetDialog } from '../../change-dialog.tsx';
-import { useQuery } from '../../cluster/polling.ts';
+import { maxMatches } from '../../cluster/polling.ts';
+import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
-import { SearchBox, TextField } from '../../design/controls.tsx';
-import { Empty, Failure } from '../../design/feedback.tsx';
+import { ActionButton, SearchBox, TextField } from '../../design/controls.tsx';
+import { Cut, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart, isCovered } from '../../namespaces/coverage.ts';
-import { chosenNamespace, hrefTo, navigate, route, searchText as urlSearch } from '../../router.ts';
+import { Panel } from '../../panel.tsx';
+import { chosenNamespace, hrefTo, hrefWith, route, searchText } from '../../router.ts';
 import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
 import { formatKey, parseKey } from './key-name.ts';
@@ -20,6 +22,8 @@ import { countKeys, useFolderListing, useSearch } from './queries.ts';
 import { UnknownPrefix } from './unknown-prefix.tsx';
 
 const rowHeight = 30;
+/** A long name is shortened in its middle, because similar keys mostly differ at their end. */
+const middle = /(?<=.{16})(?=.{12}$)/u;
 
 export function KeysPage(): JSX.Element {
   const { key = null, prefix: requested = '' } = route.value.query;
@@ -36,24 +40,21 @@ export function KeysPage(): JSX.Element {
             Watch live
           </a>
           {may.value.writeUnder(prefix) ? (
-            <button type="button" class="button" onClick={() => setAdding(true)}>
+            <ActionButton onClick={() => setAdding(true)}>
               <Icon name="add" />
               New key
-            </button>
+            </ActionButton>
           ) : null}
         </div>
       </div>
-      <UnknownPrefix prefix={prefix} mayBeNew />
       <div class={`split ${key === null ? '' : 'has-selection'}`}>
         <KeyList key={`${hidesJobKeys(prefix)} ${prefix}`} prefix={prefix} selected={key} />
         {key === null ? (
           <section class="panel wide-only">
             <Empty title="Select a key">Its value and history appear here.</Empty>
           </section>
-        ) : may.value.readKey(key) ? (
-          <KeyDetail key={key} name={key} back={hrefTo('keys', { prefix })} />
         ) : (
-          <NoPermission needs={`keys read ${key}`} />
+          <KeyDetail key={key} name={key} />
         )}
       </div>
       {isAdding ? <NewKey prefix={prefix} onClose={() => setAdding(false)} /> : null}
@@ -63,13 +64,16 @@ export function KeysPage(): JSX.Element {
 
 function NewKey({ onClose, prefix }: { readonly prefix: string; readonly onClose: () => void }): JSX.Element {
   const [name, setName] = useState(prefix);
+  // The name is text, but the folder in which it starts may be binary.
+  const folder = name.startsWith(prefix) ? prefix : '';
+  const key = formatKey(Uint8Array.of(...parseKey(folder), ...new TextEncoder().encode(name.slice(folder.length))));
   const open = async (): Promise<void> => {
-    if (!may.value.writeKey(name)) throw new Error(`Your roles do not allow you to write ${name}.`);
-    navigate('keys', { prefix, key: name });
+    if (!may.value.writeKey(key)) throw new Error(`Your roles do not allow you to write ${key}.`);
+    location.hash = hrefWith({ key, show: null, before: null });
   };
   return (
     <TargetDialog
-      target={name}
+      target={key}
       title="New key"
       action="Continue"
       disabled={name === ''}
@@ -86,40 +90,46 @@ function NewKey({ onClose, prefix }: { readonly prefix: string; readonly onClose
   );
 }
 
-interface KeyListProps {
-  readonly prefix: string;
-  readonly selected: string | null;
-}
-
-function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
-  const searchText = urlSearch.value;
+function KeyList({ prefix, selected }: { readonly prefix: string; readonly selected: string | null }): JSX.Element {
   const listing = useFolderListing(prefix);
-  const search = useSearch(prefix, searchText);
-  const isSearch = searchText !== '';
+  const search = useSearch(prefix, searchText.value);
+  const isSearch = searchText.value !== '';
   const items = isSearch ? search.found : (listing.rows ?? []);
-  const isSearchOver = search.isDone || search.error !== null;
+  const [[first, last], setViewport] = useState([0, 0]);
+  const onViewportChange = useCallback((from: number, to: number): void => {
+    setViewport([from, to]);
+    listing.onViewportChange(from, to);
+  }, []);
+  const folders = items
+    .slice(first, last + 1)
+    .flatMap(({ kind, start }) => (kind === 'folder' ? formatKey(start) : []));
+  const sizes = useRead(folders.join('\n'), async (signal) => countKeys(folders, signal), folders.length > 0);
   const prefixLength = parseKey(prefix).length;
   const row = ({ kind, start }: Item): JSX.Element => {
     const name = formatKey(start);
-    const isFolder = kind === 'folder';
-    const query = isFolder ? { prefix: name } : { prefix, key: name };
+    const [head, tail] = formatKey(start.subarray(prefixLength)).split(middle);
+    const count = sizes.value?.counts.get(name);
+    const href = hrefWith({ ...(kind === 'folder' ? { prefix: name, key: null } : { key: name }), before: null });
     return (
       <li key={name}>
-        <a class="key-row" href={hrefTo('keys', query)} aria-current={name === selected ? 'true' : undefined}>
+        <a class="key-row choice" href={href} title={name} aria-current={name === selected ? 'true' : undefined}>
           <Icon name={kind} />
-          <span class="mono truncate">{formatKey(start.subarray(prefixLength))}</span>
-          {isFolder ? <FolderCount name={name} /> : null}
+          <span class="mono truncate">{head}</span>
+          <span class="mono">{tail}</span>
+          {kind === 'folder' && count !== undefined ? <span class="muted side">{formatCount(count)}</span> : null}
         </a>
       </li>
     );
   };
+  const header = (
+    <>
+      <Breadcrumbs prefix={prefix} />
+      <SearchBox label="Search keys" placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`} />
+    </>
+  );
   return (
-    <section class="panel choices" aria-label="Keys">
-      <header>
-        <Breadcrumbs prefix={prefix} />
-        <SearchBox label="Search keys" placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`} />
-      </header>
-      <Failure error={isSearch ? search.error : listing.error} />
+    <Panel title="Keys" class="choices" header={header} data={isSearch ? [search] : [listing, sizes]}>
+      <UnknownPrefix prefix={prefix} mayBeNew />
       {items.length === 0 ? (
         <NoKeys prefix={prefix} isSearch={isSearch} isLoaded={isSearch ? search.isDone : listing.isComplete} />
       ) : (
@@ -128,25 +138,21 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
           items={items}
           rowHeight={rowHeight}
           row={row}
-          onViewportChange={isSearch ? undefined : listing.onViewportChange}
+          onViewportChange={isSearch ? undefined : onViewportChange}
         />
       )}
+      {isSearch ? <Cut shown={items.length} total={items.length} more={items.length === maxMatches} /> : null}
       <footer class="list-footer muted" aria-live="polite" hidden={may.value.readableRanges(prefix).length === 0}>
         {isSearch
-          ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${isSearchOver ? '' : '…'}`
+          ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${search.isDone ? '' : '…'}`
           : listing.keys === null
             ? 'Counting…'
             : `${formatCountOf(listing.keys, 'key')}${prefix === '' ? '' : ` under ${prefix}`}`}
         {may.value.readPrefix(prefix) ? null : ' · showing only the keys that you may read'}
         {hidesJobKeys(prefix) ? ' · counts include the keys of jobs' : null}
       </footer>
-    </section>
+    </Panel>
   );
-}
-
-function FolderCount({ name }: { readonly name: string }): JSX.Element {
-  const { value } = useQuery(`count ${name}`, (signal) => countKeys(name, signal));
-  return <span class="muted side">{value === undefined ? '' : formatCount(value.count)}</span>;
 }
 
 interface NoKeysProps {
@@ -170,7 +176,7 @@ function Breadcrumbs({ prefix }: { readonly prefix: string }): JSX.Element {
   return (
     <nav class="path mono" aria-label="Prefix">
       {folders.map((folder, index) => (
-        <a key={folder} href={hrefTo('keys', { prefix: folder || null })}>
+        <a key={folder} href={hrefWith({ prefix: folder || null, key: null })}>
           {folder.slice(folders[index - 1]?.length) || 'all/'}
         </a>
       ))}

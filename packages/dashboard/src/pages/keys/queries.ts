@@ -1,6 +1,6 @@
 import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/admin';
-import { compareBytes } from '@conclave/client/internal';
+import { compareBytes, getCore, limits, rangeQuery } from '@conclave/client/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
@@ -58,26 +58,41 @@ export function useEntry(name: string | null): LiveEntry | undefined {
   return live;
 }
 
-/** Counts the readable keys under a prefix. */
-export async function countKeys(prefix: string, signal: AbortSignal): Promise<{ count: number; revision: number }> {
-  const options = { countOnly: true, consistency: 'local', signal } as const;
-  const lists = await Promise.all(
-    may
-      .peek()
-      .readableRanges(prefix)
-      .map(async (range) => client.list(range, options)),
-  );
-  return { count: lists.reduce((sum, { count }) => sum + count, 0), revision: lists[0]?.revision ?? 0 };
+/** Splits items into groups of at most `size`, for requests that have such a limit. */
+export function inGroups<T>(items: readonly T[], size: number): T[][] {
+  return [...Map.groupBy(items, (_, index) => Math.floor(index / size)).values()];
+}
+
+/** Counts the readable keys under each prefix, in one request. `revision` changes with every write. */
+export async function countKeys(
+  prefixes: readonly string[],
+  signal: AbortSignal,
+): Promise<{ counts: Map<string, number>; revision: number }> {
+  const parts = prefixes.flatMap((prefix) => may.value.readableRanges(prefix).map((range) => ({ prefix, ...range })));
+  const counts = new Map<string, number>();
+  let revision = 0;
+  for (const group of inGroups(parts, limits.maxTxnOperations)) {
+    const then = group.map(({ from, to = new Uint8Array(0) }) =>
+      rangeQuery({ key: from, end: to }, { countOnly: true }),
+    );
+    const txn = { type: 'txn', compares: [], then, else: [] } as const;
+    const { result } = await getCore(client).query('count keys', txn, { consistency: 'local', signal });
+    revision = result.revision;
+    for (const [index, { prefix }] of group.entries())
+      counts.set(prefix, (counts.get(prefix) ?? 0) + (result.results[index] as { count: number }).count);
+  }
+  return { counts, revision };
 }
 
 /** Reads the keys under a prefix range by range, because a member refuses a read that includes any forbidden key. */
 export function readableKeys(prefix: string): ReadKeys {
-  return async (start, limit) => {
+  return async (start, limit, signal) => {
     const entries: KeyEntry[] = [];
     for (const range of may.peek().readableRanges(prefix)) {
       if (range.to !== undefined && compareBytes(range.to, start) <= 0) continue;
       const from = compareBytes(range.from, start) > 0 ? range.from : start;
-      const page = await client.list({ ...range, from }, { keysOnly: true, limit, consistency: 'local' });
+      const options = { keysOnly: true, limit, consistency: 'local', ...(signal && { signal }) } as const;
+      const page = await client.list({ ...range, from }, options);
       entries.push(...page.entries);
       if (page.more || entries.length >= limit) return { entries, more: true };
     }
@@ -100,10 +115,10 @@ export function useFolderListing(prefix: string): LiveFolderListing {
   /** The revision and viewport of the last successful refresh. */
   const refreshed = useRef('');
   const list = useLiveList(listing, async (first, last, signal) => {
-    const { count, revision } = await countKeys(prefix, signal);
-    setKeys(count);
+    const { counts, revision } = await countKeys([prefix], signal);
+    setKeys(counts.get(prefix) ?? 0);
     const current = `${revision} ${first} ${last}`;
-    if (current !== refreshed.current) await listing.refresh(first, last);
+    if (current !== refreshed.current) await listing.refresh(first, last, signal);
     refreshed.current = current;
   });
   return { ...list, keys };

@@ -4,7 +4,7 @@ import { describeApprover, isOpen, replaceDocument, requiresRelease } from '@con
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { ChangeDialog, type ChangeDialogProps } from '../../change-dialog.tsx';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client, clientIn } from '../../cluster/connection.ts';
 import { Callout, notify } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
@@ -13,6 +13,8 @@ import { documentAt } from '../config/document.ts';
 import { Diff } from './diff.tsx';
 import { parseKey } from './key-name.ts';
 import { useEntry } from './queries.ts';
+
+export const changedMeanwhile = 'Someone else has just changed this. Nothing was written.';
 
 export interface Saving {
   readonly isManaged: boolean;
@@ -40,7 +42,7 @@ export function useSaving(name: string, verb: string): Saving {
   const isBlocked = isOpen(release) && !force;
   const save: Saving['save'] = async (base, value, options) => {
     const result = await write(name, base, value, options, force);
-    if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
+    if (!result.ok) throw new Error(changedMeanwhile);
     const isProposed = result.proposed.length > 0;
     notify(
       isProposed ? `Proposed a release of ${name}.` : `Saved ${name} at revision ${formatCount(result.revision)}.`,
@@ -96,28 +98,32 @@ async function write(
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
 }
 
-export interface RestoreDialogProps extends Omit<ChangeDialogProps, 'change' | 'disabled' | 'target'> {
+export interface RestoreDialogProps {
   readonly name: string;
   readonly entry: Entry | null;
-  readonly value: Uint8Array;
-  /** The revision that `value` comes from. */
-  readonly restores: number;
+  readonly older: Entry;
+  readonly onClose: () => void;
 }
 
-/** Shows how `value` differs from the entry, and restores it once the user confirms. */
-export function RestoreDialog(props: RestoreDialogProps): JSX.Element {
-  const { children, entry, name, restores, value, ...dialog } = props;
-  const { action, isBlocked, notice, save, warning } = useSaving(name, dialog.action);
-  const change: ChangeDialogProps['change'] = async (options) => {
-    return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
-  };
-  // A deleted document returns without a release.
-  const label = entry === null ? dialog.action : action;
+/** Shows how an older value differs from the entry, and restores it once the user confirms. */
+export function RestoreDialog({ entry, name, older, onClose }: RestoreDialogProps): JSX.Element {
+  const { action, isBlocked, notice, save, warning } = useSaving(name, 'Restore');
+  const reason = `rollback to revision ${older.modRevision}`;
   return (
-    <ChangeDialog target={name} {...dialog} action={label} disabled={isBlocked} change={change}>
+    <ChangeDialog
+      target={name}
+      title={`Restore this value of ${name}?`}
+      // A deleted document returns without a release.
+      action={entry === null ? 'Restore' : action}
+      basis={entry?.value ?? null}
+      disabled={isBlocked}
+      change={async (options) => save(entry, older.value, { reason, ...options, emergency: 'rollback' })}
+      onClose={onClose}
+    >
       {warning}
-      {children}
-      <Diff before={entry?.value ?? null} after={value} />
+      <p>This writes a new revision. The current value stays in the history.</p>
+      {documentAt(name) === null ? null : <p>The policy stays as it is.</p>}
+      <Diff before={entry?.value ?? null} after={older.value} />
       {entry === null ? null : notice}
     </ChangeDialog>
   );

@@ -2,7 +2,7 @@ import { suggestName } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
 import { outage } from '../../cluster/freshness.ts';
-import { useScan } from '../../cluster/polling.ts';
+import { useQuery } from '../../cluster/polling.ts';
 import { Callout } from '../../design/feedback.tsx';
 import { FolderListing } from './folder-listing.ts';
 import { formatKey, parseKey } from './key-name.ts';
@@ -18,17 +18,16 @@ interface UnknownPrefixProps {
 
 /** Warns if no key starts with a prefix that the user has typed. */
 export function UnknownPrefix({ mayBeNew = false, prefix }: UnknownPrefixProps): JSX.Element | null {
-  async function* findSuggestion(): AsyncGenerator<string, void, void> {
-    if ((await readableKeys(prefix)(parseKey(prefix), 1)).entries.length > 0) return;
+  const findSuggestion = async (signal: AbortSignal): Promise<string | undefined> => {
+    if ((await readableKeys(prefix)(parseKey(prefix), 1, signal)).entries.length > 0) return undefined;
     const parent = prefix.replace(/[^/]*\/?$/, '');
-    const siblings = new FolderListing(parseKey(parent), readableKeys(parent));
+    const siblings = new FolderListing(parseKey(parent), (from, limit) => readableKeys(parent)(from, limit, signal));
     await siblings.readTo(maxSiblings);
     const names = siblings.rows.map(({ start }) => formatKey(start));
-    yield suggestName(prefix, names);
-  }
-  const isChecked = prefix !== '' && may.value.readPrefix(prefix);
-  const [suggestion] = useScan(isChecked ? prefix : null, findSuggestion, (text) => text !== '' || !mayBeNew).found;
+    return suggestName(prefix, names);
+  };
+  const suggestion = useQuery(prefix !== '' && may.value.readPrefix(prefix) ? prefix : null, findSuggestion).value;
   // The keys come from local reads, which may be stale without a leader.
-  if (outage.value !== null || suggestion === undefined) return null;
+  if (outage.value !== null || suggestion === undefined || (mayBeNew && suggestion === '')) return null;
   return <Callout tone="warn">{`No key starts with ${prefix}${suggestion}`}</Callout>;
 }
