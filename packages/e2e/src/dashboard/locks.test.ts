@@ -171,7 +171,7 @@ test('a search opens exactly the typed name, and a revocation concerns only the 
   const search = async (text: string): Promise<void> => {
     await open('locks');
     await page.getByLabel('Search locks').fill(text);
-    await expectText(region('In use'), ' found in ');
+    await expectText(region('In use'), /found in \d+$/);
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { level: 1, name: text, exact: true }).waitFor();
   };
