@@ -22,7 +22,7 @@ export interface PanelProps {
 /** Data that is costly to read is refreshed rarely. From this age on, it is dated. */
 const datedAfterMs = 15_000;
 
-/** Holds the cluster's data. If that may be out of date, it is dimmed and dated, its counters stop, and its actions are off. */
+/** Holds the cluster's data. Old data is dimmed and dated, its counters stop, and its actions are off. */
 export function Panel(props: PanelProps): JSX.Element {
   const { children, data = [], isDirect = false, side, title, header = <h2>{title}</h2> } = props;
   const down = isDirect && outage.value?.kind === 'no leader' ? null : outage.value;

@@ -23,7 +23,7 @@ export interface Change {
   readonly cancel: () => void;
 }
 
-/** Runs `write`, which must pass its signal to every call. Leaving the form cancels it. `subject` names it in notices. */
+/** Runs `write`, which must pass its signal to every call. Leaving the form cancels it. */
 export function useChange(subject: string, write: (signal: AbortSignal) => Promise<void>, onClose: () => void): Change {
   const [{ error, isBusy }, setState] = useState({ isBusy: false, error: null as unknown });
   const [outcome, setOutcome] = useState<ReadonlySignal<Message> | null>(null);

@@ -20,8 +20,8 @@ export interface Sort<K extends string> {
 const collator = new Intl.Collator('en', { numeric: true });
 
 /**
- * Keeps the order that the user has chosen in a `SortHeader`, in a parameter of the URL that is unique on the page. Text
- * starts with A, and numbers with the largest.
+ * Keeps the order that the user has chosen in a `SortHeader`, in a parameter of the URL that is unique on the page.
+ * Text starts with A, and numbers with the largest.
  */
 export function useSortOrder<K extends string>(
   names: readonly K[],
