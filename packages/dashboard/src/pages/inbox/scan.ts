@@ -3,7 +3,7 @@
 
 import type { KeyEntry, Watcher } from '@conclave/client';
 import type { AccessInfo } from '@conclave/client/admin';
-import { listEach } from '@conclave/client/internal';
+import { listEach, wireLimits } from '@conclave/client/internal';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may, user } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
@@ -67,7 +67,6 @@ export function keepScanning<T>(createScanner: Scanner<T>): ReadonlySignal<Query
 const maxKeysPerRange = 10_000;
 /** Both kinds of jobs in every namespace, and in some prefixes that are no namespace. */
 const maxRanges = 2_200;
-const rangesPerWatch = 64;
 
 /** Returns a function that lists the readable keys under some prefixes, and leaves out those that `parse` rejects. */
 export function watchKeys<T>(
@@ -82,7 +81,7 @@ export function watchKeys<T>(
     const options = { keysOnly: true, signal: own.signal } as const;
     const all = prefixes.flatMap((prefix) => may.peek().readableRanges(prefix));
     const ranges = all.slice(0, maxRanges);
-    const groups = [...Map.groupBy(ranges, (_, index) => Math.floor(index / rangesPerWatch)).values()];
+    const groups = [...Map.groupBy(ranges, (_, index) => Math.floor(index / wireLimits.maxSelectorsPerWatch)).values()];
     // The watches start first and hold back their events, so that no change is missed.
     const watchers = await Promise.all(groups.map(async (group) => client.watch(group, options)));
     const requests = ranges.map((select) => ({ select, limit: maxKeysPerRange }));

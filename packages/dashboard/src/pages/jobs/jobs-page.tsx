@@ -116,6 +116,9 @@ function JobList({ kind, selected }: Pick<JobId, 'kind'> & { readonly selected: 
     ),
   });
   const rows = sort.by === null ? all : sort.rows;
+  const row = (job: ListedJob, index: number): JSX.Element => (
+    <JobRow key={job.key} job={job} index={index} columns={columns} isSelected={job.key === selected} />
+  );
   return (
     <Panel title="Job list" header={null} class="choices jobs" data={[jobList.value]}>
       {items === undefined && error === null ? <Loading /> : null}
@@ -133,7 +136,7 @@ function JobList({ kind, selected }: Pick<JobId, 'kind'> & { readonly selected: 
           columns={[{ name: 'Job' }, { name: 'Status', width: '122px' }, ...columns]}
           sort={sort}
           items={rows}
-          row={(job, index) => <JobRow key={job.key} {...{ columns, index, job }} isSelected={job.key === selected} />}
+          row={row}
           onViewportChange={undefined}
         />
       )}
