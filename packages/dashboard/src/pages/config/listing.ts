@@ -10,6 +10,7 @@ import { useRead } from '../../cluster/use-read.ts';
 import { isCovered } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
+import { validateJson } from '../keys/value.ts';
 import { type Document, documentAt } from './document.ts';
 import { isDocument } from './recognition.ts';
 import { useRevisions } from './use-revisions.ts';
@@ -19,6 +20,8 @@ export interface LatestChange extends Omit<KeyRevision, 'entry' | 'emergency'> {
   readonly document: Document;
   /** `null` if the change was not part of a release. */
   readonly release: Release | null;
+  /** Whether the value is JSON, or was before its deletion. */
+  readonly isJson: boolean;
 }
 
 export interface Listing {
@@ -59,7 +62,8 @@ export function useDocuments(search: string, isDeleted: boolean): Listing {
     });
     return (await Promise.all(reads)).flat().toSorted((a, b) => a.document.key.localeCompare(b.document.key));
   });
-  return { rows: rows.value, omitted: found.length - newest.length, data: [used, stored, deleted, rows] };
+  const documents = rows.value?.filter(({ document, isJson }) => isDocument(document, isJson));
+  return { rows: documents, omitted: found.length - newest.length, data: [used, stored, deleted, rows] };
 }
 
 async function listNamespaces(signal: AbortSignal): Promise<string[]> {
@@ -69,7 +73,7 @@ async function listNamespaces(signal: AbortSignal): Promise<string[]> {
   return [...new Set([...namespaces, ...granted])].filter(isCovered);
 }
 
-/** Returns `null` if the key turns out to be no document. `isReleased` says that its release has changed last. */
+/** Returns `null` if the key's history has been compacted. `isReleased` says that its release has changed last. */
 async function readLatestChange(
   document: Document,
   isReleased: boolean,
@@ -82,14 +86,15 @@ async function readLatestChange(
     isReleased ? readLatest(document.release) : null,
   ]);
   if (value === undefined) return null;
-  const { entry, ...written } = value;
-  if (!isDocument(document, (entry ?? (await readLatest(document.key, value.revision))?.entry)?.value)) return null;
-  if (!record?.entry || entry === null) return { ...written, document, release: null };
+  const { entry, ...origin } = value;
+  const last = entry ?? (await readLatest(document.key, value.revision))?.entry;
+  const written = { ...origin, document, isJson: !last || validateJson(last.value) === null };
+  if (!record?.entry || entry === null) return { ...written, release: null };
   const { text: _candidate, ...release } = record.entry.json() as ReleaseRecord;
   const { author, outcome, reason, state } = release;
   // After an undo or a forced value, the author of the change is the principal who made it.
-  if (state === 'rolled-back' && record.revision === value.revision) return { ...written, document, release };
+  if (state === 'rolled-back' && record.revision === value.revision) return { ...written, release };
   // The leader writes most records, so the history would name it instead of the person.
   const { revision, time } = record;
-  return { document, release, revision, time, author, reason: outcome ?? reason };
+  return { ...written, release, revision, time, author, reason: outcome ?? reason };
 }

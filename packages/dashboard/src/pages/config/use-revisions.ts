@@ -46,7 +46,7 @@ export function useRevisions(prefixes: readonly string[] | undefined, kind: 'put
             keys.set(formatKey(entry.keyBytes), entry.modRevision);
           for (const event of batch.type === 'events' ? batch.events : []) {
             const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
-            if (event.type === kind && key.includes(configKeys.document)) keys.set(key, batch.revision);
+            if (event.type === kind && event.key.includes(configKeys.document)) keys.set(key, batch.revision);
             else keys.delete(key);
           }
           if (batch.type === 'snapshot' ? batch.last : batch.type === 'progress') loaded.add(keys);

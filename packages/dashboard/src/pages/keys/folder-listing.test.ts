@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { EventEmitter, once } from 'node:events';
 import { test } from 'node:test';
 import type { KeyEntry } from '@conclave/client';
 import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
@@ -94,33 +93,4 @@ test('a refresh finds new keys if the listing is empty or ends before the viewpo
     await listing.refresh(10, 30);
     assert.deepEqual(names(listing.rows), keys);
   }
-});
-
-test('refreshes requested during a read run after it, as one refresh', async () => {
-  const store = new Store(['a']);
-  const response = new EventEmitter();
-  const listing = new FolderListing(encoder.encode(''), async (from, limit) => {
-    const page = await store.read(from, limit);
-    if (response.emit('computed')) await once(response, 'delivered');
-    return page;
-  });
-  const loading = listing.readTo(100);
-  await once(response, 'computed');
-  store.keys = ['a', 'b'];
-  const refreshes = Array.from({ length: 10 }, async () => listing.refresh(0, 30));
-  response.emit('delivered');
-  await Promise.all([loading, ...refreshes]);
-  assert.deepEqual(names(listing.rows), ['a', 'b']);
-  assert.equal(store.reads, 2);
-});
-
-test('a load requested during a refresh runs after it, even if the refresh fails', async () => {
-  const store = new Store(['a']);
-  const listing = new FolderListing(encoder.encode(''), async (from, limit) => {
-    const page = await store.read(from, limit);
-    if (store.reads === 1) throw new Error('no leader');
-    return page;
-  });
-  await Promise.all([assert.rejects(listing.refresh(0, 30), /no leader/), listing.readTo(100)]);
-  assert.deepEqual(names(listing.rows), ['a']);
 });

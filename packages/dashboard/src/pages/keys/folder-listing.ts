@@ -15,13 +15,6 @@ export type ReadKeys = (
   signal?: AbortSignal,
 ) => Promise<{ readonly entries: readonly KeyEntry[]; readonly more: boolean }>;
 
-type ReadKind = 'load' | 'refresh';
-
-interface QueuedRead {
-  run: () => Promise<void>;
-  readonly done: Promise<void>;
-}
-
 const slash = 0x2f;
 /** A small first page renders quickly. Larger pages then save round trips. */
 const firstPageSize = 200;
@@ -33,7 +26,7 @@ const maxItems = 500_000;
 
 /**
  * The direct children of a prefix, loaded as the user scrolls. The listing seeks past each subfolder, so a subfolder
- * costs at most one page regardless of its size.
+ * costs at most one page regardless of its size. Its reads must not overlap.
  */
 export class FolderListing {
   readonly #prefix: Uint8Array;
@@ -41,9 +34,6 @@ export class FolderListing {
   #items: Item[] = [];
   /** The key at which loading continues, or `null` at the end. */
   #next: Uint8Array | null;
-  /** Resolves when all requested reads have ended. */
-  #idle: Promise<void> = Promise.resolve();
-  readonly #queued = new Map<ReadKind, QueuedRead>();
 
   constructor(prefix: Uint8Array, read: ReadKeys) {
     this.#prefix = prefix;
@@ -62,52 +52,31 @@ export class FolderListing {
 
   /** Loads items until there are at least `count` or the listing ends. */
   async readTo(count: number): Promise<void> {
-    await this.#enqueue('load', async () => {
-      while (this.#items.length < Math.min(count, maxItems) && this.#next !== null) {
-        const limit = this.#items.length === 0 ? firstPageSize : pageSize;
-        const page = await this.#page(this.#next, limit, null);
-        for (const item of page.items) this.#items.push(item);
-        this.#next = page.next;
-      }
-    });
+    while (this.#items.length < Math.min(count, maxItems) && this.#next !== null) {
+      const limit = this.#items.length === 0 ? firstPageSize : pageSize;
+      const page = await this.#page(this.#next, limit, null);
+      for (const item of page.items) this.#items.push(item);
+      this.#next = page.next;
+    }
   }
 
   /** Reloads items `first` through `last`. The range may lie past the end, even of an empty listing. */
   async refresh(first: number, last: number, signal?: AbortSignal): Promise<void> {
-    await this.#enqueue('refresh', async () => {
-      first = Math.max(0, Math.min(first, this.#items.length - 1));
-      const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
-      const end = this.#items[last + 1]?.start ?? this.#next;
-      const reloaded: Item[] = [];
-      for (let next: Uint8Array | null = from; next !== null; ) {
-        const page = await this.#page(next, refreshPageSize, end, signal);
-        for (const item of page.items) reloaded.push(item);
-        next = page.next;
-        // If many keys were appended, leave the rest to on-demand loading.
-        if (end === null && reloaded.length > last - first + 1 + pageSize) {
-          this.#next = next;
-          break;
-        }
+    first = Math.max(0, Math.min(first, this.#items.length - 1));
+    const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
+    const end = this.#items[last + 1]?.start ?? this.#next;
+    const reloaded: Item[] = [];
+    for (let next: Uint8Array | null = from; next !== null; ) {
+      const page = await this.#page(next, refreshPageSize, end, signal);
+      for (const item of page.items) reloaded.push(item);
+      next = page.next;
+      // If many keys were appended, leave the rest to on-demand loading.
+      if (end === null && reloaded.length > last - first + 1 + pageSize) {
+        this.#next = next;
+        break;
       }
-      this.#items = [...this.#items.slice(0, first), ...reloaded, ...this.#items.slice(last + 1)];
-    });
-  }
-
-  /** Runs reads one at a time. At most one of each kind waits, because a newer request replaces it. */
-  async #enqueue(kind: ReadKind, run: () => Promise<void>): Promise<void> {
-    const waiting = this.#queued.get(kind);
-    if (waiting !== undefined) {
-      waiting.run = run;
-      return waiting.done;
     }
-    const done = this.#idle.then(async () => {
-      this.#queued.delete(kind);
-      return read.run();
-    });
-    const read: QueuedRead = { run, done };
-    this.#queued.set(kind, read);
-    this.#idle = done.catch(() => {});
-    return done;
+    this.#items = [...this.#items.slice(0, first), ...reloaded, ...this.#items.slice(last + 1)];
   }
 
   /** Reads one page. `next` is the start of the following page, or `null` if no keys remain before `end`. */

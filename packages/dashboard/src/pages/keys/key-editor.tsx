@@ -40,7 +40,8 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
   const { notation, text } = editable;
   const { hexError, value } = tryEncode(editable);
   const isPolicy = name.startsWith(configKeys.policy);
-  const mustBeJson = isJsonOnly || isPolicy || isManaged || isDocument(documentAt(name), base?.value);
+  const wasJson = useMemo(() => base !== null && validateJson(base.value) === null, [base]);
+  const mustBeJson = isJsonOnly || isPolicy || isManaged || isDocument(documentAt(name), wasJson);
   const isJson = notation === 'text' && (mustBeJson || (base !== null && detectView(base.value) === 'json'));
   const isEmptySchema = settings !== undefined && text.trim() === '';
   const jsonError = (mustBeJson || isJson) && value !== null && !isEmptySchema ? validateJson(value) : null;
@@ -62,13 +63,7 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
   };
   const { canSubmit, cancel, error, feedback, isBusy, isOver, submit } = useChange(`${action} ${name}`, write, close);
   const label = settings ? 'Schema' : base === null ? 'Value' : 'New value';
-  const hint = settings
-    ? schemaHint
-    : notation === 'hex'
-      ? 'Two hexadecimal digits per byte'
-      : mustBeJson
-        ? 'JSON'
-        : undefined;
+  const hint = notation === 'hex' ? 'Two hexadecimal digits per byte' : mustBeJson ? 'JSON' : undefined;
   const isLocatable = isJson && jsonError === null && text === submittedText && settings === undefined;
   const refusal = useMemo(() => (isLocatable ? locateRefusal(error, text, isPolicy) : null), [error, text]);
   const problem = hexError ?? (refused === editable ? 'This value cannot be edited as text.' : null);
@@ -77,7 +72,7 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
     <form class="stack" onSubmit={submit}>
       {warning}
       {settings && <PolicyFields value={settings} onChange={(next) => update({ settings: next })} />}
-      <Field isGroup label={label} hint={hint}>
+      <Field isGroup label={label} hint={settings ? schemaHint : hint}>
         <CodeEditor
           label={label}
           text={text}

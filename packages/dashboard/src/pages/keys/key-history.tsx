@@ -7,7 +7,7 @@ import {
   listDocumentHistory,
   type PolicyChange,
 } from '@conclave/config/internal';
-import type { ComponentChildren, JSX } from 'preact';
+import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
@@ -26,6 +26,7 @@ import { RestoreDialog } from './saving.tsx';
 
 const pageSize = 20;
 const emergencies = { rollback: 'Rollback', forced: 'Forced' } as const;
+const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export interface KeyHistoryProps {
@@ -51,34 +52,20 @@ export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): J
   );
   if (loaded === undefined) return error === null ? <Loading /> : <Failure error={error} />;
   const written = loaded.revisions.filter((item) => 'entry' in item);
-  const valueBefore = (item: { readonly revision: number }): Uint8Array | undefined =>
-    written.find(({ revision }) => revision < item.revision)?.entry?.value;
+  const row = (item: Item): JSX.Element => (
+    <Row
+      key={`${item.revision} ${'entry' in item} ${'policy' in item}`}
+      name={name}
+      item={item}
+      previous={written.find(({ revision }) => revision < item.revision)?.entry?.value}
+      onRestore={item.revision !== newest && may.value.writeKey(name) ? setRestoring : null}
+    />
+  );
   return (
     <div class="stack">
       <Failure error={error} />
       {before > 0 ? <a href={hrefWith({ before: null })}>Show the newest revisions</a> : null}
-      <ol class="history">
-        {loaded.revisions.map((item) =>
-          'policy' in item ? (
-            <PolicyRow key={`policy ${item.revision}`} item={item} />
-          ) : 'release' in item ? (
-            <FailedRow key={`release ${item.revision}`} name={name} item={item} before={valueBefore(item)} />
-          ) : (
-            <Row
-              key={item.revision}
-              item={item}
-              before={valueBefore(item)}
-              after={item.entry?.value}
-              badge={item.entry === null && <span class="badge bad">Deleted</span>}
-            >
-              <Change name={name} revision={item.revision} after={item.entry?.value ?? null} />
-              {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
-                <ActionButton onClick={() => setRestoring(item.entry)}>Restore this revision</ActionButton>
-              )}
-            </Row>
-          ),
-        )}
-      </ol>
+      <ol class="history">{loaded.revisions.map(row)}</ol>
       {loaded.next === null ? null : <a href={hrefWith({ before: `${loaded.next}` })}>Show older revisions</a>}
       {loaded.compacted === null ? null : (
         <p class="muted">History before revision {formatCount(loaded.compacted)} has been compacted.</p>
@@ -90,27 +77,37 @@ export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): J
   );
 }
 
+type Item = DocumentHistory['revisions'][number];
+
 interface RowProps {
-  readonly item: Omit<DocumentRevision, 'entry'>;
-  /** `undefined` if there was no value, or it has not been loaded. */
-  readonly before: Uint8Array | undefined;
-  readonly after: Uint8Array | undefined;
-  readonly badge: ComponentChildren;
-  /** Shown while the row is expanded. */
-  readonly children: ComponentChildren;
+  readonly name: string;
+  readonly item: Item;
+  /** The value before the item. `undefined` if there was none, or it is on another page. */
+  readonly previous: Uint8Array | undefined;
+  readonly onRestore: ((older: Entry) => void) | null;
 }
 
-function Row({ after, badge, before, children, item }: RowProps): JSX.Element {
-  const { credits, emergency, revision, time } = item;
+/** A write, a change of the policy or a failed release. */
+function Row({ item, name, onRestore, previous }: RowProps): JSX.Element {
+  const { emergency, revision, time } = item;
+  const { credits, entry, policy, release }: Partial<DocumentRevision & PolicyChange & FailedRelease> = item;
   const { author, reason } = credits ?? item;
+  const { approver, comment } = release ?? credits ?? {};
   const [isOpen, setOpen] = useState(false);
+  const [before, after] = useMemo(() => {
+    if (policy !== undefined) return [policy.before, policy.after].map((text) => encoder.encode(text ?? '{}'));
+    return [previous, release === undefined ? entry?.value : encoder.encode(release.text)];
+  }, [item]);
   const summary = useMemo(() => summarize(before, after), [before, after]);
   return (
     <li>
       <button type="button" class="history-row choice" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         <span class="mono">{formatCount(revision)}</span>
         <span class={isOpen ? '' : 'truncate'}>
-          {badge} {emergency === null ? null : <span class="badge warn">{emergencies[emergency]}</span>}{' '}
+          {entry === null ? <span class="badge bad">Deleted</span> : null}
+          {policy && <span class="badge">Policy</span>}
+          {release && <StateBadge release={release} />}{' '}
+          {emergency === null ? null : <span class="badge warn">{emergencies[emergency]}</span>}{' '}
           {reason ?? <span class="muted">no reason given</span>}
         </span>
         <span class="muted">
@@ -122,52 +119,22 @@ function Row({ after, badge, before, children, item }: RowProps): JSX.Element {
       </button>
       {isOpen ? (
         <div class="stack history-detail">
-          {credits?.comment === undefined ? null : (
+          {release && <p class="byline">{release.outcome}</p>}
+          {approver && (
             <p class="byline">
-              Approved by {credits.approver}: {credits.comment}
+              Approved by {approver}
+              {comment && `: ${comment}`}
             </p>
           )}
-          {children}
+          {policy ? (
+            <Diff before={before ?? null} after={after ?? null} />
+          ) : (
+            <Change name={name} revision={revision} after={after ?? null} />
+          )}
+          {entry && onRestore && <ActionButton onClick={() => onRestore(entry)}>Restore this revision</ActionButton>}
         </div>
       ) : null}
     </li>
-  );
-}
-
-function PolicyRow({ item }: { readonly item: PolicyChange }): JSX.Element {
-  const { policy } = item;
-  const [before, after] = useMemo(
-    () => [policy.before, policy.after].map((text) => new TextEncoder().encode(text ?? '{}')),
-    [policy],
-  );
-  return (
-    <Row item={item} before={before} after={after} badge={<span class="badge">Policy</span>}>
-      <Diff before={before ?? null} after={after ?? null} />
-    </Row>
-  );
-}
-
-interface FailedRowProps extends Pick<RowProps, 'before'> {
-  readonly name: string;
-  readonly item: FailedRelease;
-}
-
-function FailedRow({ before, item, name }: FailedRowProps): JSX.Element {
-  const { approver, comment, outcome, text } = item.release;
-  const after = useMemo(() => new TextEncoder().encode(text), [text]);
-  return (
-    <Row item={item} before={before} after={after} badge={<StateBadge release={item.release} />}>
-      <dl class="facts">
-        <dt>Outcome</dt>
-        <dd>{outcome}</dd>
-        <dt>Approved by</dt>
-        <dd>
-          {approver ?? 'nobody'}
-          {comment === undefined ? null : `: ${comment}`}
-        </dd>
-      </dl>
-      <Change name={name} revision={item.revision} after={after} />
-    </Row>
   );
 }
 
