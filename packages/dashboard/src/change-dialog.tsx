@@ -36,6 +36,10 @@ export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'>, Target
   readonly basisName?: string;
   /** Must write on the condition that the state from which `basis` was rendered still holds, and throw otherwise. */
   readonly change: (options: ChangeOptions) => Promise<unknown>;
+  /** Styles the action as destructive. */
+  readonly danger?: boolean;
+  /** Called after a success. Default: `onClose`. */
+  readonly onDone?: () => void;
   /** Default: `optional`. */
   readonly reason?: 'required' | 'optional' | 'none';
 }
@@ -47,8 +51,8 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
   const current = useMemo(() => (typeof basis === 'string' ? new TextEncoder().encode(basis) : basis), [basis]);
   const accepted = useMemo(() => signal(current), [props.basisName]);
   const seen = accepted.value;
-  const write = async (signal: AbortSignal): Promise<void> =>
-    change({ signal, ...toReasonOption(reason) }).then(onDone);
+  const write = async (stopped: AbortSignal): Promise<void> =>
+    change({ signal: stopped, ...toReasonOption(reason) }).then(onDone);
   const { canSubmit, cancel, feedback, isBusy, isOver, submit } = useChange(title.replace(/\?$/, ''), write, onClose);
   const hasChanged = seen !== current && (seen === null || current === null || compareBytes(seen, current) !== 0);
   const disabled = !canSubmit || hasChanged || props.disabled === true || (asked === 'required' && !reason.trim());

@@ -5,7 +5,7 @@ import { Clock } from './design/time.tsx';
 
 export function ConnectionStatus(): JSX.Element {
   const [kind, member] = [outage.value?.kind, connectedTo.value];
-  const connected = member === null ? ['warn', 'Connecting'] : ['', `Connected to member ${member}`];
+  const connected = member === null ? ['warn', 'Connecting'] : ['good', `Connected to member ${member}`];
   const [tone, text] = kind === undefined ? connected : ['bad', kind === 'no leader' ? 'No leader' : 'Disconnected'];
   return (
     <output class="connection-status" id="link">

@@ -30,17 +30,17 @@ export interface Abilities {
   /** The outermost namespaces in which the user may create documents. */
   readonly documentNamespaces: readonly string[];
   /** Returns the outermost prefixes under which the user may list locks, in order. */
-  lockPrefixes(kind: LockKind): readonly Uint8Array[];
-  readLock(kind: LockKind, name: string): boolean;
-  revokeLock(kind: LockKind, name: string): boolean;
-  readKey(key: string): boolean;
-  writeKey(key: string): boolean;
+  readonly lockPrefixes: (kind: LockKind) => readonly Uint8Array[];
+  readonly readLock: (kind: LockKind, name: string) => boolean;
+  readonly revokeLock: (kind: LockKind, name: string) => boolean;
+  readonly readKey: (key: string) => boolean;
+  readonly writeKey: (key: string) => boolean;
   /** Whether the user may read every key under the prefix. */
-  readPrefix(prefix: string): boolean;
+  readonly readPrefix: (prefix: string) => boolean;
   /** Whether the user may write at least one key under the prefix. */
-  writeUnder(prefix: string): boolean;
+  readonly writeUnder: (prefix: string) => boolean;
   /** Returns the parts of the prefix that the user may read, in key order. */
-  readableRanges(prefix: string): readonly KeyRange[];
+  readonly readableRanges: (prefix: string) => readonly KeyRange[];
 }
 
 const lockKinds: readonly LockKind[] = ['lock', 'election', 'semaphore'];

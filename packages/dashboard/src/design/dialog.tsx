@@ -34,19 +34,14 @@ export function Modal({ children, onClose, onCancel = onClose, onSubmit, title }
 
 export interface DialogProps extends Omit<ModalProps, 'onSubmit'> {
   readonly action: string;
-  /** Styles the action as destructive. */
-  readonly danger?: boolean;
   readonly disabled?: boolean;
   /** The dialog stays open until this resolves, and shows the error if it rejects. */
   readonly onSubmit: () => Promise<void>;
-  /** Called after a successful submit. Defaults to `onClose`. */
-  readonly onDone?: () => void;
 }
 
 /** Confirms a step that changes only the browser. A change of the cluster needs a `ChangeDialog`. */
-export function Dialog(props: DialogProps): JSX.Element {
-  const { action, children, danger, disabled, onClose, onDone = onClose, onSubmit, title } = props;
-  const { error, isBusy, submit } = useSubmit(async () => onSubmit().then(onDone));
+export function Dialog({ action, children, disabled, onClose, onSubmit, title }: DialogProps): JSX.Element {
+  const { error, isBusy, submit } = useSubmit(async () => onSubmit().then(onClose));
   return (
     <Modal title={title} onClose={onClose} onSubmit={submit}>
       {children}
@@ -55,7 +50,7 @@ export function Dialog(props: DialogProps): JSX.Element {
         <button type="button" class="button" onClick={onClose}>
           Cancel
         </button>
-        <button class={`button ${danger === true ? 'danger' : 'primary'}`} disabled={isBusy || disabled === true}>
+        <button class="button primary" disabled={isBusy || disabled === true}>
           {isBusy ? 'Working…' : action}
         </button>
       </div>

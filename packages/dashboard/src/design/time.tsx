@@ -16,8 +16,11 @@ export const StoppedAt: Context<number | null> = createContext<number | null>(nu
 
 /** Returns the time with which to compare the cluster's data. The component renders again as it advances. */
 export function useNow(): number {
-  return useContext(StoppedAt) ?? Math.max(nowMs.value, Date.now());
+  return useContext(StoppedAt) ?? exactNowMs();
 }
+
+/** Subscribes to `nowMs`, which can be a second old, but returns the exact time. */
+const exactNowMs = (): number => Math.max(nowMs.value, Date.now());
 
 /** Absorbs small clock differences between the browser and the cluster. */
 const justNowMs = 2_000;

@@ -548,8 +548,8 @@ test('the page reports a lost quorum and a total outage, and reconnects afterwar
 test('the page of a removed member says so, and where the others are', options, async () => {
   await removeMember(client, server);
   const isGone = async (): Promise<boolean> =>
-    (await (await fetch(new URL('/readyz', page.url()))).text()).includes('removed');
+    (await (await fetch(new URL('/readyz', dashboardUrl(server)))).text()).includes('removed');
   await waitFor(isGone, waitTimeoutMs, () => 'the member was not removed');
-  await page.reload();
+  await page.goto(dashboardUrl(server));
   await expectText(page.getByRole('alert'), /was removed from the cluster: its members are at ws:/);
 });

@@ -76,7 +76,13 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
       {isDeleted ? (
         <footer class="list-footer muted">
           Only recent deletions are listed. For an older one,{' '}
-          {search === '' ? 'search for its name' : <a class="link" href={hrefWith({ key: whole, show: 'history' })}>open {whole}</a>}
+          {search === '' ? (
+            'search for its name'
+          ) : (
+            <a class="link" href={hrefWith({ key: whole, show: 'history' })}>
+              open {whole}
+            </a>
+          )}
           .
         </footer>
       ) : null}

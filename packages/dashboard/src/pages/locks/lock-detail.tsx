@@ -42,7 +42,9 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
   }));
   const activity = useQuery(span, (signal) => inspectLockActivity(client, parseKey(name), { kind, span, signal }));
   const losses = useLosses({ kind, name });
-  useEffect(() => void scrollTo(0, 0), []);
+  useEffect(() => {
+    scrollTo(0, 0);
+  }, []);
   const { figures, requests = [], since } = activity.value ?? {};
   const bars = toBars(requests, current.value, current.readMs ?? 0);
   return (

@@ -25,7 +25,7 @@ export function CountedSince({ since, span }: CountedSinceProps): JSX.Element | 
   const nowMs = useNow();
   if (since === undefined || nowMs - since.getTime() > lengthsMs[span] - toleranceMs) return null;
   return (
-    <span class="muted counted-since">
+    <span class="muted">
       Counted since <Clock timeMs={since.getTime()} />
     </span>
   );

@@ -72,7 +72,7 @@ function ServiceTable({ found, times }: { found: readonly Announced[]; times: Ti
                 <strong class="mono">{prefix || 'top level'}</strong>{' '}
                 <span class="badge">{formatCountOf(all.get(prefix)?.length ?? 0, 'instance')}</span>
               </td>
-              <td colSpan={2} class="wide-only" />
+              <td colSpan={2} class="wide-only" aria-hidden="true" />
             </tr>
             {instances.map(({ key, preview, session }) => (
               <tr key={session.id}>
