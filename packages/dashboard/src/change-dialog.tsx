@@ -1,5 +1,5 @@
 import { compareBytes } from '@conclave/client/internal';
-import { signal } from '@preact/signals';
+import { Signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useEdit } from './auth/kept-edits.ts';
@@ -49,7 +49,7 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
   const { action, basis, change, children, danger, onClose, onDone = onClose, reason: asked, target, title } = props;
   const [reason, setReason] = useEdit(`reason ${location.hash} ${title}`, '');
   const current = useMemo(() => (typeof basis === 'string' ? new TextEncoder().encode(basis) : basis), [basis]);
-  const accepted = useMemo(() => signal(current), [props.basisName]);
+  const accepted = useMemo(() => new Signal(current), [props.basisName]);
   const seen = accepted.value;
   const write = async (stopped: AbortSignal): Promise<void> =>
     change({ signal: stopped, ...toReasonOption(reason) }).then(onDone);

@@ -183,9 +183,9 @@ function decisionsOn({ policy, release, revision }: ReleaseStatus, entry: Entry 
 }
 
 /** Describes a release without its progress, which changes by itself. */
-function basisOf({ documents, release: { approver, author, outcome, reason } }: ReleaseStatus): string {
+function basisOf({ documents, release }: ReleaseStatus): string {
   const values = documents.map(({ candidate, key }) => `,${JSON.stringify(key)}:${candidate}`);
-  return `{"release":${JSON.stringify({ author, reason, approver, outcome })}${values.join('')}}`;
+  return `{"release":${JSON.stringify(release, ['author', 'reason', 'approver', 'outcome'])}${values.join('')}}`;
 }
 
 function DecisionDialog(
