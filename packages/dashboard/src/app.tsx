@@ -13,6 +13,7 @@ import { lazyPage, preloadPages } from './lazy-pages.tsx';
 import { UnknownNamespace } from './namespaces/switcher.tsx';
 import { findMissingGrant, startPage } from './page-permissions.ts';
 import { OverviewPage } from './pages/overview/overview-page.tsx';
+import { PageHead } from './panel.tsx';
 import { chosenNamespace, type PageName, pages, route } from './router.ts';
 import { Shortcuts } from './shortcuts.tsx';
 import { Sidebar } from './sidebar.tsx';
@@ -83,9 +84,7 @@ function Page({ page }: { readonly page: PageName }): JSX.Element {
   if (missingGrant === null) return <View key={user.value.grants.join('\n')} />;
   return (
     <>
-      <div class="page-head">
-        <h1>{pages[page][1]}</h1>
-      </div>
+      <PageHead page={page} />
       <NoPermission needs={missingGrant} />
     </>
   );

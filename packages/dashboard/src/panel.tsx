@@ -1,8 +1,9 @@
-import type { ComponentChildren, JSX } from 'preact';
+import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { outage, recoveredMs } from './cluster/freshness.ts';
 import type { Reading } from './cluster/polling.ts';
 import { Failure } from './design/feedback.tsx';
 import { Clock, nowMs, StoppedAt } from './design/time.tsx';
+import { type PageName, pages } from './router.ts';
 
 export interface PanelProps {
   /** Names the panel. It is also the heading, unless there is a `header`. */
@@ -50,5 +51,15 @@ export function Panel(props: PanelProps): JSX.Element {
         {children}
       </StoppedAt.Provider>
     </section>
+  );
+}
+
+/** Starts a page with its title and its controls. */
+export function PageHead({ children, page }: RenderableProps<{ readonly page: PageName }>): JSX.Element {
+  return (
+    <div class="page-head">
+      <h1>{pages[page][1]}</h1>
+      {children}
+    </div>
   );
 }

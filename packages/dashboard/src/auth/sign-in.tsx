@@ -3,7 +3,7 @@ import type { Provider } from '@conclave/operator/sign-in';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { firstEndpoint } from '../cluster/connection.ts';
-import { Field } from '../design/controls.tsx';
+import { Field, type TextFieldProps } from '../design/controls.tsx';
 import { Dialog } from '../design/dialog.tsx';
 import { Callout, Failure } from '../design/feedback.tsx';
 import { formatError } from '../design/format.ts';
@@ -166,13 +166,7 @@ function ProviderButtons({ isPrimary, offer: { problem, providers } }: ProviderB
   );
 }
 
-function TokenField({
-  onInput,
-  value,
-}: {
-  readonly value: string;
-  readonly onInput: (text: string) => void;
-}): JSX.Element {
+function TokenField({ onInput, value }: Pick<TextFieldProps, 'value' | 'onInput'>): JSX.Element {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => input.current?.focus(), []);
   if (!isSecureContext) {

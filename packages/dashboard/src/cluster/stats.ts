@@ -2,6 +2,7 @@ import { type MemberSample, type StatsSpan, watchStats } from '@conclave/client/
 import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';
+import { poll } from './polling.ts';
 
 export interface FreshSamples extends Readonly<Record<StatsSpan, readonly MemberSample[]>> {
   readonly member: number;
@@ -15,38 +16,13 @@ export const latestSamples: ReadonlySignal<ReadonlyMap<number, MemberSample>> = 
 /** The samples from the most recent update. */
 export const freshSamples: ReadonlySignal<readonly FreshSamples[]> = fresh;
 
-const retryMs = 5_000;
-
 async function subscribe(stopped: AbortSignal): Promise<void> {
-  while (!stopped.aborted) {
-    try {
-      for await (const update of watchStats(client, { signal: stopped })) {
-        fresh.value = update.members;
-        latest.value = mergeLatest(latest.value, fresh.value);
-      }
-    } catch {
-      // Keep showing the last values, and subscribe again after a delay.
-    }
-    await new Promise((resolve) => {
-      setTimeout(resolve, retryMs);
-    });
+  for await (const { members } of watchStats(client, { signal: stopped })) {
+    fresh.value = members;
+    const newest = members.flatMap(({ member, minutes }) => minutes.slice(-1).map((last) => [member, last] as const));
+    latest.value = new Map([...latest.value, ...newest]);
   }
 }
 
-function mergeLatest(
-  before: ReadonlyMap<number, MemberSample>,
-  update: readonly FreshSamples[],
-): ReadonlyMap<number, MemberSample> {
-  const merged = new Map(before);
-  for (const { member, minutes } of update) {
-    const last = minutes.at(-1);
-    if (last !== undefined) merged.set(member, last);
-  }
-  return merged;
-}
-
-effect(() => {
-  const abort = new AbortController();
-  if (may.value.readCluster) void subscribe(abort.signal);
-  return () => abort.abort();
-});
+// If the subscription fails, the last values stay until the poll has renewed it.
+effect(() => (may.value.readCluster ? poll(subscribe, { isDirect: true }) : undefined));

@@ -1,5 +1,5 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
-import type { ComponentChildren, JSX } from 'preact';
+import type { ComponentChildren, JSX, RenderableProps } from 'preact';
 import { formatAtLeast, formatCount, formatError } from './format.ts';
 import { Icon, type IconName } from './icon.tsx';
 
@@ -8,13 +8,7 @@ export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 const icons: Readonly<Record<Tone, IconName>> = { good: 'done', warn: 'alarms', bad: 'alarms', plain: 'events' };
 
 /** A highlighted message. Screen readers announce the `bad` tone as an alert. */
-export function Callout({
-  children,
-  tone,
-}: {
-  readonly tone: Tone;
-  readonly children: ComponentChildren;
-}): JSX.Element {
+export function Callout({ children, tone }: RenderableProps<{ readonly tone: Tone }>): JSX.Element {
   return (
     <div class={`callout ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
       <Icon name={icons[tone]} />
@@ -29,13 +23,7 @@ export function Failure({ error }: { readonly error: unknown }): JSX.Element | n
 }
 
 /** Placeholder for a list that is empty or still loading. */
-export function Empty({
-  children,
-  title,
-}: {
-  readonly title: string;
-  readonly children?: ComponentChildren;
-}): JSX.Element {
+export function Empty({ children, title }: RenderableProps<{ readonly title: string }>): JSX.Element {
   return (
     <div class="empty">
       <strong>{title}</strong>

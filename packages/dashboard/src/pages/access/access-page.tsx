@@ -6,7 +6,7 @@ import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { Callout } from '../../design/feedback.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, navigate } from '../../router.ts';
 import { AuditTrail } from './audit-trail.tsx';
 import { Issuers } from './issuers.tsx';
@@ -23,11 +23,10 @@ export function AccessPage(): JSX.Element {
   const mode = user.value?.mode;
   return (
     <>
-      <div class="page-head">
-        <h1>Access control</h1>
+      <PageHead page="access">
         {mode === 'enforce' ? <span class="badge good">Enforced</span> : null}
         <Segments label="View" options={titles} value={name} onChange={(show) => navigate('access', { show })} />
-      </div>
+      </PageHead>
       {mode === 'enforce' ? null : (
         <Callout tone="warn">
           <strong>Access rules are not enforced.</strong>{' '}

@@ -11,7 +11,7 @@ import { formatBytes, formatCount, formatCountOf } from '../../design/format.ts'
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, searchText } from '../../router.ts';
 
 interface ConnectedClient extends ClientDetails {
@@ -45,10 +45,9 @@ export function ClientsPage(): JSX.Element {
   const header = <SearchBox label="Search clients" placeholder="Search by name, process or address" />;
   return (
     <>
-      <div class="page-head">
-        <h1>Watches & clients</h1>
+      <PageHead page="clients">
         <Segments label="Filter" options={filters} value={mode} onChange={setMode} />
-      </div>
+      </PageHead>
       <Panel title="Connections" header={header} data={[query]} isDirect>
         <WholeClusterNote noun="Connections" />
         {unresponsive.length === 0 ? null : (

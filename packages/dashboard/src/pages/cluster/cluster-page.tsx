@@ -11,7 +11,7 @@ import { formatBytes, formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { hrefTo } from '../../router.ts';
 import { Entries } from '../timeline/entries.tsx';
 import { type LiveTimeline, useClusterTimeline } from '../timeline/queries.ts';
@@ -26,15 +26,14 @@ export function ClusterPage(): JSX.Element {
   const [isAdding, setAdding] = useState(false);
   return (
     <>
-      <div class="page-head">
-        <h1>Cluster</h1>
+      <PageHead page="cluster">
         {may.value.isAdmin ? (
           <ActionButton class="side" onClick={() => setAdding(true)}>
             <Icon name="add" />
             Add member
           </ActionButton>
         ) : null}
-      </div>
+      </PageHead>
       {cluster === null ? (
         <Loading />
       ) : (

@@ -1,15 +1,16 @@
 import type { JSX } from 'preact';
 import { NoneFound } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
+import { useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox, Segments } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
 import { Ago } from '../../design/time.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, chosenNamespace, hrefWith, route, searchText } from '../../router.ts';
 import { documentAt } from './document.ts';
 import { DocumentDetail } from './document-detail.tsx';
-import { type LatestChange, useDocuments } from './listing.ts';
+import { documentLister, type LatestChange } from './listing.ts';
 import { NewDocument } from './new-document.tsx';
 import { StateBadge } from './state-badge.tsx';
 
@@ -19,10 +20,9 @@ export function ConfigPage(): JSX.Element {
   const document = documentAt(route.value.query['key'] ?? '');
   return (
     <>
-      <div class="page-head">
-        <h1>Configuration</h1>
+      <PageHead page="config">
         <NewDocument />
-      </div>
+      </PageHead>
       <div class={document === null ? 'stack' : 'split has-selection'}>
         <DocumentList selected={document?.key ?? null} />
         {document === null ? null : <DocumentDetail key={document.key} document={document} />}
@@ -34,7 +34,8 @@ export function ConfigPage(): JSX.Element {
 function DocumentList({ selected }: { readonly selected: string | null }): JSX.Element {
   const [list, setList] = choiceOf('list', lists);
   const [search, isDeleted, namespace] = [searchText.value, list === 'deleted', chosenNamespace.value];
-  const { data, omitted, rows } = useDocuments(search, isDeleted);
+  const query = useQuery(`${list} ${search}`, documentLister(search, isDeleted), { idleMs: isDeleted ? 3_000 : 1_000 });
+  const { isPartial = false, omitted = 0, rows } = query.value ?? {};
   const whole = documentAt(search)?.key ?? `${namespace}config/${search}`;
   const row = ({ author, document: { key }, reason, release, time }: LatestChange): JSX.Element => {
     const show = isDeleted ? 'history' : release === null || release.state === 'completed' ? null : 'release';
@@ -57,7 +58,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
     <Panel
       title="Documents"
       class="choices"
-      data={data}
+      data={[query]}
       header={searchBox}
       side={<Segments label="List" options={lists} value={list} onChange={setList} />}
     >
@@ -70,7 +71,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
           {isDeleted ? undefined : 'Create one with “New document” or conclave config set.'}
         </NoneFound>
       )}
-      <Cut shown={rows?.length ?? 0} total={(rows?.length ?? 0) + omitted}>
+      <Cut shown={rows?.length ?? 0} total={(rows?.length ?? 0) + omitted} more={isPartial}>
         These changed last. Search to find the others.
       </Cut>
       {isDeleted ? (

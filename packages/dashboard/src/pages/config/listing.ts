@@ -1,19 +1,16 @@
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import { listNamespacesInUse } from '@conclave/client/internal';
+import { ConclaveError, listNamespacesInUse, wireLimits } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
 import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
-import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { type Reading, useQuery } from '../../cluster/polling.ts';
-import { useRead } from '../../cluster/use-read.ts';
+import { inGroups, watchKeys } from '../../cluster/watch-keys.ts';
 import { isCovered } from '../../namespaces/coverage.ts';
 import { chosenNamespace } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 import { validateJson } from '../keys/value.ts';
 import { type Document, documentAt } from './document.ts';
 import { isDocument } from './recognition.ts';
-import { useRevisions } from './use-revisions.ts';
 
 /** The latest change to a document or its release. */
 export interface LatestChange extends Omit<KeyRevision, 'entry' | 'emergency'> {
@@ -25,45 +22,72 @@ export interface LatestChange extends Omit<KeyRevision, 'entry' | 'emergency'> {
 }
 
 export interface Listing {
-  /** In the order of their keys. `undefined` while loading. */
-  readonly rows: readonly LatestChange[] | undefined;
+  /** In the order of their keys. */
+  readonly rows: readonly LatestChange[];
   /** The number of matches that have no row, because the others changed later. */
   readonly omitted: number;
-  readonly data: readonly Reading[];
+  readonly isPartial: boolean;
 }
 
 /** Each row takes up to two requests when it appears or changes. */
 const maxRows = 100;
 
-/** Follows the readable documents whose keys contain `search`, or else those that were deleted. */
-export function useDocuments(search: string, isDeleted: boolean): Listing {
-  const used = useQuery('namespaces', listNamespaces);
-  const folders = used.value?.map((namespace) => namespace + configKeys.document);
-  const stored = useRevisions(folders && [...folders, configKeys.release + chosenNamespace.value], 'put');
-  const deleted = useRevisions(isDeleted ? [chosenNamespace.value] : undefined, 'delete');
-  const found = [...((isDeleted ? deleted : stored).value ?? [])]
-    .flatMap(([key, written]) => {
-      const document = key.toLowerCase().includes(search.toLowerCase()) ? documentAt(key) : null;
-      if (document === null || stored.value?.has(key) === isDeleted) return [];
-      const released = stored.value?.get(document.release) ?? 0;
-      return { document, revision: Math.max(written, released), isReleased: released >= written };
-    })
-    .toSorted((a, b) => b.revision - a.revision);
-  const newest = found.slice(0, maxRows);
-  const isKnown = stored.value !== undefined && (!isDeleted || deleted.value !== undefined);
-  const cache = useRef(new Map<string, readonly [revision: number, change: LatestChange | null]>()).current;
-  const version = JSON.stringify([isKnown, newest.map(({ document, revision }) => [document.key, revision])]);
-  const rows = useRead(version, async (signal) => {
-    if (!isKnown) return undefined;
-    const reads = newest.map(async ({ document, isReleased, revision }) => {
+/** Returns a query for the readable documents whose keys contain `search`, or else for those that were deleted. */
+export function documentLister(search: string, isDeleted: boolean): (signal: AbortSignal) => Promise<Listing> {
+  let listKeys: ReturnType<typeof watchKeys<readonly [string, number]>> | undefined;
+  const listDeletions = deletionLister();
+  const cache = new Map<string, readonly [revision: number, change: LatestChange | null]>();
+  return async (signal) => {
+    listKeys ??= watchKeys(signal, ({ keyBytes, modRevision }) => [formatKey(keyBytes), modRevision] as const);
+    const folders = (await listNamespaces(signal)).map((namespace) => namespace + configKeys.document);
+    const { isPartial, items } = await listKeys([...folders, configKeys.release + chosenNamespace.value]);
+    const stored = new Map(items);
+    const found = [...(isDeleted ? await listDeletions(signal) : stored)]
+      .flatMap(([key, written]) => {
+        const document = key.toLowerCase().includes(search.toLowerCase()) ? documentAt(key) : null;
+        if (document === null || stored.has(key) === isDeleted) return [];
+        const released = stored.get(document.release) ?? 0;
+        return { document, revision: Math.max(written, released), isReleased: released >= written };
+      })
+      .toSorted((a, b) => b.revision - a.revision);
+    const reads = found.slice(0, maxRows).map(async ({ document, isReleased, revision }) => {
       if (cache.get(document.key)?.[0] !== revision)
         cache.set(document.key, [revision, await readLatestChange(document, isReleased, signal)]);
       return cache.get(document.key)?.[1] ?? [];
     });
-    return (await Promise.all(reads)).flat().toSorted((a, b) => a.document.key.localeCompare(b.document.key));
-  });
-  const documents = rows.value?.filter(({ document, isJson }) => isDocument(document, isJson));
-  return { rows: documents, omitted: found.length - newest.length, data: [used, stored, deleted, rows] };
+    const rows = (await Promise.all(reads)).flat().filter(({ document, isJson }) => isDocument(document, isJson));
+    rows.sort((a, b) => a.document.key.localeCompare(b.document.key));
+    return { rows, omitted: found.length - reads.length, isPartial };
+  };
+}
+
+/** Returns a query for the revision of each deletion of a document that is still in the history. */
+function deletionLister(): (signal: AbortSignal) => Promise<Map<string, number>> {
+  const deleted = new Map<string, number>();
+  let from = 1;
+  return async function list(signal) {
+    let next = Infinity;
+    try {
+      for (const ranges of inGroups(may.value.readableRanges(chosenNamespace.value), wireLimits.maxSelectorsPerWatch)) {
+        const watcher = await client.watch(ranges, { from, events: 'delete', keysOnly: true, signal });
+        watcher.requestProgress();
+        for await (const batch of watcher) {
+          for (const event of batch.type === 'events' ? batch.events : [])
+            if (event.type === 'delete' && event.key.includes(configKeys.document))
+              deleted.set(formatKey(event.keyBytes), batch.revision);
+          if (batch.type !== 'progress') continue;
+          next = Math.min(next, batch.revision);
+          break;
+        }
+      }
+    } catch (error) {
+      if (!ConclaveError.is(error, 'COMPACTED')) throw error;
+      from = Number(error.details['oldest']);
+      return list(signal);
+    }
+    from = next;
+    return deleted;
+  };
 }
 
 async function listNamespaces(signal: AbortSignal): Promise<string[]> {

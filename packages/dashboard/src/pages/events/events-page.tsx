@@ -13,7 +13,7 @@ import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { chosenNamespace, hrefTo, route, searchText, setParameter } from '../../router.ts';
 import { jobFolderOf } from '../keys/job-keys.ts';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
@@ -51,8 +51,7 @@ export function EventsPage(): JSX.Element {
   );
   return (
     <>
-      <div class="page-head">
-        <h1>Events</h1>
+      <PageHead page="events">
         <button
           type="button"
           class="button side"
@@ -62,7 +61,7 @@ export function EventsPage(): JSX.Element {
           <Icon name={paused === null ? 'pause' : 'play'} />
           {paused === null ? 'Pause' : `Resume${missed === 0 ? '' : `, ${formatCount(missed)} new`}`}
         </button>
-      </div>
+      </PageHead>
       {live.changes.length === 0 ? <UnknownPrefix prefix={prefix} /> : null}
       {live.revision > 0 && behind > maxLagRevisions ? (
         <Callout tone="warn">

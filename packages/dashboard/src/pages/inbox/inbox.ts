@@ -1,9 +1,10 @@
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { Reading } from '../../cluster/polling.ts';
+import type { Findings } from '../../cluster/watch-keys.ts';
 import { jobList, maxDetailsPerKind } from '../jobs/job-list.ts';
 import { toItem } from './jobs.ts';
 import { releases } from './releases.ts';
-import type { Findings, Item } from './scan.ts';
+import type { Item } from './scan.ts';
 
 const storageKey = 'conclave.dismissed';
 const maxDismissed = 2_000;

@@ -7,11 +7,12 @@ import type { ReadonlySignal } from '@preact/signals';
 import { may } from '../../auth/user.ts';
 import { author, client } from '../../cluster/connection.ts';
 import type { QueryResult } from '../../cluster/polling.ts';
+import { type Findings, watchKeys } from '../../cluster/watch-keys.ts';
 import { chosenNamespace, hrefTo } from '../../router.ts';
 import { type Document, documentAt } from '../config/document.ts';
 import { badgeOf } from '../config/state-badge.tsx';
 import { formatKey, parseKey } from '../keys/key-name.ts';
-import { type Findings, type Item, isRecent, keepScanning, watchKeys } from './scan.ts';
+import { type Item, isRecent, keepScanning } from './scan.ts';
 
 /** Each record can take more than a megabyte. */
 const maxRecords = 200;

@@ -3,8 +3,9 @@ import type { ReadonlySignal } from '@preact/signals';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import type { QueryResult } from '../../cluster/polling.ts';
+import { type Findings, watchKeys } from '../../cluster/watch-keys.ts';
 import { findNamespacesInUse, namespaces } from '../../namespaces/coverage.ts';
-import { type Findings, keepScanning, watchKeys } from '../inbox/scan.ts';
+import { keepScanning } from '../inbox/scan.ts';
 import { parseJobKey } from './job.ts';
 
 export interface JobDetails extends StoredJob {

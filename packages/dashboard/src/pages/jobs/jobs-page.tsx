@@ -11,7 +11,7 @@ import { useSort } from '../../design/sortable.tsx';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { isCovered } from '../../namespaces/coverage.ts';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, chosenNamespace, hrefWith, navigate, route } from '../../router.ts';
 import { parseJobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
@@ -29,10 +29,9 @@ export function JobsPage(): JSX.Element {
     (prefix === chosenNamespace.value && may.value.jobNamespaces.some(isCovered));
   return (
     <>
-      <div class="page-head">
-        <h1>Jobs</h1>
+      <PageHead page="jobs">
         <Segments label="Kind of job" options={kinds} value={kind} onChange={(show) => navigate('jobs', { show })} />
-      </div>
+      </PageHead>
       {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
           <JobList key={kind} kind={kind} selected={selected && wholeJobKey(selected)} />

@@ -13,7 +13,7 @@ import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart, isCovered } from '../../namespaces/coverage.ts';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { chosenNamespace, hrefTo, hrefWith, route, searchText } from '../../router.ts';
 import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
@@ -31,8 +31,7 @@ export function KeysPage(): JSX.Element {
   const [isAdding, setAdding] = useState(false);
   return (
     <>
-      <div class="page-head">
-        <h1>Keys</h1>
+      <PageHead page="keys">
         <div class="toolbar side">
           <JobInternalsToggle noun="keys" />
           <a class="button" href={hrefTo('events', { prefix })}>
@@ -46,7 +45,7 @@ export function KeysPage(): JSX.Element {
             </ActionButton>
           ) : null}
         </div>
-      </div>
+      </PageHead>
       <div class={`split ${key === null ? '' : 'has-selection'}`}>
         <KeyList key={`${hidesJobKeys(prefix)} ${prefix}`} prefix={prefix} selected={key} />
         {key === null ? (

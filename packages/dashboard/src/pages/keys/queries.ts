@@ -6,6 +6,7 @@ import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
+import { inGroups } from '../../cluster/watch-keys.ts';
 import { hidesJobKeys } from '../../job-internals.tsx';
 import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { jobFolderOf, withoutJobKeys } from './job-keys.ts';
@@ -56,11 +57,6 @@ export function useEntry(name: string | null): LiveEntry | undefined {
     return () => abort.abort();
   }, []);
   return live;
-}
-
-/** Splits items into groups of at most `size`, for requests that have such a limit. */
-export function inGroups<T>(items: readonly T[], size: number): T[][] {
-  return [...Map.groupBy(items, (_, index) => Math.floor(index / size)).values()];
 }
 
 /** Counts the readable keys under each prefix, in one request. `revision` changes with every write. */

@@ -11,7 +11,7 @@ import { Cut } from '../../design/feedback.tsx';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { formatTime } from '../../design/time.tsx';
 import { MemberLabel, memberColor } from '../../member-label.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, route, setParameter } from '../../router.ts';
 import { Chart } from './chart.tsx';
 import { type Measure, measures } from './measures.ts';
@@ -31,8 +31,7 @@ export function LoadPage(): JSX.Element {
     setParameter('hide', members.filter((other) => hidden.has(other) !== (other === id)).join() || null);
   return (
     <>
-      <div class="page-head">
-        <h1>Load</h1>
+      <PageHead page="load">
         <Segments label="Time range" options={spans} value={span} onChange={setSpan} />
         <fieldset class="members-shown" aria-label="Members shown">
           {members.map((id) => (
@@ -50,7 +49,7 @@ export function LoadPage(): JSX.Element {
         <div class="side">
           <Segments label="View" options={views} value={view} onChange={setView} />
         </div>
-      </div>
+      </PageHead>
       {members.length === 0 ? (
         <Loading />
       ) : (

@@ -6,6 +6,7 @@ import { useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { JobInternalsToggle, showsJobInternals } from '../../job-internals.tsx';
+import { PageHead } from '../../panel.tsx';
 import { choiceOf, navigate, route, setParameter } from '../../router.ts';
 import { parseKey } from '../keys/key-name.ts';
 import { Contention } from './contention.tsx';
@@ -43,13 +44,12 @@ function Lists(): JSX.Element {
   const [view] = choiceOf('show', views, readsAnyLocks ? 'locks' : 'sessions');
   return (
     <>
-      <div class="page-head">
-        <h1>Locks, elections & sessions</h1>
+      <PageHead page="locks">
         {readSessions && readsAnyLocks ? (
           <Segments label="View" options={views} value={view} onChange={(show) => navigate('locks', { show })} />
         ) : null}
         <div class="side">{view === 'locks' ? <JobInternalsToggle noun="locks" /> : null}</div>
-      </div>
+      </PageHead>
       {!(view === 'locks' ? readsAnyLocks : readSessions) ? (
         <NoPermission needs={`${view} read`} />
       ) : view === 'sessions' ? (

@@ -8,7 +8,7 @@ import { client, firstEndpoint } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { problems, status } from '../../cluster/status.ts';
 import { Callout, Cut } from '../../design/feedback.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { hrefTo } from '../../router.ts';
 import { assessCluster, assessVoters } from '../cluster/health.ts';
 import { InboxSections } from '../inbox/inbox-sections.tsx';
@@ -26,9 +26,7 @@ export function OverviewPage(): JSX.Element {
   const isNew = useQuery('is new', isClusterNew, { idleMs: 3_000 }).value === true;
   return (
     <div class="overview">
-      <div class="page-head">
-        <h1>Overview</h1>
-      </div>
+      <PageHead page="overview" />
       <ClusterHealth />
       {isNew ? <FirstStep /> : null}
       {hasInbox && !isNew ? <InboxSections /> : null}

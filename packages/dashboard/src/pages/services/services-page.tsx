@@ -7,7 +7,7 @@ import { SearchBox } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
 import { formatCountOf } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { searchText } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
 import { readTimesLeft, type TimesLeft } from '../locks/queries.ts';
@@ -26,9 +26,7 @@ export function ServicesPage(): JSX.Element {
   const header = <SearchBox label="Search services" placeholder="Search by key or value" />;
   return (
     <>
-      <div class="page-head">
-        <h1>Services</h1>
-      </div>
+      <PageHead page="services" />
       <Panel title="Instances" header={header} data={[query]}>
         {query.value === undefined ? (
           <Loading />

@@ -2,7 +2,7 @@ import { keepFairShares } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { Segments } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
-import { Panel } from '../../panel.tsx';
+import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf } from '../../router.ts';
 import { Entries } from './entries.tsx';
 import { foldSimilar } from './folding.ts';
@@ -20,11 +20,10 @@ export function TimelinePage(): JSX.Element {
   const shown = folds && keepFairShares(folds, maxRows, ([newest]) => newest);
   return (
     <>
-      <div class="page-head">
-        <h1>Timeline</h1>
+      <PageHead page="timeline">
         <Segments label="Time range" options={spans} value={span} onChange={setSpan} />
         <span class="side muted">Times are in {new Intl.DateTimeFormat().resolvedOptions().timeZone}</span>
-      </div>
+      </PageHead>
       <Panel title="Entries" header={null} data={[timeline]} isDirect>
         <Entries folds={shown} empty={`No entries in the last ${span}`} />
         <Cut shown={shown?.length ?? 0} total={folds?.length ?? 0} more={timeline.value?.more === true}>
