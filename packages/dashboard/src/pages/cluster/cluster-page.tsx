@@ -121,7 +121,7 @@ function RecentHistory(timeline: LiveTimeline): JSX.Element {
     </a>
   );
   return (
-    <Panel title="Recent history" side={link} data={[timeline]}>
+    <Panel title="Recent history" side={link} data={[timeline]} isDirect>
       <Entries folds={entries?.slice(0, maxEntries).map((entry) => [entry])} empty="No entries in the last week" />
       <Cut shown={maxEntries} total={entries?.length ?? 0} />
     </Panel>
