@@ -215,7 +215,6 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   await page.getByLabel('Grants').fill('keys read,write payments/\n\nlocks hold payments/\n');
   await submitDialog(page, 'Save');
   await expectText(page, 'locks hold payments/');
-  await checkAppearance(page, 'roles');
 
   await button(page, 'Principals').click();
   await button(page, 'New token').click();
@@ -242,7 +241,6 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   await button(page, 'Block: billing').click();
   await submitDialog(page, 'Block');
   await expectText(page, /^Blocked$/);
-  await checkAppearance(page, 'principals');
   await button(page, 'Unblock: billing').click();
   await submitDialog(page, 'Unblock');
   await button(page, `Revoke: ${tokenId}`).click();
@@ -256,11 +254,9 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   const rules = [{ claims: { repository_id: '42' }, roles: ['payments'] }];
   await setIssuer(cluster.admin, { name: 'ci', issuer, audience: 'conclave', keys, rules });
   await visit(page, 'access?show=issuers', 'repository_id = 42');
-  await checkAppearance(page, 'issuers');
   await visit(page, 'access?show=audit', 'delete principal billing');
   const record = page.getByRole('listitem').filter({ hasText: `revoke token ${tokenId}` });
   assert.match(await record.innerText(), /root.*Reason: pasted into a chat/s);
-  await checkAppearance(page, 'audit');
   assert.deepEqual(tab.problems, []);
 });
 

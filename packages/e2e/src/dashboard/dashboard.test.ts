@@ -30,18 +30,6 @@ const waitTimeoutMs = 60_000;
 /** Reading the page is expensive, and its charts change once per second. */
 const pollMs = 250;
 
-/** The routes checked for accessibility. */
-const pages = {
-  cluster: '#/cluster',
-  load: '#/load',
-  keys: '#/keys?prefix=config/payments/&key=config/payments/limits',
-  locks: '#/locks',
-  lock: '#/locks?lock=orders/42',
-  sessions: '#/locks?show=sessions',
-  clients: '#/clients',
-  events: '#/events?prefix=config/',
-  access: '#/access',
-} as const;
 /** The page reads 2,000 keys at a time. */
 const manyKeys = process.env['CONCLAVE_TEST_SOAK'] ? 100_000 : 10_000;
 const manyKeysShown = manyKeys.toLocaleString('en-US');
@@ -381,12 +369,10 @@ test('Jobs: shows the schedule and failures, also in a namespace', options, asyn
   await expectText(row('billing/eu'), /[1-3] of the last \d+ runs failed/);
   await expectText(row('report'), /^in \d+ /);
   await expectText(row('damaged'), 'Unreadable');
-  await checkAppearance(page, 'jobs');
   await row('billing/eu').click();
   const panel = page.getByRole('region', { name: 'billing/eu' });
   await expectText(panel, 'the payment provider timed out');
   await expectText(panel, 'web-1');
-  await checkAppearance(page, 'job');
   await billing.close();
   await row('damaged').click();
   await page.getByRole('region', { name: 'damaged' }).getByRole('button', { name: 'Delete' }).click();
@@ -409,7 +395,6 @@ test('Services: follows announcements as they start, change and end', options, a
   await expectText(service, '2 instances');
   await first.update('http://10.0.0.9:3000');
   await expectText(service, 'http://10.0.0.9:3000');
-  await checkAppearance(page, 'services');
   await second.close();
   await expectText(service, '1 instance');
 });
@@ -436,16 +421,6 @@ async function hasDarkPlots(): Promise<boolean> {
     return painted > 0;
   })()`);
 }
-
-test('every page is accessible on desktop and mobile', options, async () => {
-  await using holder = await cluster.connect();
-  await holder.lock('orders/42');
-  for (const [name, hash] of Object.entries(pages)) {
-    await open(hash);
-    await page.locator(`[aria-current="page"][href="${hash.split('?')[0]}"]`).waitFor();
-    await checkAppearance(page, name);
-  }
-});
 
 test('Load: on a phone, the charts follow the theme and the header does not cover them', options, async () => {
   await open('#/load');

@@ -51,11 +51,11 @@ function latestMtime(source: string): number {
 }
 
 /** With CONCLAVE_TEST_SCREENSHOTS set, saves a screenshot for manual review in a directory that git ignores. */
-export async function saveScreenshot(page: Page, name: string): Promise<void> {
+export async function saveScreenshot(page: Page, name: string, fullPage = false): Promise<void> {
   // The checks that follow a screenshot expect that the page has been drawn.
   await page.evaluate('new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))');
   if (!process.env['CONCLAVE_TEST_SCREENSHOTS']) return;
-  await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`) });
+  await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`), fullPage });
 }
 
 /** Waits until `text` is visible. The error of a timeout says what the page shows instead. */
@@ -116,6 +116,19 @@ export async function submitToken(page: Page, token: string): Promise<void> {
 
 export const desktop = { width: 1_280, height: 800 } as const;
 export const phone = { width: 390, height: 844 } as const;
+
+/** Like `saveScreenshot`, for the whole page in both themes, on a desktop and on a phone. */
+export async function saveEveryLook(page: Page, name: string): Promise<void> {
+  if (!process.env['CONCLAVE_TEST_SCREENSHOTS']) return;
+  await page.bringToFront();
+  for (const [device, size] of Object.entries({ phone, desktop })) {
+    await page.setViewportSize(size);
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+      await saveScreenshot(page, `${name}-${device}-${colorScheme}`, true);
+    }
+  }
+}
 
 /** Checks that the page is accessible and fits, on a desktop in light mode and on a phone in dark mode. */
 export async function checkAppearance(page: Page, name: string): Promise<void> {
