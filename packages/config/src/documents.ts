@@ -141,20 +141,26 @@ function refuseCopiedSecret(key: string, text: string): void {
   throw new ConclaveError('POLICY_VIOLATION', `the new value of ${key} ${copied.message}`, { details });
 }
 
+interface PolicyCondition {
+  /** The revision that the policy must still have, or 0 if there must be none. */
+  readonly ifPolicy?: number | undefined;
+}
+
 async function writeConfigs(
   client: Client,
   changes: readonly DocumentChange[],
   options: SetOptions,
-  origin: Pick<ReleaseRecord, 'applied'>,
+  { ifPolicy, ...origin }: Pick<ReleaseRecord, 'applied'> & PolicyCondition,
 ): Promise<SetResult> {
   const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
   checkChanges(changes);
   for (const { name, text } of changes) refuseCopiedSecret(keyOf(client, name), text);
   const write: WriteOptions = force ? { emergency: 'forced', ...call } : call;
   const { author, root } = unwrap(client);
-  const conditions = changes.flatMap(({ ifRevision, name }) =>
-    ifRevision === undefined ? [] : isAt(keyOf(client, name), ifRevision),
-  );
+  const conditions = changes.flatMap(({ ifRevision, name }) => [
+    ...(ifRevision === undefined ? [] : [isAt(keyOf(client, name), ifRevision)]),
+    ...(ifPolicy === undefined ? [] : [isAt(policyKey(keyOf(client, name)), ifPolicy)]),
+  ]);
   // Trying first spares the writers of other documents the permission to read policies.
   try {
     const then = changes.map(({ name, text }) => ({ put: keyOf(client, name), value: text }));
@@ -182,6 +188,8 @@ async function writeConfigs(
     );
     if (planned.some(({ ifRevision, stored }) => ifRevision !== undefined && ifRevision !== stored.revisions.text))
       return { ok: false };
+    if (ifPolicy !== undefined && planned.some(({ stored }) => stored.revisions.policy !== ifPolicy))
+      return { ok: false };
     const { proposed, then, ...plan } = force
       ? await planForced(root, planned, attempt)
       : planReleases(planned, proposer, user);
@@ -197,13 +205,14 @@ export async function replaceDocument(
   name: string,
   base: Entry | null,
   value: Uint8Array,
-  options: SetOptions,
+  options: SetOptions & PolicyCondition,
 ): Promise<SetResult> {
   const [text, ifRevision, lease] = [toExactText(value), base?.modRevision ?? 0, base?.lease ?? null];
-  const { force: isForced, ...write } = options;
+  const { force: isForced, ifPolicy, ...write } = options;
   // A release needs a document that exists, so only an owner can undo a deletion that the policy guards.
   const force = isForced === true || (base === null && write.emergency === 'rollback');
-  if (text !== null && lease === null) return setConfigs(client, [{ name, text, ifRevision }], { ...write, force });
+  if (text !== null && lease === null)
+    return writeConfigs(client, [{ name, text, ifRevision }], { ...write, force }, { ifPolicy });
   // A managed document is always text and has no lease, so this write cannot become a release.
   const result = await client.put(documentKey(name), value, {
     ...write,

@@ -23,5 +23,5 @@ test('only the dialogs for access rules, members and sessions have no target', (
 
 test('a page that submits a form outside a dialog names the namespace too', () => {
   const pagesWith = (pattern: RegExp): string[] => filesWith(pattern).filter((path) => path.startsWith('pages/'));
-  assert.deepEqual(pagesWith(/useSubmit\(/), pagesWith(/<TargetNamespace\s/));
+  assert.deepEqual(pagesWith(/use(?:Change|Submit)\(/), pagesWith(/<TargetNamespace\s/));
 });

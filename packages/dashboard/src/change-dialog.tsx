@@ -1,6 +1,6 @@
 import { compareBytes } from '@conclave/client/internal';
 import { Signal } from '@preact/signals';
-import type { JSX } from 'preact';
+import type { JSX, RenderableProps } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useEdit } from './auth/kept-edits.ts';
 import { ReasonField, toReasonOption } from './design/controls.tsx';
@@ -53,7 +53,9 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
   const seen = accepted.value;
   const write = async (stopped: AbortSignal): Promise<void> =>
     change({ signal: stopped, ...toReasonOption(reason) }).then(onDone);
-  const { canSubmit, cancel, feedback, isBusy, isOver, submit } = useChange(title.replace(/\?$/, ''), write, onClose);
+  const named = target ?? props.basisName ?? '';
+  const subject = title.replace(/\?$/, '') + (title.includes(named) ? '' : ` (${named})`);
+  const { canSubmit, cancel, feedback, isBusy, isOver, submit } = useChange(subject, write, onClose);
   const hasChanged = seen !== current && (seen === null || current === null || compareBytes(seen, current) !== 0);
   const disabled = !canSubmit || hasChanged || props.disabled === true || (asked === 'required' && !reason.trim());
   return (
@@ -79,12 +81,17 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
 }
 
 /** Shows what has changed since a form was opened. */
-export function Conflict({ onAccept, ...diff }: DiffProps & { readonly onAccept: () => void }): JSX.Element {
+export function Conflict({
+  children,
+  onAccept,
+  ...diff
+}: RenderableProps<DiffProps & { readonly onAccept: () => void }>): JSX.Element {
   return (
     <Callout tone="warn">
       <div class="stack">
         <strong>This has changed since you opened it. Nothing was written.</strong>
         <Diff {...diff} />
+        {children}
         <button type="button" class="button" onClick={onAccept}>
           Continue with my change
         </button>

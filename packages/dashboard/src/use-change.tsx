@@ -1,6 +1,6 @@
 // Every write of the dashboard goes through `useChange`.
 import { CallGroup, ConclaveError } from '@conclave/client/internal';
-import { type ReadonlySignal, signal } from '@preact/signals';
+import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from './cluster/connection.ts';
@@ -26,9 +26,8 @@ export interface Change {
 /** Runs `write`, which must pass its signal to every call. Leaving the form cancels it. */
 export function useChange(subject: string, write: (signal: AbortSignal) => Promise<void>, onClose: () => void): Change {
   const [{ error, isBusy }, setState] = useState({ isBusy: false, error: null as unknown });
-  const [outcome, setOutcome] = useState<ReadonlySignal<Message> | null>(null);
+  const outcome = useSignal<Message | null>(null);
   const running = useRef<CallGroup | null>(null);
-  const isMounted = useRef(true);
   const run = async (calls: CallGroup): Promise<void> => {
     try {
       // A write that waits in a member for the end of an outage is harder to take back than one that was never sent.
@@ -37,9 +36,13 @@ export function useChange(subject: string, write: (signal: AbortSignal) => Promi
     } catch (failure) {
       const isInterrupted = calls.signal.aborted || (ConclaveError.is(failure) && failure.outcome === 'unknown');
       if (!isInterrupted || !calls.mayHaveWritten) return setState({ isBusy: false, error: failure });
-      const found = findOutcome(calls, subject);
-      if (isMounted.current) setOutcome(found);
-      else keepNotice(found);
+      const say = (tone: Message['tone'], text: string): void =>
+        void (outcome.value = { tone, text: `“${subject}” ${text}` });
+      say('warn', 'was already sent. The outcome is unknown until the cluster answers.');
+      const hadEffect = await calls.withdraw().catch(() => null);
+      if (hadEffect === null) say('bad', 'may or may not have taken effect. Check before you repeat it.');
+      else if (hadEffect) say('warn', 'reached the cluster before it was stopped, and took effect. Check the result.');
+      else say('plain', 'was withdrawn in time. Nothing was changed.');
     } finally {
       running.current = null;
       refreshNow();
@@ -47,19 +50,18 @@ export function useChange(subject: string, write: (signal: AbortSignal) => Promi
   };
   useEffect(
     () => () => {
-      isMounted.current = false;
       running.current?.abort();
+      if (running.current?.mayHaveWritten) keepNotice(outcome);
     },
     [],
   );
-  useEffect(() => () => void (outcome?.peek().text.includes(unknown) && keepNotice(outcome)), [outcome]);
   const canSubmit = !isBusy && outage.value === null;
   return {
-    isBusy: isBusy && outcome === null,
+    isBusy: isBusy && outcome.value === null,
     canSubmit,
-    isOver: outcome !== null,
+    isOver: outcome.value !== null,
     error,
-    feedback: <Feedback error={error} outcome={outcome?.value} isBusy={isBusy} />,
+    feedback: <Feedback error={error} outcome={outcome.value} isBusy={isBusy} />,
     submit: (event) => {
       event.preventDefault();
       if (!canSubmit) return;
@@ -69,33 +71,14 @@ export function useChange(subject: string, write: (signal: AbortSignal) => Promi
     },
     cancel: () => {
       running.current?.abort();
-      if (running.current?.mayHaveWritten !== true) onClose();
+      if (running.current?.mayHaveWritten !== true || outcome.value !== null) onClose();
     },
   };
 }
 
-const unknown = 'The outcome is unknown';
-
-function findOutcome(calls: CallGroup, subject: string): ReadonlySignal<Message> {
-  const say = (tone: Message['tone'], text: string): Message => ({ tone, text: `“${subject}” ${text}` });
-  const outcome = signal(say('warn', `was already sent. ${unknown} until the cluster answers.`));
-  const applied = say('warn', 'reached the cluster before it was stopped, and took effect. Check the result.');
-  void calls
-    .withdraw()
-    .then(
-      (hadEffect) => (hadEffect ? applied : say('plain', 'was withdrawn in time. Nothing was changed.')),
-      () => say('bad', 'may or may not have taken effect. Check before you repeat it.'),
-    )
-    .then((message) => {
-      outcome.value = message;
-      refreshNow();
-    });
-  return outcome;
-}
-
-function Feedback(props: Pick<Change, 'error' | 'isBusy'> & { readonly outcome: Message | undefined }): JSX.Element {
+function Feedback(props: Pick<Change, 'error' | 'isBusy'> & { readonly outcome: Message | null }): JSX.Element {
   const { error, isBusy, outcome } = props;
-  if (outcome !== undefined) return <Callout tone={outcome.tone}>{outcome.text}</Callout>;
+  if (outcome !== null) return <Callout tone={outcome.tone}>{outcome.text}</Callout>;
   if (outage.value === null || isBusy) return <Failure error={error} />;
   return <Callout tone="warn">The cluster is not answering, so nothing can be changed now.</Callout>;
 }

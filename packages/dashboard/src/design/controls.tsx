@@ -56,13 +56,15 @@ export interface SearchBoxProps {
   readonly label: string;
   readonly placeholder?: string;
   readonly class?: string;
+  /** Opens what has exactly this name. */
+  readonly onEnter?: (text: string) => void;
 }
 
 /** Each keystroke would otherwise start a scan. Browsers also limit how often a page may change its URL. */
 const debounceMs = 200;
 
-/** Edits the URL's `searchText`. Enter applies it at once, before a surrounding form is submitted. */
-export function SearchBox({ class: className = '', label, placeholder = label }: SearchBoxProps): JSX.Element {
+/** Edits the URL's `searchText`. */
+export function SearchBox({ class: className = '', label, onEnter, placeholder = label }: SearchBoxProps): JSX.Element {
   const stored = route.value.query['search'] ?? '';
   const [text, setText] = useState(stored);
   const store = (): void => setParameter('search', text || null);
@@ -79,7 +81,7 @@ export function SearchBox({ class: className = '', label, placeholder = label }:
       aria-label={label}
       value={text}
       onInput={({ currentTarget }) => setText(currentTarget.value)}
-      onKeyDown={({ key }) => key === 'Enter' && store()}
+      onKeyDown={({ key }) => key === 'Enter' && text.trim() !== '' && [store(), onEnter?.(text.trim())]}
     />
   );
 }

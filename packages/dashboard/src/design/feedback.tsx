@@ -57,7 +57,8 @@ export interface Message {
   readonly text: string;
 }
 
-type Notice = ReadonlySignal<Message>;
+/** It is hidden while it is `null`. */
+type Notice = ReadonlySignal<Message | null>;
 
 const notices = signal<readonly Notice[]>([]);
 const durationMs = 6_000;
@@ -81,16 +82,19 @@ function dismiss(notice: Notice): void {
 export function Notices(): JSX.Element {
   return (
     <div class="notices" aria-live="polite">
-      {notices.value.map((notice) => (
-        <Callout key={notice} tone={notice.value.tone}>
-          {notice.value.text}{' '}
-          {notice.value.tone === 'good' ? null : (
-            <button type="button" class="button" onClick={() => dismiss(notice)}>
-              Dismiss
-            </button>
-          )}
-        </Callout>
-      ))}
+      {notices.value.map(
+        (notice) =>
+          notice.value && (
+            <Callout key={notice} tone={notice.value.tone}>
+              {notice.value.text}{' '}
+              {notice.value.tone === 'good' ? null : (
+                <button type="button" class="button" onClick={() => dismiss(notice)}>
+                  Dismiss
+                </button>
+              )}
+            </Callout>
+          ),
+      )}
     </div>
   );
 }

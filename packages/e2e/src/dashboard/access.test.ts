@@ -215,6 +215,12 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   await page.getByLabel('Grants').fill('keys read,write payments/\n\nlocks hold payments/\n');
   await submitDialog(page, 'Save');
   await expectText(page, 'locks hold payments/');
+  await button(page, 'Edit: payments').click();
+  await page.getByLabel('Grants').fill('keys read,write payments/\nlocks hold payments/\ncluster read');
+  await setRole(cluster.admin, 'payments', ['keys read,write payments/']);
+  await expectConflict(page, 'locks hold payments/', 'Save');
+  assert.equal(await page.getByLabel('Grants').inputValue(), 'keys read,write payments/\ncluster read');
+  await button(page, 'Cancel').click();
 
   await button(page, 'Principals').click();
   await button(page, 'New token').click();
@@ -344,7 +350,7 @@ test('no page claims to be empty, keeps loading or offers a transfer without a l
   await using inbox = await openTab(token);
   await visit(inbox.page, 'overview', 'Nothing is waiting for you');
   await using keys = await openTab(token);
-  await visit(keys.page, 'keys?prefix=idle/', 'No keys yet');
+  await visit(keys.page, 'keys?prefix=idle/', 'No keys to show');
   await Promise.all([2, 3].map(async (id) => cluster.member(id).stop()));
   for (const { page } of [keys, inbox]) {
     await page.bringToFront();

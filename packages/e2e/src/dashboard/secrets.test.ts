@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { updatePolicy } from '@conclave/config';
-import { createDecrypt, decryptSecrets } from '@conclave/config/internal';
+import { createDecrypt, decryptSecrets, replaceDocument } from '@conclave/config/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { assertNoPlaintext } from '@conclave/harness/processes/plaintext-search';
 import { requires } from '@conclave/harness/processes/requires';
@@ -58,9 +58,14 @@ test('a secret is encrypted in the browser, and shown only as changed', options,
     tls: { key: `BEGIN\n${line}\nEND\n` },
   });
 
-  await updatePolicy(shop, 'db', () => ({ schema, recipients: recipients.slice(1), approval: 'admin' }));
-  await expectText(page, 'For earlier recipients');
   await enter('Replace /password', password);
+  const [base, seenPolicy] = [await shop.get('config/db'), await cluster.admin.get(`conclave/policy/${key}`)];
+  await updatePolicy(shop, 'db', () => ({ schema, recipients: recipients.slice(1), approval: 'admin' }));
+  const late = await replaceDocument(shop, 'db', base, base!.value, { ifPolicy: seenPolicy!.modRevision });
+  assert.deepEqual(late, { ok: false });
+  await expectText(page, 'For earlier recipients');
+  await expectConflict(page, '/approval: "admin"', 'Propose');
+  await dialog.getByRole('button', { name: 'Continue with my change' }).click();
   await checkAppearance(page, 'config-secret-dialog');
   await submit('Propose');
   await expectText(page, '/password: (new secret)');

@@ -78,7 +78,11 @@ function grantsOf({ roles }: AccessRules, name: string): readonly string[] | und
 /** `existing` is `null` for a new role. */
 function RoleEditor({ existing, ...dialog }: RulesProps & { readonly existing: string | null }): JSX.Element {
   const [name, setName] = useState(existing ?? '');
-  const [text, setText] = useState(grantsOf(dialog.rules, name)?.join('\n') ?? '');
+  const stored = grantsOf(dialog.rules, existing ?? '') ?? [];
+  const [[base, typed], setEdit] = useState([stored, stored.join('\n')] as const);
+  // What another admin has added or removed since the last keystroke carries over.
+  const kept = typed.split('\n').filter((line) => stored.includes(line.trim()) || !base.includes(line.trim()));
+  const text = [...kept, ...stored.filter((grant) => !base.includes(grant))].join('\n');
   const isTaken = existing === null && grantsOf(dialog.rules, name) !== undefined;
   const grants = text.split('\n').flatMap((line) => line.trim() || []);
   return (
@@ -101,7 +105,7 @@ function RoleEditor({ existing, ...dialog }: RulesProps & { readonly existing: s
           spellcheck={false}
           placeholder={'keys read,write payments/\nlocks hold payments/\ncluster read'}
           value={text}
-          onInput={({ currentTarget }) => setText(currentTarget.value)}
+          onInput={({ currentTarget }) => setEdit([stored, currentTarget.value])}
         />
       </Field>
       {[...new Set(text.match(/(?<=^ *keys +\S+ +)\S+\/(?= *$)/gm))].slice(0, maxCheckedPrefixes).map((prefix) => (

@@ -16,20 +16,14 @@ import { MemberLabel } from '../../member-label.tsx';
 import { Panel } from '../../panel.tsx';
 import { route } from '../../router.ts';
 import { assessHealth, computeLag, describeLag } from './health.ts';
-import { type MemberAction, MemberDialog } from './member-dialogs.tsx';
-
-interface Selection {
-  readonly action: MemberAction;
-  readonly id: number;
-  readonly name: string;
-}
+import { type MemberAction, MemberDialog, type MemberDialogProps } from './member-dialogs.tsx';
 
 const idleMs = 2_000;
 
 export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
   const { value: desired } = useQuery('members', (signal) => listMembers(client, { signal }));
   const { value: deliveries } = useQuery('snapshots', (signal) => snapshotDeliveries(client, { signal }), { idleMs });
-  const [selected, setSelected] = useState<Selection | null>(null);
+  const [selected, setSelected] = useState<Pick<MemberDialogProps, 'action' | 'id' | 'name'> | null>(null);
   const sort = useSort(cluster.members, {
     Member: ({ name }) => name,
     State: formatRole,

@@ -86,7 +86,7 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
         <Callout tone="warn">{describeOpenRelease(release)} The document keeps its stable value until then.</Callout>
       ) : null}
       {section !== 'value' && value?.entry === null && !releaseRecord?.entry ? (
-        <Callout tone="warn">There is no document {key}.</Callout>
+        <Callout tone="warn">There is no document {key}. To restore it, select a revision under History.</Callout>
       ) : null}
       {warnings}
       {content()}

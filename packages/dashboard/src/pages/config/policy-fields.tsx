@@ -30,7 +30,7 @@ export function PolicyFields({ onChange, value }: PolicyFieldsProps): JSX.Elemen
       {field('steps', 'Steps', 'Labels or shares of the instances, such as tier=canary, 25%. Empty for all at once.')}
       {has('steps') && field('bakeSeconds', 'Bake time', 'Seconds that an instance must stay healthy.', seconds)}
       {has('steps') && field('maxFailedPercent', 'Failures', 'A release rolls back above this percentage.', percent)}
-      {field('recipients', 'Recipients', 'The age public keys that may read secret fields, separated by commas.')}
+      {field('recipients', 'Recipients', 'Public keys from age-keygen that may read secrets, separated by commas.')}
     </>
   );
 }

@@ -7,6 +7,7 @@ import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
+import { around, RowName } from '../../design/row-name.tsx';
 import { useSort } from '../../design/sortable.tsx';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
@@ -116,7 +117,14 @@ function JobList({ kind, selected }: Pick<JobId, 'kind'> & { readonly selected: 
   });
   const rows = sort.by === null ? all : sort.rows;
   const row = (job: ListedJob, index: number): JSX.Element => (
-    <JobRow key={job.key} job={job} index={index} columns={columns} isSelected={job.key === selected} />
+    <JobRow
+      key={job.key}
+      job={job}
+      index={index}
+      columns={columns}
+      others={around(rows, index)}
+      isSelected={job.key === selected}
+    />
   );
   return (
     <Panel title="Job list" header={null} class="choices jobs" data={[jobList.value]}>
@@ -154,9 +162,10 @@ interface JobRowProps {
   readonly index: number;
   readonly columns: readonly JobColumn[];
   readonly isSelected: boolean;
+  readonly others: readonly ListedJob[];
 }
 
-function JobRow({ columns, index, isSelected, job: { details, id, key } }: JobRowProps): JSX.Element {
+function JobRow({ columns, index, isSelected, others, job: { details, id, key } }: JobRowProps): JSX.Element {
   useEffect(() => {
     visibleJobs.add(key);
     return () => void visibleJobs.delete(key);
@@ -166,8 +175,10 @@ function JobRow({ columns, index, isSelected, job: { details, id, key } }: JobRo
     <tr aria-rowindex={index + 2} class={isSelected ? 'selected' : ''} onClick={() => location.assign(href)}>
       <td class="mono" aria-label={id.namespace + id.name}>
         <a class="row-link job-name" href={href} title={id.namespace + id.name}>
-          <Line class="muted" text={id.namespace} />
-          <Line text={id.name} />
+          <span class="muted">
+            <RowName name={id.namespace} others={others.map((job) => job.id.namespace)} />
+          </span>
+          <RowName name={id.name} others={others.map((job) => job.id.name)} />
         </a>
       </td>
       <td>{details && <StatusBadge {...details.status} />}</td>
@@ -177,17 +188,6 @@ function JobRow({ columns, index, isSelected, job: { details, id, key } }: JobRo
         </td>
       ))}
     </tr>
-  );
-}
-
-/** Gives up the middle of a text that does not fit, because long names often differ only at their end. */
-function Line({ class: className, text }: { readonly class?: string; readonly text: string }): JSX.Element {
-  const [, start, end] = /^(.*?)(.{0,12})$/su.exec(text) ?? [];
-  return (
-    <span class={className}>
-      <span class="truncate">{start}</span>
-      {end}
-    </span>
   );
 }
 

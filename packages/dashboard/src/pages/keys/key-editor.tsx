@@ -28,7 +28,8 @@ export interface KeyEditorProps {
   readonly isJsonOnly?: boolean;
 }
 
-const schemaHint = 'A JSON Schema that every value must match, such as {"type": "object"}. Empty allows any JSON.';
+const schemaHint =
+  'A JSON Schema that every value must match, such as {"type": "object"}. Mark a secret with "writeOnly": true.';
 
 /** Edits the key's draft, and saves it with compare-and-swap against the revision the user has seen. */
 export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorProps): JSX.Element {
@@ -98,7 +99,9 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
         </Callout>
       )}
       {isOutdated && !isBusy && !isOver ? (
-        <Conflict before={base?.value ?? null} after={entry?.value ?? null} onAccept={() => update({ base: entry })} />
+        <Conflict before={base?.value ?? null} after={entry?.value ?? null} onAccept={() => update({ base: entry })}>
+          If you continue, your value replaces that change.
+        </Conflict>
       ) : (
         feedback
       )}

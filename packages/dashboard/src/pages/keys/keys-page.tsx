@@ -10,6 +10,7 @@ import { ActionButton, SearchBox, TextField } from '../../design/controls.tsx';
 import { Cut, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
+import { around, RowName } from '../../design/row-name.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart, isCovered } from '../../namespaces/coverage.ts';
@@ -22,8 +23,6 @@ import { countKeys, useFolderListing, useSearch } from './queries.ts';
 import { UnknownPrefix } from './unknown-prefix.tsx';
 
 const rowHeight = 30;
-/** A long name is shortened in its middle, because similar keys mostly differ at their end. */
-const middle = /(?<=.{16})(?=.{12}$)/u;
 
 export function KeysPage(): JSX.Element {
   const { key = null, prefix: requested = '' } = route.value.query;
@@ -103,18 +102,16 @@ function KeyList({ prefix, selected }: { readonly prefix: string; readonly selec
     .slice(first, last + 1)
     .flatMap(({ kind, start }) => (kind === 'folder' ? formatKey(start) : []));
   const sizes = useRead(folders.join('\n'), async (signal) => countKeys(folders, signal), folders.length > 0);
-  const prefixLength = parseKey(prefix).length;
-  const row = ({ kind, start }: Item): JSX.Element => {
+  const shorten = (key: Uint8Array): string => formatKey(key.subarray(parseKey(prefix).length));
+  const row = ({ kind, start }: Item, index: number): JSX.Element => {
     const name = formatKey(start);
-    const [head, tail] = formatKey(start.subarray(prefixLength)).split(middle);
     const count = sizes.value?.counts.get(name);
     const href = hrefWith({ ...(kind === 'folder' ? { prefix: name, key: null } : { key: name }), before: null });
     return (
       <li key={name}>
         <a class="key-row choice" href={href} title={name} aria-current={name === selected ? 'true' : undefined}>
           <Icon name={kind} />
-          <span class="mono truncate">{head}</span>
-          <span class="mono">{tail}</span>
+          <RowName name={shorten(start)} others={around(items, index).map((other) => shorten(other.start))} />
           {kind === 'folder' && count !== undefined ? <span class="muted side">{formatCount(count)}</span> : null}
         </a>
       </li>
@@ -123,7 +120,11 @@ function KeyList({ prefix, selected }: { readonly prefix: string; readonly selec
   const header = (
     <>
       <Breadcrumbs prefix={prefix} />
-      <SearchBox label="Search keys" placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`} />
+      <SearchBox
+        label="Search keys"
+        placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`}
+        onEnter={(text) => location.assign(hrefWith({ key: text.startsWith(prefix) ? text : prefix + text }))}
+      />
     </>
   );
   return (
@@ -165,8 +166,12 @@ function NoKeys({ isLoaded, isSearch, prefix }: NoKeysProps): JSX.Element {
   if (!isLoaded) return <Loading />;
   const seesAll = may.value.readPrefix(prefix);
   if (isSearch) return <NoneFound title="No matching keys" seesAll={seesAll} />;
-  if (!may.value.writeUnder(prefix)) return <NoneFound title="No keys to show" seesAll={seesAll} />;
-  return <NoneFound title="No keys yet">Select “New key” to create one.</NoneFound>;
+  const hint = may.value.writeUnder(prefix) ? 'Select “New key” to create one.' : undefined;
+  return (
+    <NoneFound title="No keys to show" seesAll={seesAll}>
+      {hint}
+    </NoneFound>
+  );
 }
 
 function Breadcrumbs({ prefix }: { readonly prefix: string }): JSX.Element {

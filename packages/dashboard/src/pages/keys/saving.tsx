@@ -1,10 +1,11 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import type { Policy, Release, SetResult } from '@conclave/config';
 import { describeApprover, isOpen, replaceDocument, requiresRelease } from '@conclave/config/internal';
+import { signal } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
+import { ChangeDialog, Conflict } from '../../change-dialog.tsx';
 import { client, clientIn } from '../../cluster/connection.ts';
 import { Callout, notify } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
@@ -18,9 +19,9 @@ export const changedMeanwhile = 'Someone else has just changed this. Nothing was
 
 export interface Saving {
   readonly isManaged: boolean;
-  /** Whether an open release must end first. */
+  /** Whether an open release must end first, or the user must look at a change of the policy. */
   readonly isBlocked: boolean;
-  /** Says that a release is open. Place it above a form, so that the user sees it before typing. */
+  /** Says why saving is blocked. Place it above a form, so that the user sees it before typing. */
   readonly warning: ComponentChildren;
   /** The label of the button that saves. */
   readonly action: string;
@@ -33,15 +34,22 @@ export interface Saving {
 /** Saves values as `conclave config set` does. `verb` names the action where the key needs no release. */
 export function useSaving(name: string, verb: string): Saving {
   const policyName = documentAt(name)?.policy ?? null;
-  const policy = (useEntry(policyName)?.entry?.json() as Policy | undefined) ?? null;
+  const stored = useEntry(policyName)?.entry;
+  const policy = (stored?.json() as Policy | undefined) ?? null;
+  const accepted = useMemo(() => signal(stored), [stored === undefined]);
+  const hasNewPolicy = accepted.value?.modRevision !== stored?.modRevision;
+  const isLoading = policyName !== null && stored === undefined && may.value.readKey(policyName);
   const record = useEntry(documentAt(name)?.release ?? null)?.entry;
   const release = useMemo(() => (record?.json() ?? null) as Release | null, [record]);
   const [isChecked, setChecked] = useState(false);
   const needsRelease = requiresRelease(policy);
   const force = needsRelease && isChecked;
-  const isBlocked = isOpen(release) && !force;
+  const isBlocked = (isOpen(release) && !force) || hasNewPolicy || isLoading;
   const save: Saving['save'] = async (base, value, options) => {
-    const result = await write(name, base, value, options, force);
+    const result = await write(name, base, value, options, {
+      force,
+      ifPolicy: stored === null ? 0 : stored?.modRevision,
+    });
     if (!result.ok) throw new Error(changedMeanwhile);
     const isProposed = result.proposed.length > 0;
     notify(
@@ -63,7 +71,17 @@ export function useSaving(name: string, verb: string): Saving {
   return {
     isManaged: policy !== null,
     isBlocked,
-    warning: isOpen(release) && <Callout tone="warn">{describeOpenRelease(release)}</Callout>,
+    warning: hasNewPolicy ? (
+      <Conflict
+        before={accepted.value?.value ?? null}
+        after={stored?.value ?? null}
+        onAccept={() => (accepted.value = stored)}
+      >
+        This is the policy of {name}.
+      </Conflict>
+    ) : (
+      isOpen(release) && <Callout tone="warn">{describeOpenRelease(release)}</Callout>
+    ),
     action: force ? 'Force now' : needsRelease ? 'Propose' : verb,
     notice,
     save,
@@ -88,11 +106,11 @@ async function write(
   base: Entry | null,
   value: Uint8Array,
   options: WriteOptions,
-  force: boolean,
+  settings: { readonly force: boolean; readonly ifPolicy: number | undefined },
 ): Promise<SetResult> {
   const document = documentAt(name);
   if (document !== null)
-    return replaceDocument(clientIn(document.namespace), document.name, base, value, { ...options, force });
+    return replaceDocument(clientIn(document.namespace), document.name, base, value, { ...options, ...settings });
   const lease = base === null || base.lease === null ? {} : { lease: base.lease };
   const result = await client.put(parseKey(name), value, { ...options, ...lease, ifRevision: base?.modRevision ?? 0 });
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;

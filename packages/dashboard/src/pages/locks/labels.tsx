@@ -2,6 +2,7 @@ import type { LockListing, LockRequestInfo } from '@conclave/client/admin';
 import { isJobLock } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { linkToSession, ProcessName, sanitizeLabel } from '../../cluster/sessions.tsx';
+import { RowName } from '../../design/row-name.tsx';
 import { hrefTo, route } from '../../router.ts';
 import type { Ending } from './timeline-layout.ts';
 
@@ -20,16 +21,12 @@ export function hrefToLock(kind: LockId['kind'] | null, name: string): string {
   return hrefTo('locks', { ...(route.value.page === 'locks' && route.value.query), kind, lock: name });
 }
 
-/** Where a row must cut a long name, it keeps the namespace at the start and these characters at the end. */
-const endPattern = /(?<=.{16})(?=.{10}$)/u;
-
-export function LockLink({ kind, name }: LockId): JSX.Element {
-  const [start, end] = name.split(endPattern);
+/** With `others`, the name fits into one line. */
+export function LockLink({ kind, name, others }: LockId & { readonly others?: readonly string[] }): JSX.Element {
   return (
     <span class="lock-link">
       <a class="row-link mono" href={hrefToLock(kind, name)} title={name} aria-label={name}>
-        <span>{start}</span>
-        {end}
+        {others === undefined ? name : <RowName name={name} others={others} />}
       </a>
       <KindBadge kind={kind} />
     </span>

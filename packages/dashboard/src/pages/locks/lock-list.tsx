@@ -4,11 +4,12 @@ import { NoneFound } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { SearchBox } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
+import { around } from '../../design/row-name.tsx';
 import { type SortColumns, useSortOrder } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
-import { isCovered } from '../../namespaces/coverage.ts';
+import { namespaces } from '../../namespaces/coverage.ts';
 import { Panel } from '../../panel.tsx';
 import { chosenNamespace, searchText } from '../../router.ts';
 import { hrefToLock, isStandby, LockLink, Requester } from './labels.tsx';
@@ -41,11 +42,7 @@ export function LockList(): JSX.Element {
       To open a lock, election or semaphore that is not listed, search for its full name and press Enter.
     </NoneFound>
   );
-  const side = (
-    <form class="side lock-search" onSubmit={openTypedName}>
-      <SearchBox label="Search locks" />
-    </form>
-  );
+  const side = <SearchBox class="side lock-search" label="Search locks" onEnter={openByName} />;
   return (
     <Panel
       title="In use"
@@ -60,7 +57,7 @@ export function LockList(): JSX.Element {
             columns={columns}
             sort={sort}
             items={locks}
-            row={lockRow}
+            row={(lock, index) => lockRow(lock, index, around(locks, index))}
             onViewportChange={onViewportChange}
           />
         )}
@@ -74,18 +71,19 @@ export function LockList(): JSX.Element {
   );
 }
 
-function openTypedName(event: Event): void {
-  event.preventDefault();
-  const name = searchText.value;
-  if (name !== '') location.assign(hrefToLock(null, isCovered(name) ? name : chosenNamespace.value + name));
+/** A user who may read only one namespace need not choose it. */
+function openByName(name: string): void {
+  const only = namespaces.value?.length === 1 && !may.value.readLock('lock', name) ? namespaces.value[0] : undefined;
+  const prefix = chosenNamespace.value || (only ?? '');
+  location.assign(hrefToLock(null, name.startsWith(prefix) ? name : prefix + name));
 }
 
-function lockRow(lock: LockListing, index: number): JSX.Element {
+function lockRow(lock: LockListing, index: number, others: readonly LockListing[]): JSX.Element {
   const { delayed, holder, holding, kind, name, waiting } = lock;
   return (
     <tr key={`${kind} ${name}`} aria-rowindex={index + 2} onClick={() => location.assign(hrefToLock(kind, name))}>
       <td>
-        <LockLink kind={kind} name={name} />
+        <LockLink kind={kind} name={name} others={others.map((other) => other.name)} />
       </td>
       <td class="number">
         {waiting === 0 ? (
