@@ -251,6 +251,19 @@ test('a dialog says so if its write arrives before the withdrawal', options, asy
   await dismiss(first);
 });
 
+test('a notice takes over the outcome if a second Escape closes the dialog at once', options, async () => {
+  await admin.put('spared', '');
+  await reach(first, '', [{ hash: '#/keys?key=spared', labels: ['Delete'] }], 0);
+  await first.page.getByRole('dialog').evaluate((dialog) => {
+    for (const type of ['cancel', 'close']) (dialog as unknown as EventTarget).dispatchEvent(new Event(type));
+  });
+  const notices = first.page.locator('.notices');
+  await expectText(notices, 'The outcome is unknown');
+  await first.gate.deliver(await nextWrite(first));
+  await expectText(notices, 'Nothing was changed');
+  await notices.getByRole('button', { name: 'Dismiss' }).click();
+});
+
 test('no form overwrites what somebody else has just changed, and each keeps what was typed', options, async () => {
   // What removes an item comes last, so that the other forms still find it.
   const rankOf = ([kind]: readonly [string, unknown]): number =>
