@@ -160,7 +160,10 @@ test('without a quorum or a connection, every panel is dated, stopped and off', 
     for (const proxy of cluster.clientProxies.values()) proxy.heal();
   }
   await expectLive([...tabs, first, second]);
-  const errors = tabs.flatMap((tab) => tab.errors).filter((text) => !text.startsWith('WebSocket connection to'));
+  // The browser logs each failed connection, and the SDK an outage that lasts.
+  const errors = tabs
+    .flatMap((tab) => tab.errors)
+    .filter((text) => !/^(?:WebSocket connection to|conclave: reconnecting)/.test(text));
   assert.deepEqual(errors, []);
 });
 
@@ -284,7 +287,9 @@ test('no form overwrites what somebody else has just changed, and each keeps wha
         assert.equal(first.gate.applied, 0, 'it wrote');
         assert.equal(await formOf(first).count(), 1, 'it closed');
         assert.notEqual(await formOf(first).locator('.callout:is(.bad, :has(button))').count(), 0, 'it gave no reason');
-        assert.deepEqual(await readFields(first), typed);
+        // A list of lines may have gained those that the other person added.
+        const fields = (await readFields(first)).map((text, index) => text.slice(0, typed[index]?.length));
+        assert.deepEqual(fields, typed);
       };
       await expectRefusal();
       // Once the tab has read the other change, it must not take that for what the person saw.
