@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberAddress } from '@conclave/protocol';
 import { realEnvironment } from '../platform/real-environment.ts';
 import { endByClient } from './connection.ts';
 import { Endpoints } from './endpoints.ts';
@@ -14,7 +13,7 @@ test('a client never learns a plain text address from TLS, or any address from a
     ['unix:/data/admin.sock', 'wss://b:1', 1],
   ] as const) {
     const endpoints = new Endpoints([configured], realEnvironment.random);
-    endpoints.learn([{ clientUrl } as MemberAddress]);
+    endpoints.learn([clientUrl]);
     assert.equal(endpoints.count, count, `${configured} and ${clientUrl}`);
   }
 });

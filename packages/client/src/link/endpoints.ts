@@ -1,4 +1,3 @@
-import type { MemberAddress } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { Random } from '../platform/environment.ts';
@@ -55,8 +54,8 @@ export class Endpoints {
   }
 
   /** Replaces the advertised addresses. The configured ones stay. */
-  learn(members: readonly MemberAddress[]): void {
-    const advertised = new Set(members.map(({ clientUrl }) => clientUrl).filter((url) => this.#mayUse(url)));
+  learn(urls: readonly string[]): void {
+    const advertised = new Set(urls.filter((url) => this.#mayUse(url)));
     const newUrls = new Set([...advertised, ...this.#configured]);
     const retained = this.#addresses.filter(({ url }) => newUrls.delete(url));
     for (const address of retained) address.isAdvertised = advertised.has(address.url);

@@ -1,7 +1,6 @@
 import {
   type ClientMessage,
   encodeClientMessage,
-  type MemberAddress,
   type MemberMessage,
   minProtocolVersion,
   namingClaim,
@@ -87,6 +86,8 @@ export class Link {
   /** Closes the connection that the last move replaced. */
   #closePrevious: Cancel | null = null;
   #cluster: Welcome | null = null;
+  /** The cluster of a removed member that sent this client on before its first welcome. */
+  #referredClusterId: string | null = null;
   #lastReceivedMs = 0;
   #principal: string | null = null;
   #checkMs = 0;
@@ -247,7 +248,7 @@ export class Link {
           minVersion: minProtocolVersion,
           maxVersion: protocolVersion,
           author: this.#options.author,
-          clusterId: this.#cluster?.clusterId ?? null,
+          clusterId: this.#cluster?.clusterId ?? this.#referredClusterId,
           credentials: token,
           // A real claim would fence the connection that is in use.
           sessions: session === null ? [] : [namingClaim(session)],
@@ -323,7 +324,7 @@ export class Link {
     this.#connection = connection;
     this.#cluster = welcome;
     this.#lastReceivedMs = this.#environment.clock.nowMs();
-    this.#learn(welcome.members);
+    this.#learn();
     if (hasQuorum || isFirst) this.#settle(connection);
     else {
       [this.#need, this.#candidate] = ['quorum', null];
@@ -415,15 +416,17 @@ export class Link {
     for (const listener of this.#listeners) listener.stayed?.();
   }
 
-  #learn(members: readonly MemberAddress[]): void {
+  /** The addresses from a removed member may be outdated, so they only add to the cluster's own. */
+  #learn(referred: readonly string[] = []): void {
     const { credentials, endpoints } = this.#options;
-    this.#endpoints.learn(members.filter(({ clientUrl }) => credentials.maySendTo(clientUrl, endpoints)));
+    const urls = [...(this.#cluster?.members.map(({ clientUrl }) => clientUrl) ?? []), ...referred];
+    this.#endpoints.learn(urls.filter((url) => credentials.maySendTo(url, endpoints)));
   }
 
   #handleMessage(message: MemberMessage): void {
     if (message.type === 'membersChanged') {
       this.#cluster = this.#connection?.welcome ?? this.#cluster;
-      return this.#learn(message.members);
+      return this.#learn();
     }
     if (message.type === 'moveSuggested') return this.#startMove(message.memberId);
     for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
@@ -451,6 +454,11 @@ export class Link {
   /** Handles the end of a connection that was not in use. */
   #failed(connection: Connection, end: ConnectionEnd): void {
     const { url } = connection;
+    const { clusterId, members } = end.error?.details ?? {};
+    if (members && this.#need === 'member') {
+      this.#referredClusterId ??= `${clusterId}`;
+      this.#learn(`${members}`.split(' '));
+    }
     this.#dialer.failed(url, end);
     if (url === this.#move?.url) this.#endMove();
     const known = (this.#connection ?? this.#candidate)?.url;

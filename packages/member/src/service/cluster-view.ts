@@ -1,9 +1,12 @@
 import type { MemberId } from '@conclave/core';
-import type { AccessMode, MembershipState, Revision } from '@conclave/protocol';
+import type { AccessMode, MembershipState, ProtocolError, Revision } from '@conclave/protocol';
 import type { Policy } from '../access/policy.ts';
 import type { Leadership, MemberContext } from '../component.ts';
 import type { Membership } from '../peers/membership.ts';
 import type { MemberAddress } from '../settings.ts';
+
+/** Matches as many whole addresses as fit into the details of an error, next to the cluster ID. */
+const fittingUrls = /.{0,700}(?!\S)/;
 
 /** The cluster as a client sees it. The view is always current, and only `members` takes time to read. */
 export class ClusterView {
@@ -55,5 +58,12 @@ export class ClusterView {
   get members(): (MemberAddress & { readonly state: MembershipState })[] {
     const reachable = this.#membership.directory.members.filter(({ clientUrl }) => clientUrl !== '');
     return reachable.map((member) => ({ ...member, state: this.#membership.stateOf(member.id) }));
+  }
+
+  /** The error details with which a removed member sends clients to the others, or `undefined` if it is not removed. */
+  get referral(): ProtocolError['details'] | undefined {
+    if (this.#membership.removed === null) return undefined;
+    const urls = this.members.map(({ clientUrl }) => clientUrl).join(' ');
+    return { clusterId: this.clusterId, members: fittingUrls.exec(urls)![0] };
   }
 }

@@ -138,7 +138,7 @@ export class RequestService implements Component {
 
   /** Calls `done` if the client is accepted, possibly within this call. Otherwise disconnects it. */
   authenticate(client: ServiceClient, credentials: Credentials, done: () => void): void {
-    this.#clients.authenticate(client, credentials, done);
+    this.#clients.authenticate(client, credentials, this.cluster.referral, done);
   }
 
   /** Lets an authenticated client use the session that has this secret. Rejects with `ProtocolError`. */

@@ -11,6 +11,7 @@ import type { AccessControl } from '../access/access-control.ts';
 import { ConnectionQuota } from '../access/connection-quota.ts';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import { bounds } from '../settings.ts';
+import type { ClusterView } from './cluster-view.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
@@ -99,6 +100,7 @@ export class ServiceClients {
   authenticate(
     client: ServiceClient,
     { author, clusterId, credentials, sessions }: Credentials,
+    referral: ClusterView['referral'],
     done: () => void,
   ): void {
     // The verification can outlast the connection, so it must not keep the whole hello.
@@ -110,24 +112,31 @@ export class ServiceClients {
       return error;
     };
     const reason = this.#unready();
-    if (reason !== null) {
-      log.info({ address, reason }, 'turned a client away');
-      const isPrivate = this.#access.policy.mode === 'enforce' && isHostAdmin !== true;
-      return client.end(counted(new ProtocolError('UNAVAILABLE', isPrivate ? notReady : reason)), null);
-    }
-    this.#verify(client, credentials, 'hello', (error) => {
+    const turnAway = (message: string, details?: ProtocolError['details']): void =>
+      client.end(counted(new ProtocolError('UNAVAILABLE', message, 'not-applied', details)), null);
+    const verified = (error: ProtocolError | null): void => {
+      // A removed member's access rules are outdated, so another member may accept what it refuses.
+      if (error !== null && reason !== null) return turnAway(notReady);
       if (error !== null) return client.end(counted(error), error.code === 'UNAVAILABLE' ? leaderlessRetryMs : null);
       // A restored cluster accepts the clients of the original. They detect the restore from the incarnation.
       if (clusterId !== null && originalClusterId(clusterId) !== originalClusterId(settings.clusterId)) {
         const message = `this is cluster ${settings.clusterId}, not ${clusterId}: check the endpoints, or restart the client`;
         return client.abort(counted(new ProtocolError('INVALID_ARGUMENT', message)));
       }
+      if (reason !== null) return turnAway(reason, referral);
       if (!this.#quota.admit(client, named)) return;
       client.transport.flow.client = client.caller.shareName;
       client.author = client.caller.principal ?? author;
       client.state = 'authenticated';
       done();
-    });
+    };
+    if (reason !== null) {
+      log.info({ address, reason }, 'turned a client away');
+      const isPrivate = this.#access.policy.mode === 'enforce' && isHostAdmin !== true;
+      if (referral === undefined) return turnAway(isPrivate ? notReady : reason);
+      if (!isPrivate) return verified(null);
+    }
+    this.#verify(client, credentials, 'hello', verified);
   }
 
   /** Returns the job that replaces a client's credentials. It calls `done` if they are accepted. */
