@@ -520,11 +520,12 @@ test('the page reports a lost quorum and a total outage, and reconnects afterwar
   await page.getByRole('alert').waitFor({ state: 'detached' });
 });
 
-test('the page of a removed member says so, and where the others are', options, async () => {
+test('the page of a removed founder connects to another member', options, async () => {
   await removeMember(client, server);
   const isGone = async (): Promise<boolean> =>
     (await (await fetch(new URL('/readyz', dashboardUrl(server)))).text()).includes('removed');
   await waitFor(isGone, waitTimeoutMs, () => 'the member was not removed');
   await page.goto(dashboardUrl(server));
-  await expectText(page.getByRole('alert'), /was removed from the cluster: its members are at ws:/);
+  // The others still accept the page's origin, because their command lines name it.
+  await expectText(page, new RegExp(`Connected to member [${cluster.ids.filter((id) => id !== server).join('')}]`));
 });

@@ -193,6 +193,8 @@ test('a member that was removed while down or has a wiped disk is rejected and l
   cluster.run(removed);
   await cluster.member(removed).line(/this member was removed from the cluster/, waitTimeoutMs);
   assert.match(await readiness(cluster, removed), removedResponse);
+  const put = await runConclave(['put', 'key', 'value', '--endpoints', cluster.endpoint(removed)]);
+  assert.equal(put.code, 0, put.stderr);
   await cluster.discard(removed);
 
   await addMember(cluster);
