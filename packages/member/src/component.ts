@@ -1,5 +1,13 @@
 import type { Entry, Index, MemberId, Leadership as RaftLeadership, RaftNode, Term } from '@conclave/core';
-import type { Command, EntryPayload, LeaseId, LevelRange, MemberEnroll, ProtocolError } from '@conclave/protocol';
+import type {
+  Command,
+  EntryPayload,
+  LeaseId,
+  LevelRange,
+  MemberEnroll,
+  MemberRoleChange,
+  ProtocolError,
+} from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Channel, Environment } from './environment.ts';
 import type { Meters } from './meters.ts';
@@ -68,7 +76,10 @@ export interface LocalLeader {
     timeToLive(leases: readonly LeaseId[], done: TtlCallback): void;
     touch(lease: LeaseId): void;
   };
-  readonly reconciler: { enroll(request: Omit<MemberEnroll, 'type'>): void };
+  readonly reconciler: {
+    enroll(request: Omit<MemberEnroll, 'type'>): void;
+    refusal(change: MemberRoleChange): string | null;
+  };
   readonly levelGuard: { refusal(level: number): string | null };
   readonly space: { readonly headroomBytes: number; refusal(command: Command): string | null };
 }

@@ -7,7 +7,7 @@ import { type ErrorCode, ProtocolError } from './error.ts';
 import { supportedLevels } from './level.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
-import { ClusterLevel } from './operations/cluster.ts';
+import { ClusterLevel, MemberRoleChange } from './operations/cluster.ts';
 import { KeyValue, Put } from './operations/keys.ts';
 import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
@@ -113,10 +113,11 @@ export function canShareEntry({ identity, operation }: Command): boolean {
   return identity.by !== 'key' && operation[1] === Put.shape.tag?.number;
 }
 
-/** Returns the level that an encoded `clusterLevel` asks for, or `null` for any other operation. */
-export function requestedLevel(operation: Uint8Array): number | null {
-  if (decodePrefix(firstInteger, operation) !== ClusterLevel.shape.tag?.number) return null;
-  return (decodeOperation(operation) as ClusterLevel).level;
+/** Decodes an operation that the leader must check against its view of the members. Returns `null` for any other. */
+export function decodeGuarded(operation: Uint8Array): ClusterLevel | MemberRoleChange | null {
+  const tag = decodePrefix(firstInteger, operation);
+  if (tag !== ClusterLevel.shape.tag?.number && tag !== MemberRoleChange.shape.tag?.number) return null;
+  return decodeOperation(operation) as ClusterLevel | MemberRoleChange;
 }
 
 /** Log entries stay in memory much longer than messages, and must not retain the responses encoded in between. */

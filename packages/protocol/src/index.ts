@@ -19,6 +19,7 @@ export {
   decodeEntries,
   decodeEntryPayload,
   decodeEvents,
+  decodeGuarded,
   decodeMetadata,
   decodeOperation,
   decodeResult,
@@ -29,7 +30,6 @@ export {
   encodeMetadata,
   encodeOperation,
   encodeResult,
-  requestedLevel,
 } from './codec.ts';
 export type * from './command.ts';
 export { maxEntryCommands, noConnection } from './command.ts';
@@ -55,6 +55,7 @@ export { assertMutationEnabled, type LevelRange, supportedLevels } from './level
 export * from './limits.ts';
 export type * from './lock-stats.ts';
 export { lockStatsLimits } from './lock-stats.ts';
+export * from './member-state.ts';
 export * from './member-url.ts';
 export type * from './messages/admin.ts';
 export type * from './messages/connection.ts';

@@ -102,6 +102,7 @@ export const alarmSeverities = {
   // A receiver's outage must not hold up a rolling restart, which waits for `conclave check`.
   webhookFailing: 'note',
   // A problem would fail `conclave check`, on which a rolling upgrade or rollback waits.
+  membershipStuck: 'warning',
   upgradePending: 'note',
   memberRepaired: 'note',
   clientsRejected: 'note',
@@ -287,6 +288,12 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     remedy:
       'Read the end of its log. Restart it, unless it is loading. If its disk is lost, run conclave member replace.',
     runbook: 'member-down',
+  },
+  membershipStuck: {
+    title: 'Membership change stuck',
+    effect: 'A member that should leave still votes, and its key still works.',
+    remedy: 'Start the members that are down. If one is gone for good, replace or remove it.',
+    runbook: 'membership-stuck',
   },
   massExpiry: {
     title: 'Mass session expiry',

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
-import { listMembers } from '@conclave/client/admin';
 import {
   assessUpgrade,
   clusterHealth,
+  countVoters,
   describeAlarm,
   findProblems,
   inspectMember,
@@ -151,9 +151,9 @@ async function examine(
         : describeProblem(problem),
   );
   findings.push(...checkAgreement(survey), ...checkEndpoints(survey, explicitEndpoints));
-  const voters = members.filter(({ membership }) => membership === 'voter').length;
+  const { needed, voters } = countVoters(members);
   if (voters < 3 || voters % 2 === 0) {
-    const tolerated = Math.floor((voters - 1) / 2);
+    const tolerated = voters - needed;
     findings.push({
       severity: 'note',
       message: `The cluster has ${formatCount(voters, 'voter')} and tolerates ${formatCount(tolerated, 'failure')}.`,
@@ -242,32 +242,13 @@ async function checkProgress(
   severity: Finding['severity'],
 ): Promise<Finding[]> {
   const catchUp = await describeCatchUp(client, status, timeoutMs / 2);
-  // Without a leader, the desired roles are unknown, and there is a problem anyway.
-  const records =
-    status.leader === null ? [] : await listMembers(client, { timeoutMs: timeoutMs / 2 }).catch(asFailure);
-  if (records instanceof ConclaveError) {
-    const remedy = 'Check again shortly.';
-    return [{ severity, message: `The desired roles of the members are unknown: ${records.message}.`, remedy }];
-  }
   return status.members.flatMap(({ id, membership, role }): Finding[] => {
-    const change = describeChange(membership, records.find((record) => record.id === id)?.role);
+    const change = membership === 'joining' || membership === 'leaving' ? membership : null;
     const state = catchUp.has(id) ? `catching up: ${catchUp.get(id)}` : change;
     if (state === null || role === 'unreachable') return [];
-    const remedy = "If this lasts, the leader's log says why a snapshot fails or a membership change is waiting.";
+    const remedy = "If this lasts, the leader's log says why a snapshot fails.";
     return [{ severity, message: `Member ${id} is ${state}.`, remedy }];
   });
-}
-
-/** A future voter joins as a learner, so only its desired role shows that it is not done. */
-export function describeChange(membership: string, desired: string = membership): string | null {
-  if (membership === 'joining' || membership === 'leaving') return membership;
-  if (desired === membership) return null;
-  return `still a ${membership}, and waits to ${desired === 'removed' ? 'be removed' : `become a ${desired}`}`;
-}
-
-function asFailure(error: unknown): ConclaveError {
-  if (ConclaveError.is(error) && !isRefusal(error)) return error;
-  throw error;
 }
 
 function describeUncheckedLocks(error: unknown): Finding[] {

@@ -1,4 +1,13 @@
-import { encodeJoinToken, joinSecretBytes, limits, type MemberDescription, memberUrlProblem } from '@conclave/protocol';
+import {
+  encodeJoinToken,
+  joinSecretBytes,
+  limits,
+  listSponsors,
+  type MemberDescription,
+  type MemberState,
+  memberState,
+  memberUrlProblem,
+} from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
 import {
   check,
@@ -80,8 +89,8 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   check('peerUrl', checked.peerUrl, url);
   const { clientUrl, name = null, peerUrl, role = 'voter', ...write } = checked;
   const { reason: _reason, ...call } = write;
-  const { clusterId, leader, members: states } = await client.status(call);
   const members = await listMembers(client, call);
+  const { clusterId, members: states } = await client.status(call);
   const secret = random.bytes(joinSecretBytes);
   // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
   const joinSecretHash = sha256(secret);
@@ -92,10 +101,10 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   );
   // The first list is empty if the founding members were recorded between the two requests.
   const known = members.length > 0 ? members : await listMembers(client, call).catch(failAfterWrite);
-  // A removed key must not get the secret, unless no member that stays is up to let the new one in.
-  const isStranded = states.every((state) => state.membership === 'leaving' || state.role === 'unreachable');
-  const contacts = known.filter((other) => other.role !== 'removed' || (isStranded && other.id === leader));
-  const others = contacts.filter((other) => other.id !== member && hasValidUrls(other));
+  const stateOf = (other: MemberInfo): MemberState =>
+    states.find(({ id }) => id === other.id)?.membership ?? memberState(other.role, null);
+  // The new member may take over the address of one that is leaving.
+  const others = listSponsors(known, stateOf).filter((other) => other.peerUrl !== peerUrl && hasValidUrls(other));
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }
 
@@ -120,13 +129,19 @@ export async function promoteMember(client: Client, member: number, options: Wri
   return recordRole(client, member, 'voter', options);
 }
 
-/** Makes a voter a learner, in the background. Returns `false` if that was already requested. */
+/**
+ * Makes a voter a learner, in the background. Returns `false` if that was already requested.
+ * @throws `INVALID_ARGUMENT` if no majority of the remaining voters is up.
+ */
 export async function demoteMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
   checkArgumentCount('demoteMember', arguments, 3);
   return recordRole(client, member, 'learner', options);
 }
 
-/** Removes a member permanently, in the background. Returns `false` if that was already requested. */
+/**
+ * Removes a member permanently, in the background. Returns `false` if that was already requested.
+ * @throws `INVALID_ARGUMENT` if no majority of the remaining voters is up.
+ */
 export async function removeMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
   checkArgumentCount('removeMember', arguments, 3);
   return recordRole(client, member, 'removed', options);

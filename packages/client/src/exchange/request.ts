@@ -186,7 +186,9 @@ export class OutgoingRequest {
   reject(error: ErrorBody): void {
     this.#endAttempt(error);
     // The state machine does not cache LIMIT_EXCEEDED, and never sees plaintext, so another attempt may still succeed.
-    const isUncached = error.code === 'LIMIT_EXCEEDED' || error.details['rule'] === 'plaintext';
+    // The leader refuses a change of a role before the log.
+    const isUncached =
+      error.code === 'LIMIT_EXCEEDED' || error.details['rule'] === 'plaintext' || this.spec.resultType === 'memberRole';
     const coversAllAttempts = this.spec.mutates && !memberErrors.has(error.code) && !isUncached;
     this.fail(fromBody(error, coversAllAttempts ? error.outcome : this.outcome));
   }

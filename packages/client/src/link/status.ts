@@ -29,7 +29,7 @@ export interface MemberStatus {
   readonly id: number;
   readonly name: string;
   readonly role: 'leader' | 'follower' | 'candidate' | 'learner' | 'unreachable';
-  /** Its place in the committed Raft configuration. A `joining` member does not count toward a quorum yet. */
+  /** A `joining` member waits for its role, and does not vote yet. A `leaving` one is about to lose its vote. */
   readonly membership: 'voter' | 'learner' | 'joining' | 'leaving';
   /** Empty if the connected member has no address for it. */
   readonly clientUrl: string;

@@ -233,6 +233,18 @@ const scenarios: Readonly<Record<Exclude<AlarmKind, 'diverged'>, Scenario>> = {
     await admin.revokeToken(client, old.id);
   }),
 
+  membershipStuck: inVirtualTime(async ({ cluster, followers: [dead, leaving], leader, harness, operator }) => {
+    await cluster.kill(dead);
+    await harness.sleep(5_000);
+    const { writes } = cluster.member(leader)!.service;
+    writes.proposeInternal(() => ({ type: 'memberRole', member: leaving, role: 'learner' }));
+    await operator.reads('membershipStuck', 'Start the members that are down');
+    await cluster.restart(dead);
+    const { client } = operator;
+    await until(async () => (await client.status()).members.some(({ membership }) => membership === 'learner'));
+    await admin.promoteMember(client, leaving);
+  }),
+
   upgradePending: inVirtualTime(async ({ client, cluster, harness, operator }) => {
     for (const id of cluster.ids) {
       cluster.levels.set(id, { minLevel: 1, maxLevel: supportedLevels.maxLevel + 1 });

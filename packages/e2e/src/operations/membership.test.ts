@@ -208,18 +208,19 @@ test('a member that was removed while down or has a wiped disk is rejected and l
   await cluster.member(wiped).line(/was its disk wiped/, waitTimeoutMs);
 });
 
-test('a new member joins while all running members wait for their removal', { timeout }, async () => {
+test('a removal that cannot proceed is refused, and works after the step that the refusal names', {
+  timeout,
+}, async () => {
   await using cluster = await ProcessCluster.start();
   await waitForVoters(cluster, [1, 2, 3]);
   await cluster.kill(3);
   const isDown = async (): Promise<boolean> => /^3 .* unreachable /m.test(await member(cluster, 'list'));
   await waitFor(isDown, waitTimeoutMs, () => cluster.output(), listPollMs);
-  await member(cluster, 'remove', '1');
-  await member(cluster, 'remove', '2');
-  await addMember(cluster);
-  await cluster.ready(4);
+  for (const command of ['remove', 'demote'])
+    await assert.rejects(member(cluster, command, '1'), /without member 1, no majority .* replace member 3 first/s);
   await member(cluster, 'remove', '3', '--wait');
-  await waitForVoters(cluster, [4]);
+  await member(cluster, 'remove', '1', '--wait');
+  await waitForVoters(cluster, [2]);
 });
 
 test('a member that lost its disk is replaced at its address, with one command and token for all servers', {

@@ -1,5 +1,5 @@
 // The calls that describe the cluster. Members, users and backups are managed with `conclave` instead.
-import type { ClusterStatus } from '@conclave/protocol';
+import { type ClusterStatus, memberMay } from '@conclave/protocol';
 import type { UnaryHandler } from '../call.ts';
 import { codes, errors, StatusError } from '../status.ts';
 
@@ -31,7 +31,7 @@ export const memberList: UnaryHandler<unknown, object> = async (call) => ({
     peerURLs: [toHttp(peerUrl)],
     clientURLs: [toHttp(clientUrl)],
     // Clients that synchronize their endpoints skip learners.
-    isLearner: state === 'learner' || state === 'joining',
+    isLearner: !memberMay('vote', state),
   })),
 });
 

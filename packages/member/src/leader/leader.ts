@@ -71,7 +71,11 @@ export class LeaderRole implements Component {
   }
 
   membersChanged(): void {
-    this.#current?.reconciler.reconcile();
+    this.sweep();
+  }
+
+  sweep(): void {
+    if (this.#current?.hasStarted) this.#current.reconciler.reconcile();
   }
 
   stop(): void {
@@ -121,7 +125,7 @@ class Leader implements LocalLeader {
     this.lessor = new Lessor(context, term, { barrier: replication.barrier, proposer, expiryAlarm });
     this.space = new SpaceGuard(context, replication);
     this.levelGuard = levelGuard;
-    this.reconciler = new MembershipReconciler(context, replication, proposer, keys);
+    this.reconciler = new MembershipReconciler(context, replication, proposer, keys, levelGuard);
     this.#compactor = new Compactor(context, this.clock, this.space.memory, proposer);
   }
 
@@ -133,13 +137,12 @@ class Leader implements LocalLeader {
     this.hasStarted = true;
     this.clock.advanceTo(this.#machine.clusterTimeMs);
     this.lessor.start(previousTermMs);
-    this.reconciler.start(this.levelGuard.foundingLevel);
+    this.reconciler.reconcile();
     this.#compactor.start();
   }
 
   dispose(): void {
     this.lessor.stop();
-    this.reconciler.stop();
     this.#compactor.stop();
     this.space.stop();
   }

@@ -40,6 +40,6 @@ export class LevelGuard {
 
   /** Learners and joining members count too, because they apply the same log. */
   get #members(): MemberId[] {
-    return [this.#context.settings.id, ...this.#directory.participants.map(({ id }) => id)];
+    return [this.#context.settings.id, ...this.#directory.members.map(({ id }) => id)];
   }
 }

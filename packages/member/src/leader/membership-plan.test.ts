@@ -9,7 +9,13 @@ import {
 } from '@conclave/core';
 import { limits } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { type DesiredMembers, type MemberHealth, planChange } from './membership-plan.ts';
+import {
+  type DesiredMembers,
+  describeStuck,
+  type MemberHealth,
+  planChange,
+  refuseDeparture,
+} from './membership-plan.ts';
 
 const ids = Array.from({ length: 12 }, (_, i) => (i + 1) as MemberId);
 
@@ -50,36 +56,31 @@ test('the protocol and Raft have the same limit on voters', () => {
 test('a new voter joins as a learner, and is promoted in the same change that removes the old voter', () => {
   const three = configurationOf(members(1, 2, 3));
   const first = planChange(three, desired([1, 2, 3, 4]), health([1, 2, 3]));
-  assert.deepEqual(first.change?.addLearners, [4]);
-  assert.match(first.waitsFor ?? '', /4 must join as learners/);
+  assert.deepEqual(first?.addLearners, [4]);
   const learning = { ...three, learners: members(4) };
-  assert.equal(planChange(learning, desired([1, 2, 3, 4]), health([1, 2, 3])).change, null);
-  const { change } = planChange(learning, desired([2, 3, 4]), health([1, 2, 3, 4], [4]));
+  assert.equal(planChange(learning, desired([1, 2, 3, 4]), health([1, 2, 3])), null);
+  const change = planChange(learning, desired([2, 3, 4]), health([1, 2, 3, 4], [4]));
   assert.deepEqual([change?.promote, change?.remove], [[4], [1]]);
 });
 
 test('voters are removed only if a majority of the remaining ones is reachable', () => {
   const three = configurationOf(members(1, 2, 3));
-  const live = planChange(three, desired([1, 3]), health([1, 2]));
-  assert.equal(live.change, null);
-  assert.match(live.waitsFor ?? '', /without 2/);
-  assert.deepEqual(planChange(three, desired([1, 2]), health([1, 2])).change?.remove, [3]);
-  assert.deepEqual(planChange(three, desired([1]), health([1, 2])).change?.remove, [2, 3]);
+  assert.equal(planChange(three, desired([1, 3]), health([1, 2])), null);
+  assert.deepEqual(planChange(three, desired([1, 2]), health([1, 2]))?.remove, [3]);
+  assert.deepEqual(planChange(three, desired([1]), health([1, 2]))?.remove, [2, 3]);
   const five = configurationOf(members(1, 2, 3, 4, 5));
   // Two of the three remaining voters are reachable.
   const some = planChange(five, desired([1, 3, 4]), health([1, 2, 4]));
-  assert.deepEqual(some.change?.remove, [2, 5]);
+  assert.deepEqual(some?.remove, [2, 5]);
   const attempts = planChange(five, desired([1, 3, 4]), health([1, 2, 3]));
-  assert.deepEqual(attempts.change?.remove, [2, 5]);
+  assert.deepEqual(attempts?.remove, [2, 5]);
   const dead = planChange(five, desired([1, 3, 4, 5]), health([1, 2]));
-  assert.equal(dead.change, null);
+  assert.equal(dead, null);
 });
 
 test('the last voter stays until its replacement has caught up', () => {
   const learning = { ...configurationOf(members(1)), learners: members(2) };
-  const { change, waitsFor } = planChange(learning, desired([2]), health([1]));
-  assert.equal(change, null);
-  assert.match(waitsFor ?? '', /without 1/);
+  assert.equal(planChange(learning, desired([2]), health([1])), null);
 });
 
 const subset = fc.subarray(ids);
@@ -101,7 +102,7 @@ test('every step keeps a reachable majority, and the steps converge when all mem
           ...wantedVoters.map((id) => [id, 'voter'] as const),
         ]);
         const leader = voters[0] ?? ids[0];
-        const { change } = planChange(begin, { roles, leaseReads }, health([leader ?? 1, ...present], caughtUp));
+        const change = planChange(begin, { roles, leaseReads }, health([leader ?? 1, ...present], caughtUp));
         if (change !== null) {
           const next = applyChange(begin, change);
           const votersChange = (change.promote?.length ?? 0) > 0 || next.voters.length < begin.voters.length;
@@ -112,8 +113,8 @@ test('every step keeps a reachable majority, and the steps converge when all mem
         let configuration: Configuration = begin;
         for (let step = 0; step < 4; step++) {
           const plan = planChange(configuration, { roles, leaseReads }, health(ids, configuration.learners));
-          if (plan.change === null) break;
-          configuration = applyChange(configuration, plan.change);
+          if (plan === null) break;
+          configuration = applyChange(configuration, plan);
         }
         const found = [configuration.voters, configuration.learners].map((list) => list.toSorted((a, b) => a - b));
         const isVoter = (id: MemberId): boolean => roles.get(id) === 'voter';
@@ -126,28 +127,24 @@ test('every step keeps a reachable majority, and the steps converge when all mem
   );
 });
 
-test('a plan has a change or a reason to wait until the members have their roles', () => {
-  const few = fc.subarray(ids.slice(0, 5));
-  const some = fc.subarray(ids.slice(0, 5), { minLength: 1 });
-  fc.assert(
-    fc.property(some, few, some, few, few, few, (voters, others, wantedVoters, wantedOthers, reachable, caughtUp) => {
-      const learners = others.filter((id) => !voters.includes(id));
-      const wantedLearners = wantedOthers.filter((id) => !wantedVoters.includes(id));
-      const { change, waitsFor } = planChange(
-        { ...configurationOf(voters), learners },
-        desired(wantedVoters, wantedLearners),
-        health(reachable, caughtUp),
-      );
-      if (change === null && waitsFor === null) assert.deepEqual([voters, learners], [wantedVoters, wantedLearners]);
-    }),
-    { numRuns: 20_000 },
-  );
+test('a promotion waits for a majority of the new voters', () => {
+  const configuration = { ...configurationOf(members(1, 2, 3)), learners: members(4) };
+  assert.equal(planChange(configuration, desired([1, 2, 3, 4]), health([1, 4], [4])), null);
 });
 
-test('a promotion that lacks a majority is reported as waiting, so that the leader tries it again', () => {
-  const configuration = { ...configurationOf(members(1, 2, 3)), learners: members(4) };
-  assert.deepEqual(planChange(configuration, desired([1, 2, 3, 4]), health([1, 4], [4])), {
-    change: null,
-    waitsFor: 'with 4 the reachable voters would not be a majority',
-  });
+test('a new leader that has not heard from a healthy voter does not demote it ahead of the others', () => {
+  // Member 2 is down. Member 5 is up, but has not answered this leader yet.
+  const five = configurationOf(members(1, 2, 3, 4, 5));
+  assert.equal(planChange(five, desired([1, 2], [3, 4, 5]), health([1, 3, 4])), null);
+});
+
+test('a departure that would be stuck is refused, and that of a member which is down never is', () => {
+  const [three, running] = [configurationOf(members(1, 2, 3)), new Set(members(1, 2))];
+  const refuse = (member: number): string | null =>
+    refuseDeparture(three, desired([1, 2, 3]).roles, running, member as MemberId);
+  assert.match(refuse(2) ?? '', /^without member 2, no majority .*: start or replace member 3 first, or remove it/);
+  assert.equal(refuse(3), null);
+  assert.match(describeStuck(three, desired([1, 3]).roles, running) ?? '', /without member 2/);
+  assert.equal(describeStuck(three, desired([1]).roles, running), null);
+  assert.equal(describeStuck(three, desired([1, 3, 4]).roles, new Set(members(1, 2, 4))), null);
 });

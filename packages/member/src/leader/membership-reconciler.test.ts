@@ -18,6 +18,7 @@ class Fixture {
   roles: Record<number, Role>;
   readonly reconciler: MembershipReconciler;
   readonly #voters: readonly number[];
+  #isTransferring = false;
   #fail: (error: Error) => void = () => {};
 
   constructor(voters: readonly number[] = [1, 2, 3]) {
@@ -28,11 +29,16 @@ class Fixture {
       raft: { status: () => this.#raft() },
       machine: { membership: () => this.#table() },
     });
+    const isTransferring = (): boolean => this.#isTransferring;
     const replication = stub<Replication>({
       changeConfiguration: (change) => this.changes.push(change),
       transfers: {
+        get isInProgress() {
+          return isTransferring();
+        },
         begin: async (to) => {
           this.successors.push(to ?? 0);
+          this.#isTransferring = true;
           return new Promise((_resolve, reject) => {
             this.#fail = reject;
           });
@@ -44,8 +50,9 @@ class Fixture {
       replication,
       { proposeInternal: () => {} },
       { keyOf: () => null },
+      { foundingLevel: 1 },
     );
-    this.reconciler.start(1);
+    this.reconciler.reconcile();
   }
 
   #raft(): RaftStatus {
@@ -72,7 +79,9 @@ class Fixture {
 
   async transferFails(): Promise<void> {
     this.#fail(new TransferError('target-unreachable'));
+    this.#isTransferring = false;
     await new Promise((resolve) => setImmediate(resolve));
+    this.reconciler.reconcile();
   }
 }
 
@@ -86,7 +95,7 @@ for (const role of ['removed', 'learner'] as const) {
   });
 }
 
-test('a removed leader that cannot leave yet transfers leadership, because a damaged voter no longer knows it', () => {
+test('a removed leader that cannot leave yet transfers leadership to a voter that stays', () => {
   const fixture = new Fixture();
   fixture.down.add(3);
   fixture.setRoles({ 1: 'removed' });

@@ -1,86 +1,100 @@
-import { type ConfigurationChange, type Failure, isJoint, type MemberId, membersOf } from '@conclave/core';
-import type { MemberEnroll } from '@conclave/protocol';
+import { type ConfigurationChange, isJoint, type MemberId } from '@conclave/core';
+import { type MemberEnroll, type MemberRoleChange, memberMay, memberState } from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
-import type { Cancel } from '../environment.ts';
+import { roleIn } from '../peers/directory.ts';
 import type { Enrollment } from '../peers/enrollment.ts';
 import { chooseSuccessor, replicatingPeers } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { InternalProposer } from './internal-proposer.ts';
-import { planChange } from './membership-plan.ts';
+import type { LevelGuard } from './level-guard.ts';
+import { describeStuck, planChange, type Roles, refuseDeparture } from './membership-plan.ts';
 
 export type KnownKeys = Pick<Enrollment, 'keyOf'>;
 
-/** Writes wait during a transfer of leadership, so a failed one is repeated only after this many election timeouts. */
-const transferPauseElections = 10;
+/** A step is repeated after this many election timeouts. That keeps failed transfers from holding up the writes. */
+const repeatElections = 10;
 
 /**
  * Moves the Raft configuration toward the replicated member table, one change at a time.
  *
- * The remaining work is always the difference between the two, so a new leader continues where the last one stopped.
+ * Every sweep derives the next step from the difference between the two, so no event can be missed, and a new leader
+ * continues where the last one stopped.
  */
 export class MembershipReconciler {
   readonly #context: MemberContext;
   readonly #replication: Replication;
   readonly #proposer: InternalProposer;
   readonly #keys: KnownKeys;
-  /** Members whose key this leader has proposed. */
-  readonly #enrolled = new Set<number>();
-  #isRunning = false;
-  /** Raft has not yet accepted or rejected the last change, or a leadership transfer is in progress. */
-  #isBusy = false;
-  #nextTransferMs = Number.NEGATIVE_INFINITY;
-  #timer: Cancel | null = null;
-  #loggedReason: string | null = null;
+  readonly #levels: Pick<LevelGuard, 'foundingLevel'>;
+  /** When each step was last taken. */
+  readonly #takenMs = new Map<string, number>();
+  /** Raft has not yet accepted or rejected the last change. */
+  #isProposing = false;
 
-  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, keys: KnownKeys) {
+  constructor(
+    context: MemberContext,
+    replication: Replication,
+    proposer: InternalProposer,
+    keys: KnownKeys,
+    levels: Pick<LevelGuard, 'foundingLevel'>,
+  ) {
     this.#context = context;
     this.#replication = replication;
     this.#proposer = proposer;
     this.#keys = keys;
+    this.#levels = levels;
   }
 
-  /** `foundingLevel` is used only if this is a new cluster. */
-  start(foundingLevel: number): void {
-    this.#isRunning = true;
-    if (this.#context.machine.membership().nextMember === 0) {
-      this.#seedLevel(foundingLevel);
-      this.#seedAccessMode();
-      this.#seedTable();
-    }
-    this.reconcile();
-  }
-
-  stop(): void {
-    this.#isRunning = false;
-    this.#timer?.();
-  }
-
-  /** Takes the next safe step, and polls for as long as work remains. */
+  /** Takes the next safe step, if there is one. */
   reconcile(): void {
-    this.#timer?.();
-    this.#timer = null;
-    if (!this.#isRunning || this.#isBusy) return;
-    const { clock, log, machine, raft } = this.#context;
-    const { leaseReads, members, nextMember } = machine.membership();
-    const { configuration, id, peers } = raft.status();
-    if (nextMember === 0 || isJoint(configuration)) return;
-
-    const roles = new Map(
-      members.flatMap(({ member, role }) => (role === 'removed' ? [] : [[member as MemberId, role] as const])),
-    );
-    // A departing leader hands over even if it cannot leave yet: a damaged voter accepts no repair from a removed one.
-    const isStaying = (member: MemberId): boolean => roles.get(member) === 'voter';
-    const isTransferDue = !isStaying(id) && clock.nowMs() >= this.#nextTransferMs;
-    const successor = isTransferDue ? chooseSuccessor(this.#context, isStaying) : null;
-    if (successor !== null) return this.#transferLeadership(successor);
-
+    const { leaseReads, nextMember } = this.#context.machine.membership();
+    const { configuration, id, peers } = this.#context.raft.status();
+    if (nextMember === 0) return this.#found();
+    if (this.#isProposing || this.#replication.transfers.isInProgress || isJoint(configuration)) return;
+    const roles = this.#roles;
+    const mayLead = (member: MemberId): boolean =>
+      memberMay('lead', memberState(roles.get(member) ?? 'removed', roleIn(configuration, member)));
+    const successor = mayLead(id) ? null : chooseSuccessor(this.#context, mayLead);
+    if (successor !== null && this.#isDue('transfer')) return this.#transferLeadership(successor);
     const reachable = new Set([id, ...replicatingPeers(this.#context).map((peer) => peer.id)]);
     const caughtUp = new Set(peers.filter((peer) => peer.caughtUp).map((peer) => peer.id));
-    const { change, waitsFor } = planChange(configuration, { roles, leaseReads }, { reachable, caughtUp });
-    if (waitsFor !== null && waitsFor !== this.#loggedReason) log.warn({ waitsFor }, 'a membership change is waiting');
-    this.#loggedReason = waitsFor;
+    const change = planChange(configuration, { roles, leaseReads }, { reachable, caughtUp });
     if (change !== null) this.#begin(change);
-    if (change !== null || waitsFor !== null) this.#scheduleRetry();
+  }
+
+  /** Why a removal or demotion cannot complete, or `null`. */
+  get stuck(): string | null {
+    return describeStuck(this.#context.raft.status().configuration, this.#roles, this.#running);
+  }
+
+  /** Returns why a change of a role must not be proposed, or `null` if it may. */
+  refusal({ member, role }: MemberRoleChange): string | null {
+    const { configuration } = this.#context.raft.status();
+    return role === 'voter' ? null : refuseDeparture(configuration, this.#roles, this.#running, member as MemberId);
+  }
+
+  get #roles(): Roles {
+    const { members } = this.#context.machine.membership();
+    return new Map(members.flatMap(({ member, role }) => (role === 'removed' ? [] : [[member as MemberId, role]])));
+  }
+
+  /** Reports outlast an election, so a new leader knows as much as `conclave status` shows. */
+  get #running(): Set<MemberId> {
+    return new Set([...this.#roles.keys()].filter((member) => this.#replication.reports.get(member) !== null));
+  }
+
+  #isDue(step: string): boolean {
+    const { clock, settings } = this.#context;
+    const isDue = clock.nowMs() - (this.#takenMs.get(step) ?? -Infinity) >= repeatElections * settings.electionMs;
+    if (isDue) this.#takenMs.set(step, clock.nowMs());
+    return isDue;
+  }
+
+  #found(): void {
+    if (!this.#isDue('found')) return;
+    this.#seedLevel(this.#levels.foundingLevel);
+    this.#seedAccessMode();
+    this.#seedTable();
   }
 
   /** A restored cluster keeps the level of its backup, so that an upgrade that was reversible stays so. */
@@ -102,10 +116,10 @@ export class MembershipReconciler {
   enroll({ endorsements, key, member }: Omit<MemberEnroll, 'type'>): void {
     const { log, machine, raft } = this.#context;
     const record = machine.membership().members.find((row) => row.member === member);
-    if (!this.#isRunning || record?.key !== null || this.#enrolled.has(member)) return;
+    if (record?.key !== null) return;
     // The entry must precede its signer's removal. A peer that stopped between the two would reject the chain.
-    if (!membersOf(raft.status().configuration).some((id) => id === endorsements.at(-1)?.member)) return;
-    this.#enrolled.add(member);
+    const signer = endorsements.at(-1)?.member as MemberId;
+    if (roleIn(raft.status().configuration, signer) === null || !this.#isDue(`enroll ${member}`)) return;
     log.info({ peer: member, key }, 'recording the key of a member');
     this.#proposer.proposeInternal(() => ({ type: 'memberEnroll', member, key, endorsements }));
   }
@@ -131,39 +145,23 @@ export class MembershipReconciler {
   }
 
   #begin(change: ConfigurationChange): void {
-    this.#isBusy = true;
-    this.#context.log.info({ ...change }, 'changing the membership');
+    const { clock, log, meters } = this.#context;
+    this.#isProposing = true;
+    log.info({ ...change }, 'changing the membership');
     this.#replication.changeConfiguration(change, (failure) => {
-      this.#isBusy = false;
-      if (failure !== null && this.#isRunning) this.#handleRejection(failure);
+      this.#isProposing = false;
+      if (failure?.reason !== 'invalid-change' && failure?.reason !== 'learner-required') return;
+      log.error({ reason: failure.reason, detail: failure.detail }, 'Raft rejected a membership change');
+      meters.failingTasks.record('changing the membership', failure.reason, clock.nowMs());
     });
   }
 
-  #handleRejection({ detail, reason }: Failure): void {
-    if (reason === 'invalid-change' || reason === 'learner-required') {
-      const { clock, log, meters } = this.#context;
-      log.error({ reason, detail }, 'Raft rejected a membership change');
-      meters.failingTasks.record('changing the membership', reason, clock.nowMs());
-    }
-    this.#scheduleRetry();
-  }
-
-  /** Leaves the change to the successor. If that fails, this leader removes itself (Raft §6) or tries again later. */
+  /** Leaves the change to the successor. If that fails, this leader removes itself (Raft §6). */
   #transferLeadership(successor: MemberId): void {
-    const { clock, log, settings } = this.#context;
-    this.#isBusy = true;
+    const { log } = this.#context;
     log.info({ successor }, 'transferring leadership before leaving the voters');
     this.#replication.transfers.begin(successor, 'leaving').catch((error: unknown) => {
-      if (!this.#isRunning) return;
       log.warn({ reason: asError(error).message }, 'the leadership transfer before leaving the voters failed');
-      this.#nextTransferMs = clock.nowMs() + transferPauseElections * settings.electionMs;
-      this.#isBusy = false;
-      this.reconcile();
     });
-  }
-
-  #scheduleRetry(): void {
-    const { settings, timers } = this.#context;
-    this.#timer ??= timers.after(settings.heartbeatMs, () => this.reconcile());
   }
 }

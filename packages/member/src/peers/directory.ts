@@ -1,16 +1,19 @@
-import { type Configuration, type MemberId, membersOf } from '@conclave/core';
-import { limits, memberUrlProblem } from '@conclave/protocol';
+import { type Configuration, type MemberId, membersOf, votersOf } from '@conclave/core';
+import {
+  limits,
+  listSponsors,
+  type MemberState,
+  type MembershipState,
+  memberMay,
+  memberState,
+  memberUrlProblem,
+} from '@conclave/protocol';
 import type { Membership } from '@conclave/state-machine';
+import type { RosterEntry } from '@conclave/storage';
 import type { PeerRoute } from '../environment.ts';
 import type { MemberAddress } from '../settings.ts';
 
-/**
- * The status of a member ID.
- *
- * - `member`: in the member table or in the Raft configuration
- * - `removed`: assigned earlier and retired for good
- * - `unknown`: never assigned, as far as this member knows
- */
+/** Whether a member ID may connect. An `unknown` one was never assigned, as far as this member knows. */
 export type IdStatus = 'member' | 'removed' | 'unknown';
 
 type MemberRecord = Membership['members'][number];
@@ -50,7 +53,8 @@ export class Directory {
   readonly #endorsed = new Map<MemberId, EndorsedKey>();
   #nextMember = 0;
   #changedAt = 0;
-  #raftMembers: ReadonlySet<MemberId>;
+  #configuration: Configuration;
+  #raftMembers: readonly MemberId[] = [];
 
   constructor(
     id: MemberId,
@@ -61,15 +65,20 @@ export class Directory {
     this.#id = id;
     this.#tokenKeys = tokenKeys;
     this.#configured = new Map(configured.map((address) => [address.id, address]));
-    this.#raftMembers = new Set(membersOf(configuration));
+    this.#configuration = configuration;
   }
 
-  /** `raftMembers` are all members that Raft still exchanges messages with. */
-  update({ changedAt, members, nextMember }: Membership, raftMembers: readonly MemberId[]): void {
+  /** Takes the applied table and configuration, and all members that Raft still exchanges messages with. */
+  update(
+    { changedAt, members, nextMember }: Membership,
+    configuration: Configuration,
+    raftMembers: readonly MemberId[],
+  ): void {
     this.#table = new Map(members.map((row) => [row.member as MemberId, this.#withValidUrls(row)]));
     this.#nextMember = nextMember;
     this.#changedAt = changedAt;
-    this.#raftMembers = new Set(raftMembers);
+    this.#configuration = configuration;
+    this.#raftMembers = raftMembers;
     if (this.#learned !== null && this.#hasRemovedSponsor(this.#learned)) this.#learned = null;
     for (const [member, endorsed] of this.#endorsed) {
       const isObsolete = this.#recordedKey(member) !== null || this.statusOf(member) === 'removed';
@@ -109,17 +118,27 @@ export class Directory {
     return this.#changedAt;
   }
 
-  /** The desired members of the cluster. */
-  get members(): MemberAddress[] {
-    if (!this.isSeeded) return [...this.#configured.values()];
-    return [...this.#table.values()].filter(({ role }) => role !== 'removed').map(addressOf);
+  stateOf(member: MemberId): MemberState {
+    const actual = roleIn(this.#configuration, member);
+    if (this.isSeeded) return memberState(this.#table.get(member)?.role ?? 'removed', actual);
+    return memberState(actual ?? (this.#configured.has(member) ? 'voter' : 'removed'), actual);
   }
 
-  /** The desired members, plus those whose removal is not complete. */
-  get participants(): MemberAddress[] {
-    const byId = new Map(this.members.map((address) => [address.id, address]));
-    for (const id of this.#raftMembers) if (!byId.has(id)) byId.set(id, this.#lastKnownAddress(id));
-    return [...byId.values()].toSorted((a, b) => a.id - b.id);
+  /** All members that have not been removed, in the order of their IDs. */
+  get members(): (MemberAddress & { readonly state: MembershipState })[] {
+    const ids = new Set([...this.#table.keys(), ...this.#configured.keys(), ...membersOf(this.#configuration)]);
+    return [...ids]
+      .toSorted((a, b) => a - b)
+      .flatMap((id) => {
+        const state = this.stateOf(id);
+        return state === 'removed' ? [] : { ...this.#lastKnownAddress(id), state };
+      });
+  }
+
+  /** The members through which a damaged one may rejoin. */
+  get roster(): RosterEntry[] {
+    const entries = [...this.#table].map(([id, { clientUrl, key, peerUrl }]) => ({ id, clientUrl, peerUrl, key }));
+    return listSponsors(entries, ({ id }) => this.stateOf(id));
   }
 
   /** Members whose addresses on the command line differ from those in the table. */
@@ -132,11 +151,9 @@ export class Directory {
     });
   }
 
+  /** A removed member stays connected until Raft has told it so. It may be the leader that committed its removal. */
   statusOf(member: MemberId): IdStatus {
-    if (this.#raftMembers.has(member)) return 'member';
-    if (!this.isSeeded) return this.#configured.has(member) ? 'member' : 'unknown';
-    const record = this.#table.get(member);
-    if (record !== undefined && record.role !== 'removed') return 'member';
+    if (memberMay('serve', this.stateOf(member)) || this.#raftMembers.includes(member)) return 'member';
     return member < this.#nextMember ? 'removed' : 'unknown';
   }
 
@@ -153,12 +170,11 @@ export class Directory {
     return this.#table.get(member)?.key ?? this.#tokenKeys.get(member) ?? null;
   }
 
-  /** The keys of all participants in this member's own table. */
+  /** The keys in this member's own table whose signatures count. */
   get keys(): [MemberId, string][] {
-    return this.participants.flatMap(({ id }): [MemberId, string][] => {
-      const key = this.#table.get(id)?.key ?? null;
-      return key === null ? [] : [[id, key]];
-    });
+    return [...this.#table].flatMap(([id, { key }]): [MemberId, string][] =>
+      key !== null && memberMay('sign', this.stateOf(id)) ? [[id, key]] : [],
+    );
   }
 
   /** Adopts the keys that a peer passed on, unless they are outdated or the peer is itself known only in that way. */
@@ -187,7 +203,7 @@ export class Directory {
   }
 
   get routes(): PeerRoute[] {
-    const ids = new Set([...this.participants.map(({ id }) => id), ...this.#unknownPeers()]);
+    const ids = new Set([...this.members.map(({ id }) => id), ...this.#raftMembers, ...this.#unknownPeers()]);
     ids.delete(this.#id);
     return [...ids].map((id) => {
       const urls = [this.#table.get(id)?.peerUrl, this.#announced.get(id), this.#configured.get(id)?.peerUrl];
@@ -202,13 +218,14 @@ export class Directory {
 
   #lastKnownAddress(id: MemberId): MemberAddress {
     const record = this.#table.get(id);
-    if (record !== undefined) return addressOf(record);
-    return (
-      this.#configured.get(id) ?? { id, name: `member-${id}`, clientUrl: '', peerUrl: this.#announced.get(id) ?? '' }
-    );
+    const unknown = { name: `member-${id}`, clientUrl: '', peerUrl: this.#announced.get(id) ?? '' };
+    const { clientUrl, name, peerUrl } = record ?? this.#configured.get(id) ?? unknown;
+    return { id, name, clientUrl, peerUrl };
   }
 }
 
-function addressOf({ clientUrl, member, name, peerUrl }: MemberRecord): MemberAddress {
-  return { id: member as MemberId, name, clientUrl, peerUrl };
+/** Returns a member's role in a configuration, or `null` if it has none. Both halves of a joint one vote. */
+export function roleIn(configuration: Configuration, member: MemberId): 'voter' | 'learner' | null {
+  if (votersOf(configuration).includes(member)) return 'voter';
+  return configuration.learners.includes(member) ? 'learner' : null;
 }

@@ -144,7 +144,11 @@ test('a join token still works if all members crash before the key is committed'
   const { cluster } = fixture;
   await fixture.add();
   const leader = cluster.leader ?? 0;
-  await fixture.until(() => fixture.member(leader).status.members.at(-1)?.membership === 'learner');
+  await fixture.until(
+    () =>
+      fixture.member(leader).raft.configuration.learners.length === 1 &&
+      fixture.member(leader).applied === fixture.member(leader).raft.lastIndex,
+  );
   const { lastIndex } = fixture.member(leader).raft;
   for (const id of cluster.ids) fixture.lossy.add(`${leader}>${id}`);
   await cluster.join(4, joinSecret);
@@ -240,7 +244,11 @@ test('a member that missed an enrollment admits the enrolled member after its to
   const fixture = await Fixture.start(1, 2, 3);
   const { cluster } = fixture;
   await fixture.add();
-  await fixture.until(() => fixture.member(3).status.members.at(-1)?.membership === 'learner');
+  await fixture.until(
+    () =>
+      fixture.member(3).raft.configuration.learners.length === 1 &&
+      fixture.member(3).applied === fixture.member(3).raft.lastIndex,
+  );
   await cluster.kill(3);
   await cluster.join(4, joinSecret);
   await fixture.enrolled([4], [4]);

@@ -73,7 +73,7 @@ export class Enrollment {
     const expected = this.keyOf(to);
     if (expected === null || expected === key) return;
     if (this.#wrongKeys.get(to) === key) throw wipedDiskError(to);
-    const found = this.#directory.participants.find(({ id }) => this.keyOf(id) === key);
+    const found = this.#directory.members.find(({ id }) => this.keyOf(id) === key);
     const problem = found === undefined ? 'has a different key than before' : `is member ${found.id}`;
     const advice = `check DNS and the peer URL${found === undefined ? ', and whether the cluster was restored' : ''}`;
     throw new PeerRefusedError(`the process at the address of member ${to} ${problem}: ${advice}`);
@@ -82,7 +82,7 @@ export class Enrollment {
   /** Throws `PeerRefusedError` unless the other end of the connection is the member that it claims to be. */
   authenticate({ endorsements, memberId: member, proof }: Introduction, connection: PeerConnection): void {
     if (this.#hasKnownKey(member, connection)) return;
-    if (this.#directory.participants.some(({ id }) => this.keyOf(id) === connection.key)) {
+    if (this.#directory.members.some(({ id }) => this.keyOf(id) === connection.key)) {
       throw new PeerRefusedError(`member ${member} uses the key of another member: was identity.key copied?`);
     }
     if (this.#acceptEndorsements(member, connection, endorsements)) return;

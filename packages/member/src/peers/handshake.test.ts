@@ -163,7 +163,7 @@ const table = {
 
 function seeded(counted: readonly number[] = [1]): Directory {
   const directory = new Directory(self, [], configuration);
-  directory.update(table, counted as MemberId[]);
+  directory.update(table, configurationOf(counted as MemberId[]), []);
   return directory;
 }
 
@@ -228,7 +228,7 @@ test('a key that a member passed on stops working when that member is removed', 
   await handshake.admit(hello({ memberId: planted }));
   directory.announce(planted, 'ws://p9:1');
   directory.learnKeys(planted, 2_000, [[planted, 'key-9']]);
-  directory.update(table, [self]);
+  directory.update(table, configurationOf([self]), []);
   await assert.rejects(handshake.admit(hello({ memberId: planted })), /is not a member/);
   assert.ok(
     directory.routes.every(({ id }) => id !== planted),
@@ -239,12 +239,12 @@ test('a key that a member passed on stops working when that member is removed', 
 test('an endorsed founder cannot pass on keys that outlast the removal of its endorser', () => {
   const [stolen, founder, planted] = [4, 3, 9] as [MemberId, MemberId, MemberId];
   const directory = new Directory(self, [{ id: founder, name: '', clientUrl: '', peerUrl: '' }], configuration);
-  directory.update(table, [self, stolen]);
+  directory.update(table, configurationOf([self, stolen]), []);
   directory.learnEndorsedKey(founder, 'key-3', [stolen]);
   const keys = new Map([founder, planted].map((id) => [id, `key-${id}`]));
   for (const changedAt of [41, 42]) directory.learnKeys(founder, changedAt, keys);
   assert.equal(directory.keyOf(planted), 'key-9');
-  directory.update(table, [self]);
+  directory.update(table, configurationOf([self]), []);
   assert.deepEqual([directory.keyOf(founder), directory.keyOf(planted)], [null, null]);
 });
 
@@ -260,7 +260,11 @@ test('the store IDs of removed members are forgotten, so members can be replaced
   const handshake = handshakeFor(log, directory, 1);
   const present = (id: number): object => ({ ...table.members[0], member: id, key: `key-${id}` });
   for (let id = 2; id < 1_100; id++) {
-    directory.update({ ...table, nextMember: id + 1, members: [present(1), present(id)] as never }, [self]);
+    directory.update(
+      { ...table, nextMember: id + 1, members: [present(1), present(id)] as never },
+      configurationOf([self]),
+      [],
+    );
     await handshake.admit(hello({ memberId: id as MemberId }));
   }
   assert.deepEqual([...log.peerStores.keys()], [1_099]);

@@ -205,8 +205,10 @@ test('the removal of a voter waits until a majority of the remaining voters is r
   const [live = 0, dead = 0] = fixture.cluster.ids.filter((id) => id !== leader);
   await fixture.cluster.kill(dead);
   await until(() => fixture.cluster.member(leader)?.raft.peers.find(({ id }) => id === dead)?.state === 'probe');
-  await fixture.setRole(live, 'removed');
-  await until(() => fixture.cluster.logs.some(({ message }) => message === 'a membership change is waiting'));
+  // A client's request would be refused.
+  const { writes } = (fixture.cluster.member(leader) as Member).service;
+  writes.proposeInternal(() => ({ type: 'memberRole', member: live, role: 'removed' }));
+  await until(() => fixture.cluster.member(leader)?.status.members.some(({ membership }) => membership === 'leaving'));
   await fixture.call({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
   const { configuration } = (fixture.cluster.member(leader) as Member).raft;
   assert.deepEqual(configuration.voters, [1, 2, 3]);

@@ -1,5 +1,4 @@
 import { type Configuration, type Index, type MemberId, membersOf, votersOf } from '@conclave/core';
-import type { MembershipState } from '@conclave/protocol';
 import type { Membership as MemberTable } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { PeerRoute } from '../environment.ts';
@@ -51,7 +50,6 @@ export class Membership {
   refresh(): void {
     this.#committed = this.#appliedConfiguration();
     this.#updateDirectory();
-    // The directory counts a member as removed only once both configurations have dropped it.
     if (this.directory.statusOf(this.#context.settings.id) === 'removed')
       this.#becomeRemoved('this member was removed');
     this.#updateRoutes();
@@ -60,24 +58,17 @@ export class Membership {
 
   #updateDirectory(): void {
     const { configuration, leader, peers } = this.#context.raft.status();
-    // A departing member stays connected until its removal commits. It may be the leader that has to commit it.
-    const raftMembers = [...membersOf(configuration), ...membersOf(this.#committed), ...peers.map(({ id }) => id)];
-    this.directory.update(this.#table, leader === null ? raftMembers : [...raftMembers, leader]);
+    const raftMembers = [
+      ...membersOf(configuration),
+      ...peers.map(({ id }) => id),
+      ...(leader === null ? [] : [leader]),
+    ];
+    this.directory.update(this.#table, this.#committed, raftMembers);
   }
 
   #appliedConfiguration(): Configuration {
     const { machine, raft } = this.#context;
     return raft.configurationAt(machine.applied.index as Index) ?? raft.status().configuration;
-  }
-
-  /** Returns the member's state in the committed configuration. */
-  stateOf(member: MemberId): MembershipState {
-    const { learners, voters, votersOutgoing } = this.#committed;
-    const record = this.#table.members.find((row) => row.member === member);
-    const isDeparting = this.directory.isSeeded && (record === undefined || record.role === 'removed');
-    if (isDeparting || (votersOutgoing.includes(member) && !voters.includes(member))) return 'leaving';
-    if (voters.includes(member) && (votersOutgoing.length === 0 || votersOutgoing.includes(member))) return 'voter';
-    return learners.includes(member) ? 'learner' : 'joining';
   }
 
   /** Records the address from an admitted peer's hello. */

@@ -27,7 +27,12 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
     settings: { clusterId: 'test', rejoinSecret: new Uint8Array(32) },
     machine: { lastRepair: null, membership: () => stub<Membership>({ members: [record] }) },
   });
-  const repairs = new Repairs(context, stub<Peers>({}), stub<Replication>({}), stub<InternalProposer>({}));
+  const repairs = new Repairs(
+    context,
+    stub<Peers>({ membership: { directory: { roster: [] } } }),
+    stub<Replication>({}),
+    stub<InternalProposer>({}),
+  );
   repairs.leadershipChanged(leadership(2));
   const ask = (url: string, proof: Uint8Array | null): string => {
     const request = { ...damage, release: '', peerUrl: 'ws://old:2', obstacle: null, joinSecretHash: null, proof };
@@ -37,24 +42,6 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
   assert.equal(ask(urls.peerUrl, null), 'waiting');
   assert.throws(() => ask('ws://old:2', null), /needs the recorded address/);
   assert.throws(() => ask(urls.peerUrl, hmac()), /needs the recorded address/);
-});
-
-test('a member that is leaving lists itself in its answer, but no other removed member', () => {
-  const members = (['removed', 'removed', 'voter'] as const).map((role, i) => {
-    return { member: i + 1, ...urls, role, key: `key of ${i + 1}`, joinSecretHash: null };
-  });
-  const context = stubContext({
-    settings: { clusterId: 'test', id: 2 },
-    machine: { lastRepair: null, membership: () => stub<Membership>({ members }) },
-  });
-  const repairs = new Repairs(context, stub<Peers>({}), stub<Replication>({}), stub<InternalProposer>({}));
-  const request = { ...damage, release: '', peerUrl: urls.peerUrl, obstacle: null, joinSecretHash: null, proof: null };
-  const call = { peer: member, url: urls.peerUrl, key: 'key of 3', binding };
-  const answer = decodeRepairAnswer(repairs.answer(encodeRepairRequest(request), call));
-  assert.deepEqual(
-    answer.members.map(({ key }) => key),
-    ['key of 2', 'key of 3'],
-  );
 });
 
 test('no peer can make a member give up its ID while it has a reason to wait', async () => {

@@ -5,7 +5,6 @@ import type { PeerConnection } from '../environment.ts';
 import type { InternalProposer } from '../leader/internal-proposer.ts';
 import type { Peers } from '../peers/peers.ts';
 import { PeerRefusedError } from '../peers/refusal.ts';
-import { rosterEntries } from '../peers/roster.ts';
 import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
 import {
@@ -62,10 +61,10 @@ export class Repairs implements Component {
     const { lastRepair } = this.#context.machine;
     if (this.#leadership.local === null || lastRepair?.isOpen !== true) return;
     const successor = lastRepair.successor as MemberId;
-    const { membership } = this.#peers;
+    const { directory } = this.#peers.membership;
     const { reports } = this.#replication;
     const report = reports.get(successor);
-    const hasRole = membership.stateOf(successor) === membership.directory.recordOf(successor)?.role;
+    const hasRole = directory.stateOf(successor) === directory.recordOf(successor)?.role;
     if (!hasRole || report === null || !reports.isCaughtUp(report) || !this.#hasSameState(successor)) return;
     this.#proposer.proposeInternal(() => ({ type: 'memberRepairClose', successor }));
   }
@@ -84,7 +83,7 @@ export class Repairs implements Component {
     const table = this.#context.machine.membership();
     const { clusterId, id } = this.#context.settings;
     const endorsements = table.members.find(({ member }) => member === id)?.endorsements ?? [];
-    const common = { clusterId, members: rosterEntries(table, id), proof, from: id, endorsements };
+    const common = { clusterId, members: this.#peers.membership.directory.roster, proof, from: id, endorsements };
     // The old key was removed by the grant, so the secret's hash identifies the repair. Its answer is no secret.
     const successor = table.members.find(
       ({ joinSecretHash, role }) => role !== 'removed' && isSameHash(joinSecretHash, request.joinSecretHash),

@@ -12,11 +12,11 @@ import type {
   RaftNode,
   Term,
 } from '@conclave/core';
-import type { Applied, Membership } from '@conclave/state-machine';
+import type { Applied } from '@conclave/state-machine';
+import type { RosterEntry } from '@conclave/storage';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerMessenger } from '../peers/messenger.ts';
 import type { Peers } from '../peers/peers.ts';
-import { rosterOf } from '../peers/roster.ts';
 import { Applier } from './applier.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { DiskMonitor } from './disk-monitor.ts';
@@ -68,6 +68,7 @@ export class Replication implements Component, TurnHandler {
   readonly exporter: StateExporter;
   readonly snapshotSender: SnapshotSender;
   readonly #context: MemberContext;
+  readonly #directory: Peers['membership']['directory'];
   readonly #messenger: PeerMessenger;
   readonly #persister: Persister;
   readonly #applier: Applier;
@@ -83,6 +84,7 @@ export class Replication implements Component, TurnHandler {
     const driver = new RaftDriver(context, node, this);
     const digests = new DigestSamples(context.settings.id, context.machine, node.status().committed);
     this.#context = context;
+    this.#directory = peers.membership.directory;
     this.#messenger = messenger;
     this.driver = driver;
     this.#persister = new Persister(context, driver);
@@ -113,7 +115,7 @@ export class Replication implements Component, TurnHandler {
     this.divergence.start();
     this.scrubber.start();
     this.disk.start();
-    this.#saveRoster(this.#context.machine.membership());
+    this.#saveRoster(this.#directory.roster);
   }
 
   beginTurn(): void {
@@ -231,26 +233,24 @@ export class Replication implements Component, TurnHandler {
    */
   #saveMembers(index: Index): void {
     this.#haveMembersChanged = false;
-    const { log, machine } = this.#context;
-    const table = machine.membership();
-    const { members } = table;
-    if (members.length === 0) return;
-    const unenrolled = members
-      .filter(({ key, role }) => key === null && role !== 'removed')
-      .map(({ member }) => member);
+    const { roster } = this.#directory;
+    if (roster.length === 0) return;
+    const unenrolled = roster.filter(({ key }) => key === null).map(({ id }) => id);
     this.checkpointer.flushUpTo(index).then(
       () => {
-        log.info({ index, unenrolled }, 'saved the member table');
-        this.#saveRoster(table);
+        this.#context.log.info({ index, unenrolled }, 'saved the member table');
+        this.#saveRoster(roster);
       },
       // The member is stopping, or a snapshot brings a newer table.
       () => {},
     );
   }
 
-  #saveRoster(table: Membership): void {
-    const roster = rosterOf(this.#context.settings, table);
-    if (roster !== null) this.#context.saveRoster?.(roster);
+  /** Until its key is recorded, a repaired member needs the roster that has its join secret. */
+  #saveRoster(members: readonly RosterEntry[]): void {
+    const { clusterId, id } = this.#context.settings;
+    if (members.some((member) => member.id === id && member.key !== null))
+      this.#context.saveRoster?.({ clusterId, member: id, members, joinSecret: null });
   }
 
   peerDisconnected(peer: MemberId): void {

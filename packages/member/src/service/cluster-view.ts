@@ -56,8 +56,11 @@ export class ClusterView {
   }
 
   get members(): (MemberAddress & { readonly state: MembershipState })[] {
-    const reachable = this.#membership.directory.members.filter(({ clientUrl }) => clientUrl !== '');
-    return reachable.map((member) => ({ ...member, state: this.#membership.stateOf(member.id) }));
+    const { directory, removed } = this.#membership;
+    // A peer can report this member's removal before its own log does.
+    return directory.members.filter(
+      ({ clientUrl, id }) => clientUrl !== '' && (removed === null || id !== this.memberId),
+    );
   }
 
   /** The error details with which a removed member sends clients to the others, or `undefined` if it is not removed. */

@@ -168,6 +168,8 @@ export class AlarmMonitor {
     this.#checkedMs = nowMs;
     // After a pause of this process, every peer looks silent until its messages have been read.
     const hasListened = nowMs - this.#resumedMs >= minSilenceMs;
+    const stuck = isSettled && hasListened ? this.#sources.leaderRole.current?.reconciler.stuck : null;
+    this.#set('membershipStuck', this.#context.settings.id, stuck ?? null);
     for (const member of members) {
       const damage = this.#describeDamage(member);
       const isDown = isSettled && damage === null && !this.#isReachable(member);

@@ -1,9 +1,9 @@
-import { type MemberId, type RaftStatus, votersOf } from '@conclave/core';
-import { type ClusterStatus, type MemberStatus, type MembershipState, wireLimits } from '@conclave/protocol';
+import type { MemberId, RaftStatus } from '@conclave/core';
+import { type ClusterStatus, type MemberStatus, type MembershipState, memberMay, wireLimits } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
+import type { Directory } from '../peers/directory.ts';
 import type { Membership } from '../peers/membership.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
-import type { MemberAddress } from '../settings.ts';
 
 const unreachable = {
   role: 'unreachable',
@@ -29,8 +29,7 @@ export function describeCluster(context: MemberContext, membership: Membership, 
     incarnation,
     level,
     leaseReads: raft.configuration.leaseReads,
-    members: listedMembers(membership, raft).map(({ clientUrl, id, name, peerUrl }) => {
-      const state = membership.stateOf(id);
+    members: listedMembers(membership).map(({ clientUrl, id, name, peerUrl, state }) => {
       const member = { id, name, membership: state, clientUrl, peerUrl };
       const report = reports.get(id);
       if (report === null) return { ...member, ...unreachable };
@@ -41,17 +40,15 @@ export function describeCluster(context: MemberContext, membership: Membership, 
   };
 }
 
-/** Removed learners linger for a moment, so a burst of changes can leave more of them than a status may list. */
-function listedMembers(membership: Membership, raft: RaftStatus): MemberAddress[] {
-  const { participants } = membership.directory;
-  const voters = votersOf(raft.configuration);
-  const lingering = participants.filter(({ id }) => membership.stateOf(id) === 'leaving' && !voters.includes(id));
-  const omitted = new Set(lingering.slice(0, Math.max(0, participants.length - wireLimits.maxMembers)));
-  return participants.filter((member) => !omitted.has(member));
+/** Removed learners stay for a moment, so a burst of changes can leave more members than a status may list. */
+function listedMembers({ directory }: Membership): Directory['members'] {
+  const { members } = directory;
+  const dropped = members.filter(({ id, state }) => state === 'learner' && directory.recordOf(id)?.role !== 'learner');
+  return members.length > wireLimits.maxMembers ? members.filter((member) => !dropped.includes(member)) : members;
 }
 
 function roleOf(id: MemberId, state: MembershipState, raft: RaftStatus): MemberStatus['role'] {
   if (id === raft.leader) return 'leader';
   if (id === raft.id && raft.role !== 'follower') return 'candidate';
-  return state === 'voter' || state === 'leaving' ? 'follower' : 'learner';
+  return memberMay('vote', state) ? 'follower' : 'learner';
 }

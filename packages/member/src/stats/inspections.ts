@@ -84,7 +84,7 @@ export class Inspections {
   async inspect(member: MemberId | null): Promise<MemberDetails> {
     const { membership } = this.#sources.peers;
     if (member === null || member === this.#id) return this.#localDetails();
-    const isKnown = membership.directory.participants.some(({ id }) => id === member);
+    const isKnown = membership.directory.members.some(({ id }) => id === member);
     if (!isKnown) throw new ProtocolError('NOT_FOUND', `there is no member ${member}`);
     const result = await this.#request(member, 'inspect');
     return result.about === 'member' ? result.details : throwUnexpected(member, result);
@@ -135,14 +135,14 @@ export class Inspections {
   get #awaitsReports(): boolean {
     const { locks, peers, replication } = this.#sources;
     if (locks.sinceMs === 0 || this.#context.clock.nowMs() >= this.#reportsDueMs) return false;
-    return peers.membership.directory.participants.some(({ id }) => replication.reports.get(id) === null);
+    return peers.membership.directory.members.some(({ id }) => replication.reports.get(id) === null);
   }
 
   /** Returns `null` unless a peer that is up to date has counted for longer than this member. */
   #longestCounting(): MemberId | null {
     const { locks, peers, replication } = this.#sources;
     let best: { readonly id: MemberId | null; readonly sinceMs: number } = { id: null, sinceMs: locks.sinceMs };
-    for (const { id } of peers.membership.directory.participants) {
+    for (const { id } of peers.membership.directory.members) {
       const report = id === this.#id ? null : replication.reports.get(id);
       if (report !== null && report.lockStatsSinceMs < best.sinceMs && replication.reports.isCaughtUp(report))
         best = { id, sinceMs: report.lockStatsSinceMs };

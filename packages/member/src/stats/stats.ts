@@ -2,6 +2,7 @@ import type { MemberId } from '@conclave/core';
 import {
   type Alarm,
   type ClusterStatus,
+  countVoters,
   decodeStatsUpdate,
   encodeStatsUpdate,
   type MemberSample,
@@ -153,9 +154,8 @@ export class Stats implements Component, StatsService {
   /** How many more voters can fail, as far as this member knows. Negative without a quorum. */
   get toleratedFailures(): number {
     const failed = new Set(this.alarms.filter(({ kind }) => failureAlarms.has(kind)).map(({ member }) => member));
-    const voters = this.status.members.filter(({ membership }) => membership === 'voter');
-    const working = voters.filter(({ id, role }) => role !== 'unreachable' && !failed.has(id));
-    return working.length - Math.floor(voters.length / 2) - 1;
+    const { members } = this.status;
+    return countVoters(members.filter(({ id }) => !failed.has(id))).reachable - countVoters(members).needed;
   }
 
   get meters(): Meters {
@@ -199,7 +199,7 @@ export class Stats implements Component, StatsService {
     const { clock } = this.#context;
     const { messenger, membership } = this.#sources.peers;
     const { id } = this.#context.settings;
-    const memberIds = membership.directory.participants.map((member) => member.id);
+    const memberIds = membership.directory.members.map((member) => member.id);
     const fresh = this.#sample(host, clock.nowMs(), clock.wallMs());
     for (const sample of fresh.hours) this.alarmMonitor.observeSample(sample);
     this.alarmMonitor.check(memberIds);

@@ -13,10 +13,7 @@ const logIndex = nullable(integer(0));
 export type MemberRole = Infer<typeof MemberRole>;
 export const MemberRole = choice({ leader: 0, follower: 1, candidate: 2, learner: 3, unreachable: 4 });
 
-/**
- * A member's place in the committed Raft configuration. A `joining` member is registered but not counted yet. A
- * `leaving` member is being demoted or removed.
- */
+/** The `MemberState` of a member that has not been removed. */
 export type MembershipState = Infer<typeof MembershipState>;
 export const MembershipState = choice({ voter: 0, learner: 1, joining: 2, leaving: 3 });
 

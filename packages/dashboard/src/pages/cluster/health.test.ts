@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AlarmKind, alarmSeverities, type Problem } from '@conclave/client/internal';
 import type { MemberStatus } from '../../cluster/status.ts';
-import { assessCluster, assessHealth, computeLag, describeLag, summarizeSamples } from './health.ts';
+import { assessCluster, assessHealth, assessVoters, computeLag, describeLag, summarizeSamples } from './health.ts';
 
 const leader: MemberStatus = {
   id: 1,
@@ -63,9 +63,16 @@ test('a learner awaiting promotion is distinguished from a permanent learner', (
   const learner: MemberStatus = { ...leader, role: 'learner', membership: 'learner' };
   const unreachable: MemberStatus = { ...learner, role: 'unreachable', applied: null };
   const labels = [learner, unreachable].flatMap((member) =>
-    ['voter', 'learner'].map((desiredRole) => assessHealth(member, { members: [leader] }, [], desiredRole).text),
+    (['joining', 'learner'] as const).map(
+      (membership) => assessHealth({ ...member, membership }, { members: [leader] }, []).text,
+    ),
   );
   assert.deepEqual(labels, ['Catching up', 'Healthy', 'Waiting to start', 'Unreachable']);
+});
+
+test('a member whose removal is stuck counts as a voter', () => {
+  const members: MemberStatus[] = [leader, { ...leader, membership: 'leaving' }, { ...leader, role: 'unreachable' }];
+  assert.deepEqual(assessVoters({ members }), { tone: 'warn', online: '2 of 3', margin: '0 can fail' });
 });
 
 test('lag is measured from the highest reported commit index and is never negative', () => {

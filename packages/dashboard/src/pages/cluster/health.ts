@@ -1,4 +1,4 @@
-import { describeAlarm, type MemberSample, type Problem } from '@conclave/client/internal';
+import { countVoters, describeAlarm, type MemberSample, type Problem } from '@conclave/client/internal';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
 import { formatCount } from '../../design/format.ts';
 
@@ -27,12 +27,10 @@ export function assessVoters({ members }: Pick<ClusterStatus, 'members'>): {
   readonly online: string;
   readonly margin: string;
 } {
-  const voters = members.filter(({ membership }) => membership === 'voter');
-  const reachable = voters.filter(({ role }) => role !== 'unreachable').length;
-  const needed = Math.floor(voters.length / 2) + 1;
-  const online = `${reachable} of ${voters.length}`;
+  const { needed, reachable, voters } = countVoters(members);
+  const online = `${reachable} of ${voters}`;
   if (reachable < needed) return { tone: 'bad', online, margin: `${needed} needed` };
-  return { tone: reachable < voters.length ? 'warn' : '', online, margin: `${reachable - needed} can fail` };
+  return { tone: reachable < voters ? 'warn' : '', online, margin: `${reachable - needed} can fail` };
 }
 
 export interface SampleSummary {
@@ -79,21 +77,15 @@ export function describeLag(lag: number | null): string {
   return lag > maxHealthyLag ? `${formatCount(lag)} behind` : 'up to date';
 }
 
-/** Includes learners that will be promoted once they catch up. */
-function isJoining({ membership }: Pick<MemberStatus, 'membership'>, desiredRole: string | undefined): boolean {
-  return membership === 'joining' || (membership === 'learner' && desiredRole === 'voter');
-}
-
 /** Returns the member's most severe condition. */
 export function assessHealth(
   member: MemberStatus,
   cluster: Pick<ClusterStatus, 'members'>,
   problems: readonly Problem[] | null,
-  desiredRole?: string,
 ): Health {
   if (problems === null) return { tone: 'muted', text: 'Unknown' };
   const { id, role, membership } = member;
-  const joining = isJoining(member, desiredRole);
+  const joining = membership === 'joining';
   if (joining && role === 'unreachable') return { tone: 'accent', text: 'Waiting to start' };
   const isDamaged = problems.some((problem) => problem.kind === 'dataLost' && problem.member === id);
   if (role === 'unreachable') return { tone: 'bad', text: isDamaged ? 'Waiting for repair' : 'Unreachable' };

@@ -1,5 +1,5 @@
 import { listMembers } from '@conclave/client/admin';
-import { inspectMember, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/internal';
+import { inspectMember, memberMay, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -80,7 +80,7 @@ interface RowProps {
 
 function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProps): JSX.Element {
   const { applied, clientUrl, commit, durable, id, role } = member;
-  const health = assessHealth(member, cluster, problems.value, desiredRole);
+  const health = assessHealth(member, cluster, problems.value);
   const isReachable = role !== 'unreachable';
   const sample = isReachable ? latestSamples.value.get(id) : undefined;
   const syncP99Us = sample?.syncs.p99Us ?? null;
@@ -164,9 +164,13 @@ function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | '
   const { name, role, membership } = member;
   const { isAdmin, operateCluster } = may.value;
   const actions: readonly (readonly [MemberAction, string, boolean])[] = [
-    ['lead', 'Make leader', operateCluster && membership === 'voter' && role !== 'leader' && role !== 'unreachable'],
-    ['promote', 'Promote', isAdmin && membership === 'learner' && desiredRole === 'learner'],
-    ['remove', 'Remove', isAdmin && membership !== 'leaving'],
+    [
+      'lead',
+      'Make leader',
+      operateCluster && memberMay('lead', membership) && role !== 'leader' && role !== 'unreachable',
+    ],
+    ['promote', 'Promote', isAdmin && desiredRole === 'learner'],
+    ['remove', 'Remove', isAdmin && desiredRole !== 'removed'],
   ];
   return (
     <>
@@ -179,7 +183,7 @@ function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | '
 
 function formatRole({ role, membership }: MemberStatus): string {
   if (role !== 'unreachable') return `${role.charAt(0).toUpperCase()}${role.slice(1)}`;
-  return membership === 'learner' || membership === 'joining' ? 'Learner' : 'Voter';
+  return memberMay('vote', membership) ? 'Voter' : 'Learner';
 }
 
 function formatIndex(value: number | null): string {

@@ -2,6 +2,7 @@ import type { Entry, Failure, Index, MemberId, Proposal, ProposalId, Term } from
 import {
   assertMutationEnabled,
   decodeCommand,
+  decodeGuarded,
   type ErrorCode,
   encodeCommand,
   encodeEntryPayload,
@@ -12,7 +13,6 @@ import {
   type Operation,
   ProtocolError,
   type Review,
-  requestedLevel,
   type SessionCutOff,
   supportedLevels,
 } from '@conclave/protocol';
@@ -251,10 +251,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
       mutation.intent = { ...intent, rulesIndex, operation: encodeOperation(operation) };
       return true;
     }
-    const level = requestedLevel(intent.operation);
-    const refusal = level === null ? null : leader.levelGuard.refusal(level);
+    const guarded = decodeGuarded(intent.operation);
+    const isLevel = guarded?.type === 'clusterLevel';
+    const refusal =
+      guarded && (isLevel ? leader.levelGuard.refusal(guarded.level) : leader.reconciler.refusal(guarded));
     if (refusal !== null) {
-      this.#refuse(mutation, 'UNSUPPORTED_VERSION', refusal);
+      this.#refuse(mutation, isLevel ? 'UNSUPPORTED_VERSION' : 'INVALID_ARGUMENT', refusal);
       return false;
     }
     const shortage = leader.space.refusal(intent);
