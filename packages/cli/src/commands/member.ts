@@ -136,7 +136,11 @@ function setRole(role: 'voter' | 'learner', summary: string): Command {
 
 const remove = command({
   summary: 'Remove a member permanently. Its ID is never reused.',
-  details: [hostDetails, 'If a running member has taken the place of another on HOST, removing it needs confirmation.'],
+  details: [
+    hostDetails,
+    'It is refused if no majority of the remaining voters is up.',
+    'If a running member has taken the place of another on HOST, removing it needs confirmation.',
+  ],
   arguments: ['ID|HOST'],
   flags: { wait, yes, ...changeFlags },
   async run(flags, operand) {

@@ -13,7 +13,7 @@ const logIndex = nullable(integer(0));
 export type MemberRole = Infer<typeof MemberRole>;
 export const MemberRole = choice({ leader: 0, follower: 1, candidate: 2, learner: 3, unreachable: 4 });
 
-/** The `MemberState` of a member that has not been removed. */
+/** A `joining` member waits for its role, and does not vote yet. A `leaving` one still votes, but should not. */
 export type MembershipState = Infer<typeof MembershipState>;
 export const MembershipState = choice({ voter: 0, learner: 1, joining: 2, leaving: 3 });
 
