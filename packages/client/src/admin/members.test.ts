@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { clientUrlOf } from '@conclave/member/in-memory';
 import { until } from '@conclave/member/testing/until.ts';
 import { countVoters, decodeJoinToken } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -22,7 +23,11 @@ async function strand(harness: Harness, removed: readonly number[]): Promise<Cli
 }
 
 test('a removal or demotion that cannot proceed is refused, and changes nothing', async (context) => {
-  const client = await strand(await Harness.start(context), []);
+  const harness = await Harness.start(context);
+  const client = await strand(harness, []);
+  // The follower forwards the request, and passes on the leader's refusal.
+  const follower = await harness.client({ endpoints: [clientUrlOf(3 - harness.cluster.leader!)], preferLeader: false });
+  await assert.rejects(removeMember(follower.client, 1), { code: 'INVALID_ARGUMENT' });
   for (const change of [removeMember, demoteMember])
     await assert.rejects(change(client, 2), {
       code: 'INVALID_ARGUMENT',

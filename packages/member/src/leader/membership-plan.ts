@@ -21,8 +21,8 @@ export interface MemberHealth {
  * Returns the largest safe step from a non-joint configuration toward the desired one, or `null` if there is none.
  *
  * New members join as learners and are promoted once they have caught up. A majority of the new voters must be
- * reachable. Otherwise the change could be neither committed nor undone, and the cluster would stall. The leaving voters
- * go together or not at all, because a new leader cannot tell yet which of them are down.
+ * reachable. Otherwise the change could be neither committed nor undone, and the cluster would stall. The leaving
+ * voters go together or not at all, because a new leader cannot tell yet which of them are down.
  */
 export function planChange(
   { learners, leaseReads, voters }: Configuration,
@@ -69,8 +69,9 @@ export function refuseDeparture(
   member: MemberId,
 ): string | null {
   const rest = new Map([...roles].filter(([other]) => other !== member));
+  const counts = roles.get(member) === 'voter' || (roles.has(member) && configuration.voters.includes(member));
   // The state machine refuses to drop the last voter, with a better message.
-  if (roles.get(member) !== 'voter' || !running.has(member) || ![...rest.values()].includes('voter')) return null;
+  if (!counts || !running.has(member) || ![...rest.values()].includes('voter')) return null;
   const stuck = describeStuck(configuration, rest, running);
   return stuck && `${stuck} first, or remove it if it is gone for good`;
 }

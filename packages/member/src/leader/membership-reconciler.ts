@@ -70,7 +70,8 @@ export class MembershipReconciler {
   /** Returns why a change of a role must not be proposed, or `null` if it may. */
   refusal({ member, role }: MemberRoleChange): string | null {
     const { configuration } = this.#context.raft.status();
-    return role === 'voter' ? null : refuseDeparture(configuration, this.#roles, this.#running, member as MemberId);
+    if (role === 'voter' || role === this.#roles.get(member as MemberId)) return null;
+    return refuseDeparture(configuration, this.#roles, this.#running, member as MemberId);
   }
 
   get #roles(): Roles {

@@ -208,7 +208,9 @@ test('the removal of a voter waits until a majority of the remaining voters is r
   // A client's request would be refused.
   const { writes } = (fixture.cluster.member(leader) as Member).service;
   writes.proposeInternal(() => ({ type: 'memberRole', member: live, role: 'removed' }));
-  await until(() => fixture.cluster.member(leader)?.status.members.some(({ membership }) => membership === 'leaving'));
+  await until(
+    () => fixture.cluster.member(leader)?.status.members.some(({ membership }) => membership === 'leaving') === true,
+  );
   await fixture.call({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
   const { configuration } = (fixture.cluster.member(leader) as Member).raft;
   assert.deepEqual(configuration.voters, [1, 2, 3]);

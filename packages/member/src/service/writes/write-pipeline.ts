@@ -348,7 +348,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
     if (mutation === null) return;
     mutation.unresolvedAttempts--;
     if (code === 'NOT_LEADER') this.#retry(mutation);
-    else if (code === 'UNSUPPORTED_VERSION' || code === 'NO_SPACE') this.#refuse(mutation, code, message);
+    else if (code === 'UNSUPPORTED_VERSION' || code === 'NO_SPACE' || code === 'INVALID_ARGUMENT')
+      this.#refuse(mutation, code, message);
     else this.#reject(mutation, code === 'INTERNAL' ? code : 'OVERLOADED');
   }
 
