@@ -42,6 +42,9 @@ catalogs:
     '@lezer/highlight':
       specifier: 1.2.5
       version: 1.2.5
+    '@noble/curves':
+      specifier: 2.5.0
+      version: 2.5.0
     '@noble/hashes':
       specifier: 2.5.0
       version: 2.5.0
@@ -414,6 +417,9 @@ importers:
 
   packages/client:
     dependencies:
+      '@noble/curves':
+        specifier: 'catalog:'
+        version: 2.5.0
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.0
@@ -1693,6 +1699,10 @@ packages:
 
   '@noble/curves@2.0.1':
     resolution: {integrity: sha512-vs1Az2OOTBiP4q0pwjW5aF0xp9n4MxVrmkFBxc6EKZc6ddYx5gaZiAsZoq0uRRXWbi3AT/sBqn05eRPtn1JCPw==}
+    engines: {node: '>= 20.19.0'}
+
+  '@noble/curves@2.5.0':
+    resolution: {integrity: sha512-5PmvPl+TYtKIANX9oGbLxmwjRI2LDwO4jtu5KdHZxm+jVKpRcs8BGlBj3kZjIPkYnVMyEzEzdSXHtsuhcMuidQ==}
     engines: {node: '>= 20.19.0'}
 
   '@noble/curves@2.5.1':
@@ -4688,6 +4698,10 @@ snapshots:
   '@noble/curves@2.0.1':
     dependencies:
       '@noble/hashes': 2.0.1
+
+  '@noble/curves@2.5.0':
+    dependencies:
+      '@noble/hashes': 2.5.0
 
   '@noble/curves@2.5.1':
     dependencies:

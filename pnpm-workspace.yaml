@@ -16,6 +16,7 @@ catalog:
   '@hyperjump/browser': 1.5.0
   '@hyperjump/json-schema': 1.18.0
   '@lezer/highlight': 1.2.5
+  '@noble/curves': 2.5.0
   '@noble/hashes': 2.5.0
   '@node-rs/crc32': 1.10.8
   '@openfeature/core': 1.12.0

@@ -34,6 +34,7 @@ export {
   wireLimits,
 } from '@conclave/protocol';
 export { type LostLock, listIncidents, listLostLocks } from './admin/incidents.ts';
+export { joinKeys } from './admin/join-keys.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
 export {
   type Episode,

@@ -1,7 +1,16 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type { AlarmKind, ErrorCode, Flow, Issuer, Permissions, ProtocolError, Role } from '@conclave/protocol';
+import type {
+  AlarmKind,
+  ErrorCode,
+  Flow,
+  Issuer,
+  JoinKeys,
+  Permissions,
+  ProtocolError,
+  Role,
+} from '@conclave/protocol';
 import type { ReviewSubject, ValueCache } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
@@ -302,6 +311,7 @@ export interface Environment {
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** Checks a result of `sign` against a member's public key. Returns false if the key or signature is malformed. */
   readonly verify: (key: string, message: Uint8Array, signature: Uint8Array) => boolean;
+  readonly joinKeys: JoinKeys;
   /** HMAC-SHA-256. */
   readonly hmac: (secret: Uint8Array, message: Uint8Array) => Uint8Array;
   /**

@@ -129,6 +129,7 @@ const repairAnswer: RepairAnswer = {
   proof: hash,
   from,
   endorsements,
+  level: 2,
 };
 
 interface Samples {

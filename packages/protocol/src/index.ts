@@ -49,6 +49,7 @@ export { type Fence, initialRevision, type LeaseId, type Revision } from './fiel
 export * from './frame.ts';
 export * from './id-map.ts';
 export { isJobLock, jobFolders, jobPrefixOf } from './job-locks.ts';
+export * from './join-secret.ts';
 export * from './join-token.ts';
 export { scanJson } from './json-scan.ts';
 export { assertMutationEnabled, type LevelRange, supportedLevels } from './level.ts';

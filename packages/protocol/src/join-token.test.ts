@@ -15,6 +15,8 @@ test('a join token is URL-safe and survives a round trip', () => {
   const encoded = encodeJoinToken(token);
   assert.match(encoded, /^[\w-]+$/);
   assert.deepEqual(decodeJoinToken(` ${encoded}\n`), token);
+  const withKey = { ...token, secret: new Uint8Array(32).fill(255) };
+  assert.deepEqual(decodeJoinToken(encodeJoinToken(withKey)), withKey);
 });
 
 test('a truncated, malformed or newer join token is rejected', () => {
@@ -32,7 +34,8 @@ test('a truncated, malformed or newer join token is rejected', () => {
     tamper((fields) => fields.splice(3, 1, '%')),
     tamper((fields) => fields.splice(6, 1, [])),
     tamper((fields) => fields.splice(2, 1, 0)),
+    tamper((fields) => fields.splice(0, 1, 2)),
   ];
   for (const text of malformed) assert.throws(() => decodeJoinToken(text), /join token: malformed/, text);
-  assert.throws(() => decodeJoinToken(tamper((fields) => fields.splice(0, 1, 2))), /version 2, expected 1/);
+  assert.throws(() => decodeJoinToken(tamper((fields) => fields.splice(0, 1, 3))), /version 3, expected 1 or 2/);
 });

@@ -1,11 +1,12 @@
 import { ProtocolError } from './error.ts';
+import { isPlainSecret, joinSecretBytes } from './join-secret.ts';
 import { memberUrlProblem } from './member-url.ts';
 
 /** Everything a new member needs to join. Keep it secret: until it is used, anyone can join with it. */
 export interface JoinToken {
   readonly clusterId: string;
   readonly member: number;
-  /** The cluster stores its hash in the member's record. */
+  /** The member's record holds the result of `hashJoinSecret`. */
   readonly secret: Uint8Array;
   /** Client URL of the new member. */
   readonly clientUrl: string;
@@ -15,7 +16,7 @@ export interface JoinToken {
     readonly id: number;
     readonly clientUrl: string;
     readonly peerUrl: string;
-    /** The new member reveals its secret only to these keys. `null` for a member that has not enrolled. */
+    /** The new member proves its secret only to these keys. `null` for a member that has not enrolled. */
     readonly key: string | null;
   }[];
 }
@@ -24,13 +25,12 @@ export interface JoinToken {
 declare const btoa: (binary: string) => string;
 declare const atob: (base64: string) => string;
 
-const version = 1;
-export const joinSecretBytes = 16;
 const maxTokenLength = 65_536;
 
-/** Encodes the token as a JSON array in base64url. */
+/** Encodes the token as a JSON array in base64url. Its version is the level that introduced its kind of secret. */
 export function encodeJoinToken({ clientUrl, clusterId, member, members, peerUrl, secret }: JoinToken): string {
   const peers = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl, peer.key]);
+  const version = isPlainSecret(secret) ? 1 : 2;
   const fields = [version, clusterId, member, toBase64url(String.fromCharCode(...secret)), clientUrl, peerUrl, peers];
   return toBase64url(escapeNonAscii(JSON.stringify(fields)));
 }
@@ -38,12 +38,12 @@ export function encodeJoinToken({ clientUrl, clusterId, member, members, peerUrl
 /** Throws INVALID_ARGUMENT. */
 export function decodeJoinToken(token: string): JoinToken {
   const fields = parse(token);
-  const [tokenVersion, clusterId, member, secret, clientUrl, peerUrl, members] = fields;
-  if (tokenVersion !== version) throw invalidToken(`unsupported version ${String(tokenVersion)}, expected ${version}`);
+  const [version, clusterId, member, secret, clientUrl, peerUrl, members] = fields;
+  if (version !== 1 && version !== 2) throw invalidToken(`unsupported version ${String(version)}, expected 1 or 2`);
   const bytes = parseSecret(secret);
   const peers = Array.isArray(members) ? members.map(parseMember) : [];
   const isValid = typeof clusterId === 'string' && isId(member) && isUrl(clientUrl) && isUrl(peerUrl);
-  if (!isValid || bytes.length !== joinSecretBytes || peers.length === 0) throw malformedToken();
+  if (!isValid || bytes.length !== joinSecretBytes(version) || peers.length === 0) throw malformedToken();
   return { clusterId, member, secret: bytes, clientUrl, peerUrl, members: peers };
 }
 

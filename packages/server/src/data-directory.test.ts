@@ -128,7 +128,7 @@ function tokenFor(clusterId: string, member: number, place: number): string {
   return encodeJoinToken({
     clusterId,
     member,
-    secret: new Uint8Array(joinSecretBytes),
+    secret: new Uint8Array(joinSecretBytes(2)),
     clientUrl,
     peerUrl,
     members: others,

@@ -1,3 +1,4 @@
+import { joinKeys } from '@conclave/client/internal';
 import type { EtcdApi } from '@conclave/etcd';
 import {
   type EnrollmentMethod,
@@ -216,6 +217,7 @@ async function run(
     signFence: createFenceSigner(key),
     sign: (message) => signAsMember(key, message),
     verify: verifyMemberSignature,
+    joinKeys,
     hmac,
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),

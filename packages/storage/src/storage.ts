@@ -200,6 +200,8 @@ export interface Roster {
   readonly members: readonly RosterEntry[];
   /** The secret with which a repaired member joins. `null` once it has. */
   readonly joinSecret: Uint8Array | null;
+  /** The cluster level. Absent at level 1. */
+  readonly level?: number;
 }
 
 /** The reason why a member cannot use its data. */

@@ -92,7 +92,7 @@ test('a repair ends even if its successor is the only member left', async (conte
   await cluster.kill(3);
   const { client } = await harness.client();
   await client.put('a', 'there is a leader');
-  const secret = new Uint8Array(32);
+  const secret = new Uint8Array(16);
   const repair = { member: 3, successor: 4, joinSecretHash: sha256(secret), problem: 'bad log' };
   cluster.member(cluster.leader!)!.service.writes.proposeInternal(() => ({ type: 'memberRepair', ...repair }));
   await until(async () => (await listMembers(client)).length === 4);

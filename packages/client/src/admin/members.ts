@@ -1,5 +1,6 @@
 import {
   encodeJoinToken,
+  hashJoinSecret,
   joinSecretBytes,
   limits,
   listSponsors,
@@ -25,6 +26,7 @@ import { type CallOptions, callRules, type WriteOptions, writeRules } from '../c
 import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore } from '../client-handle.ts';
+import { joinKeys } from './join-keys.ts';
 import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */
@@ -90,10 +92,11 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   const { clientUrl, name = null, peerUrl, role = 'voter', ...write } = checked;
   const { reason: _reason, ...call } = write;
   const members = await listMembers(client, call);
-  const { clusterId, members: states } = await client.status(call);
-  const secret = random.bytes(joinSecretBytes);
+  // After that read, the connected member has applied the latest level.
+  const { clusterId, level, members: states } = await client.status(call);
+  const secret = random.bytes(joinSecretBytes(level));
   // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
-  const joinSecretHash = sha256(secret);
+  const joinSecretHash = hashJoinSecret({ hash: sha256, joinKeys }, secret);
   const { member } = await perform(
     client,
     { type: 'memberAdd', name, clientUrl, peerUrl, joinSecretHash, role },

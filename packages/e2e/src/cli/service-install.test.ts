@@ -27,7 +27,7 @@ function founding(...hosts: readonly string[]): Place {
 }
 
 const other = { id: 2, clientUrl: 'wss://db2:7400', peerUrl: 'wss://db2:7500', key: null };
-const secret = new Uint8Array(joinSecretBytes);
+const secret = new Uint8Array(joinSecretBytes(2));
 
 function joining(
   host: string,

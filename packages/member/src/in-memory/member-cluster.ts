@@ -34,7 +34,7 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type HookName = 'audit' | 'checkIssuer' | 'connections' | 'hash' | 'review' | 'verifyJwt';
+type HookName = 'audit' | 'checkIssuer' | 'connections' | 'hash' | 'joinKeys' | 'review' | 'verifyJwt';
 type Hooks = Partial<Pick<Environment, HookName>> & {
   /** Called each time a member starts. */
   readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
@@ -206,7 +206,8 @@ export class MemberCluster {
       this.logs.push({ by: id, fields, message });
     };
     const log = { info: () => {}, warn: record, error: record };
-    const { audit, checkIssuer, connections, hash, memoryOf, releases, review, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, connections, hash, joinKeys, memoryOf, releases, review, verifyJwt, ...shared } =
+      this.#settings;
     const environment: HostEnvironment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -234,6 +235,7 @@ export class MemberCluster {
       ...(releases && { releases: releases(() => member, log) }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       ...fakeSignatures(key),
+      ...(joinKeys && { joinKeys }),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
       onFatal: (error) => {
         if (!(error instanceof QuarantineError) || !this.mayQuarantine) throw error;

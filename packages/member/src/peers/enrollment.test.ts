@@ -10,12 +10,18 @@ import {
   Random,
   VirtualScheduler,
 } from '@conclave/member/in-memory';
-import { limits } from '@conclave/protocol';
+import { hashJoinSecret, joinSecretBytes, limits } from '@conclave/protocol';
+import type { RepairStore, Roster } from '@conclave/storage';
 import { RawClient } from '../../testing/raw-client.ts';
+import { stub, stubContext } from '../../testing/stubs.ts';
+import { fakeSignatures } from '../in-memory/fake-signatures.ts';
 import { fingerprint } from '../in-memory/fingerprint.ts';
+import { DamagedMember } from '../repair/damaged-member.ts';
+import { decodeRepairRequest, encodeRepairAnswer } from '../repair/messages.ts';
 import { decodeHello } from './handshake.ts';
 
-const joinSecret = new Uint8Array(16).fill(4);
+const joinCrypto = { hash: fingerprint, ...fakeSignatures('') };
+const joinSecret = new Uint8Array(joinSecretBytes(2)).fill(4);
 const foundingSecret: EnrollmentMethod = { by: 'secret', secret: new Uint8Array(32).fill(1) };
 const maxSimulatedMs = 60_000;
 
@@ -86,13 +92,12 @@ class Fixture {
     await this.until(() => this.cluster.logs.some(({ message }) => pattern.test(message)));
   }
 
-  async add(id = 4): Promise<void> {
+  async add(id = 4, secret = joinSecret): Promise<void> {
     await this.until(() => this.cluster.leader !== null);
     const urls = { clientUrl: clientUrlOf(id), peerUrl: peerUrlOf(id) };
     const client = new RawClient(this.member(this.cluster.leader));
-    await this.run(
-      client.call({ type: 'memberAdd', name: null, ...urls, joinSecretHash: fingerprint(joinSecret), role: 'voter' }),
-    );
+    const joinSecretHash = hashJoinSecret(joinCrypto, secret);
+    await this.run(client.call({ type: 'memberAdd', name: null, ...urls, joinSecretHash, role: 'voter' }));
   }
 
   async addLeader(id = 4): Promise<void> {
@@ -108,6 +113,31 @@ class Fixture {
     await this.run(new RawClient(this.member(successor)).call({ type: 'memberRole', member, role: 'removed' }));
     await this.until(() => !this.member(successor).keys.has(member as MemberId));
     await this.cluster.kill(member);
+  }
+
+  async remove(member: number): Promise<void> {
+    const others = this.cluster.ids.filter((id) => id !== member);
+    await this.run(
+      new RawClient(this.member(this.cluster.leader)).call({ type: 'memberRole', member, role: 'removed' }),
+    );
+    await this.until(() => others.every((id) => !this.member(id).keys.has(member as MemberId)));
+    await this.cluster.kill(member);
+  }
+
+  /** Starts a member that still trusts the removed member 1, which tries to enroll with parts of the hello it gets. */
+  async joinPastRemoved(id: number, secret: Uint8Array): Promise<void> {
+    await this.until(() => this.member(2).status.members.at(-1)?.id === id);
+    await this.cluster.join(id, secret);
+    const hello = decodeHello(this.member(id).hello(1 as MemberId, { key: 'key-1', binding: secret }));
+    const whole = hello.proof ?? assert.fail('the hello has no proof');
+    for (const proof of [whole, whole.slice(64), whole.slice(0, 16), hashJoinSecret(joinCrypto, secret)]) {
+      for (const key of ['key-1', 'a new key']) {
+        const admitted = this.member(2).admit({ ...hello, to: 2 as MemberId, proof }, { key, binding: secret });
+        await assert.rejects(admitted, /missing or wrong join token/);
+      }
+    }
+    await this.enrolled([id], [2, id]);
+    assert.equal(this.member(2).keys.get(id as MemberId), `key-${id}`);
   }
 
   /** Starts founder 3, and stops all members once they have admitted it, before its key is committed. */
@@ -162,16 +192,67 @@ test('a join token still works if all members crash before the key is committed'
 
 test('a joining member reveals its secret only to the keys in its token, and only until it is enrolled', async () => {
   const fixture = await Fixture.start(1, 2, 3);
-  await fixture.add();
-  await fixture.cluster.join(4, joinSecret);
+  const plainSecret = joinSecret.slice(0, joinSecretBytes(1));
+  await fixture.add(4, plainSecret);
+  await fixture.cluster.join(4, plainSecret);
   const proofFor = (id: number, key: string): Uint8Array | null =>
     decodeHello(fixture.member(4).hello(id as MemberId, { key, binding: joinSecret })).proof;
   assert.throws(() => proofFor(1, 'stranger'), /different key/);
   assert.throws(() => proofFor(9, 'stranger'), /not recorded/);
-  assert.deepEqual(proofFor(1, 'key-1'), joinSecret);
+  assert.deepEqual(proofFor(1, 'key-1'), plainSecret);
   await fixture.enrolled([4], [4]);
   assert.equal(proofFor(1, 'key-1'), null);
 });
+
+test('a removed member that a join token lists cannot enroll with the hello that it receives', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  await fixture.remove(1);
+  await fixture.add();
+  await fixture.joinPastRemoved(4, joinSecret);
+});
+
+for (const [source, rosterLevel, offerLevel] of [
+  ['the offer', {}, 2],
+  ['its roster, although the offer claims level 1', { level: 2 }, 1],
+] as const) {
+  test(`a removed member that a repair lists cannot enroll, if the damaged one has level 2 from ${source}`, async () => {
+    const fixture = await Fixture.start(1, 2, 3);
+    const { cluster } = fixture;
+    await fixture.addLeader();
+    await fixture.remove(1);
+    await cluster.kill(3);
+    const members = [{ id: 1 as MemberId, clientUrl: clientUrlOf(1), peerUrl: peerUrlOf(1), key: 'key-1' }];
+    const roster = { clusterId: 'test', member: 3 as MemberId, members, joinSecret: null };
+    const saved: Roster[] = [];
+    const done = async (): Promise<void> => {};
+    const store = stub<RepairStore>({
+      findObstacle: async () => null,
+      saveMarker: done,
+      saveRoster: async (granted) => void saved.push(granted),
+      keepDamagedFiles: done,
+      removeMarker: done,
+    });
+    const damage = { problem: 'bad log', isDiverged: false };
+    const credentials = { roster: { ...roster, ...rosterLevel } };
+    const damaged = new DamagedMember(
+      { damage, marker: null, credentials, isOwnCluster: () => true, peerUrl: '', release: '', isEnabled: true },
+      { ...stubContext(), ...joinCrypto, store, randomBytes: (length) => new Uint8Array(length).fill(7) },
+    );
+    const repaired = damaged.repair();
+    const connection = { key: 'key-1', binding: joinSecret };
+    for (const outcome of ['offered', 'granted'] as const) {
+      await new Promise(setImmediate);
+      const sender = { from: 1 as MemberId, endorsements: [], proof: null, level: offerLevel };
+      damaged.receive(encodeRepairAnswer({ ...roster, ...sender, outcome, obstacle: null }), connection);
+    }
+    await repaired;
+    const joinSecretHash = decodeRepairRequest(damaged.request(connection)).joinSecretHash ?? assert.fail('no hash');
+    const repair = { type: 'memberRepair', member: 3, successor: 5, joinSecretHash, problem: '' } as const;
+    fixture.member(cluster.leader).service.writes.proposeInternal(() => repair);
+    await fixture.joinPastRemoved(5, saved[0]?.joinSecret ?? assert.fail('no roster was saved'));
+    assert.equal(saved[0]?.level, 2);
+  });
+}
 
 test('an unused join token and the founding secret expire after a day', async () => {
   const fixture = await Fixture.start(1, 2);

@@ -3,7 +3,8 @@ import { compareBytes, type Endorsement } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
 import type { Cancel, PeerConnection } from '../environment.ts';
 import type { Directory } from './directory.ts';
-import { endorse, verifyChain } from './endorsements.ts';
+import { endorse, endorsementMessage, verifyChain } from './endorsements.ts';
+import { createJoinProof, verifyJoinProof } from './join-proof.ts';
 import type { PeerMessenger } from './messenger.ts';
 import { EnrollmentPendingError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { FrameWriter } from './wire.ts';
@@ -54,7 +55,7 @@ export class Enrollment {
 
   /** Returns the proof to put in a hello. Throws `PeerRefusedError` if the other end must not receive a hello. */
   proofFor(to: MemberId, connection: PeerConnection): Uint8Array | null {
-    const { enrollment, id } = this.#context.settings;
+    const { clusterId, enrollment, id, key } = this.#context.settings;
     this.#checkAddress(to, connection);
     if (this.keyOf(to) === null && !this.#acceptsAsFounder(to)) {
       if (enrollment.by !== 'none' || !this.#directory.isUnenrolledFounder(to)) throw new EnrollmentPendingError(to);
@@ -62,7 +63,9 @@ export class Enrollment {
     }
     // A founder always sends its proof, because the receiver may be a founder that has no member table yet.
     if (enrollment.by === 'secret') return this.#foundingProof(enrollment.secret, id, to, connection);
-    return enrollment.by === 'token' && !this.#isRecorded(id) ? enrollment.secret : null;
+    if (enrollment.by !== 'token' || this.#isRecorded(id)) return null;
+    const message = endorsementMessage(clusterId, { member: id, key });
+    return createJoinProof(this.#context.joinKeys, enrollment.secret, message);
   }
 
   /**
@@ -90,7 +93,7 @@ export class Enrollment {
       throw this.#unrecognized(`member ${member} is not a member of this cluster`);
     }
     const record = this.#directory.recordOf(member);
-    // An enrolled member no longer sends its join secret, so this member may just be too far behind.
+    // An enrolled member no longer proves its join secret, so this member may just be too far behind.
     if (proof === null && record !== null && record.joinSecretHash !== null) {
       throw this.#unrecognized(`member ${member} has a missing or wrong join token`);
     }
@@ -102,7 +105,8 @@ export class Enrollment {
       throw new PeerRefusedError(`member ${member} did not start within a day of being added. ${seeReplace}`);
     }
     if (record === null || record.joinSecretHash === null) return this.#checkFounder(member, proof, connection);
-    const isValid = proof !== null && compareBytes(this.#context.hash(proof), record.joinSecretHash) === 0;
+    const message = endorsementMessage(this.#context.settings.clusterId, { member, key: connection.key });
+    const isValid = proof !== null && verifyJoinProof(this.#context, proof, message, record.joinSecretHash);
     if (!isValid || record.role === 'removed') {
       throw new PeerRefusedError(`member ${member} has a missing or wrong join token`);
     }

@@ -140,7 +140,7 @@ test('late hellos of dead processes do not get the live process rejected', async
   await assert.rejects(handshake.admit(hello({ bootId: 9 })), { verdict: 'lost' }, 'a new process is still checked');
 });
 
-const secret = Uint8Array.of(5, 6);
+const secret = new Uint8Array(16).fill(5);
 const row = {
   name: 'a',
   clientUrl: 'ws://a:1',
@@ -173,7 +173,7 @@ test('a joining member needs its secret, and is admitted once its key is recorde
   const joining = { memberId: 3 as MemberId };
   await assert.rejects(handshake.admit(hello(joining)), /missing or wrong join token/);
   await assert.rejects(
-    handshake.admit(hello({ ...joining, proof: Uint8Array.of(6, 5) })),
+    handshake.admit(hello({ ...joining, proof: new Uint8Array(16) })),
     /missing or wrong join token/,
   );
   await assert.rejects(handshake.admit(hello({ ...joining, proof: secret })), /not recorded yet/);

@@ -26,7 +26,7 @@ export interface PeerHello extends LevelRange {
   readonly acknowledged: Acknowledged;
   /** The sender's own address. */
   readonly peerUrl: string;
-  /** The join secret or the founding proof, for a receiver that does not know the sender's key. */
+  /** The proof of a join secret or founding secret, for a receiver that does not know the sender's key. */
   readonly proof: Uint8Array | null;
   /** The chain in the sender's member record, for a receiver that missed its enrollment. */
   readonly endorsements: readonly Endorsement[];

@@ -99,7 +99,7 @@ class Fixture {
 
   /** Registers a new member and starts it. */
   async add(role: 'voter' | 'learner' = 'voter'): Promise<number> {
-    const secret = someSecret();
+    const secret = someSecret().slice(0, 16);
     const joinSecretHash = fingerprint(secret);
     const id = Math.max(...this.cluster.ids) + 1;
     const addresses = { clientUrl: clientUrlOf(id), peerUrl: peerUrlOf(id) };

@@ -1,4 +1,5 @@
 import type { MemberId } from '@conclave/core';
+import { hashJoinSecret, joinSecretBytes } from '@conclave/protocol';
 import type { Damage, RepairMarker, RepairStore, Roster } from '@conclave/storage';
 import type { Environment, PeerConnection } from '../environment.ts';
 import { verifyChain } from '../peers/endorsements.ts';
@@ -19,9 +20,10 @@ export interface DamagedMemberSettings {
   readonly isEnabled: boolean;
 }
 
-export interface DamagedMemberEnvironment extends Pick<Environment, 'clock' | 'hash' | 'hmac' | 'log' | 'verify'> {
+export interface DamagedMemberEnvironment
+  extends Pick<Environment, 'clock' | 'hash' | 'hmac' | 'joinKeys' | 'log' | 'verify'> {
   readonly store: RepairStore;
-  readonly createJoinSecret: () => Uint8Array;
+  readonly randomBytes: (length: number) => Uint8Array;
 }
 
 const unknownPeer = 'it has not recognized this peer: if that lasts a minute, run `conclave member replace`';
@@ -35,6 +37,8 @@ export class DamagedMember {
   readonly #environment: DamagedMemberEnvironment;
   /** The keys in the latest answer. The leader may be newer than the roster. */
   #learnedKeys: readonly (string | null)[] = [];
+  /** The highest known cluster level. It never falls, or a removed member could ask for a plain join secret. */
+  #level: number;
   #marker: RepairMarker | null;
   #obstacle: string | null = 'it is checking its disk';
   #loggedObstacle: string | null = null;
@@ -45,6 +49,7 @@ export class DamagedMember {
   constructor(settings: DamagedMemberSettings, environment: DamagedMemberEnvironment) {
     this.#settings = settings;
     this.#environment = environment;
+    this.#level = 'roster' in settings.credentials ? (settings.credentials.roster.level ?? 1) : 1;
     this.#marker = settings.marker;
     this.#stage = settings.marker === null ? 'waiting' : 'begun';
   }
@@ -63,7 +68,8 @@ export class DamagedMember {
     const marker = this.#marker ?? (await this.#giveUpId());
     if (!this.#isGranted(marker)) {
       const { clusterId, member, members } = await this.#waitFor('granted');
-      await store.saveRoster({ clusterId, member, members, joinSecret: marker.joinSecret });
+      const level = this.#level > 1 && { level: this.#level };
+      await store.saveRoster({ clusterId, member, members, joinSecret: marker.joinSecret, ...level });
       log.warn({ successor: member }, 'the repair was granted: rejoining under a new ID');
     }
     await store.keepDamagedFiles(marker);
@@ -78,9 +84,10 @@ export class DamagedMember {
 
   /** Nothing is written before the offer, so a repair that never starts leaves the directory as it was. */
   async #giveUpId(): Promise<RepairMarker> {
-    const { clock, createJoinSecret, store } = this.#environment;
+    const { clock, randomBytes, store } = this.#environment;
     await this.#waitFor('offered');
-    const marker = { ...this.#settings.damage, joinSecret: createJoinSecret(), atMs: clock.wallMs() };
+    const joinSecret = randomBytes(joinSecretBytes(this.#level));
+    const marker = { ...this.#settings.damage, joinSecret, atMs: clock.wallMs() };
     await store.saveMarker(marker);
     this.#marker = marker;
     return marker;
@@ -114,7 +121,7 @@ export class DamagedMember {
   /** Returns the frame to send to a peer that has connected. It holds no secret, so the peer may be unknown. */
   request(connection: PeerConnection): Uint8Array {
     const { credentials, damage, peerUrl, release } = this.#settings;
-    const { hash, hmac } = this.#environment;
+    const { hmac } = this.#environment;
     // An unknown peer proves its key in its answer, and must not grant anything before that.
     const isKnown = !('roster' in credentials) || this.#knows(credentials.roster, connection);
     return encodeRepairRequest({
@@ -122,7 +129,7 @@ export class DamagedMember {
       release,
       peerUrl,
       obstacle: this.#obstacle ?? (isKnown ? null : unknownPeer),
-      joinSecretHash: this.#marker === null ? null : hash(this.#marker.joinSecret),
+      joinSecretHash: this.#marker === null ? null : hashJoinSecret(this.#environment, this.#marker.joinSecret),
       proof: 'roster' in credentials ? null : rejoinProof(hmac, credentials.rejoinSecret, 'request', connection),
     });
   }
@@ -138,6 +145,7 @@ export class DamagedMember {
       throw new PeerRefusedError('the peer has a missing or wrong rejoin secret');
     if (!isOwnCluster(answer.clusterId)) throw new PeerRefusedError('the peer belongs to another cluster');
     this.#isRecognized = true;
+    this.#level = Math.max(this.#level, answer.level);
     this.#learnedKeys = answer.members.map(({ key }) => key);
     this.#onAnswer(answer);
   }

@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MemberId } from '@conclave/core';
 import { limits } from '@conclave/protocol';
 import { PeerProtocolError } from '../peers/wire.ts';
-import { decodeRepairRequest, encodeRepairRequest, type RepairRequest } from './messages.ts';
+import {
+  decodeRepairAnswer,
+  decodeRepairRequest,
+  encodeRepairAnswer,
+  encodeRepairRequest,
+  type RepairRequest,
+} from './messages.ts';
 
 const request: RepairRequest = {
   problem: 'bad log',
@@ -21,6 +28,14 @@ test('a request is decoded whole or not at all', () => {
     assert.throws(() => decodeRepairRequest(frame.subarray(0, length)), PeerProtocolError);
   const shortHash = encodeRepairRequest({ ...request, joinSecretHash: new Uint8Array(31) });
   assert.throws(() => decodeRepairRequest(shortHash), /must have 32 bytes, got 31/);
+});
+
+test('an answer without a level comes from a cluster at level 1', () => {
+  const member = 1 as MemberId;
+  const sender = { clusterId: 'test', members: [], from: member, endorsements: [], level: 2 };
+  const frame = encodeRepairAnswer({ ...sender, outcome: 'offered', obstacle: null, member, proof: null });
+  assert.equal(decodeRepairAnswer(frame).level, 2);
+  assert.equal(decodeRepairAnswer(frame.subarray(0, -8)).level, 1);
 });
 
 test('any description of the damage fits into a log entry, and is safe to print', () => {

@@ -43,6 +43,8 @@ export interface RepairAnswer {
   /** The sender's ID and the chain in its member record, for a damaged member that missed its enrollment. */
   readonly from: MemberId;
   readonly endorsements: readonly Endorsement[];
+  /** The cluster level, which selects the kind of join secret. rc.4 omits it. */
+  readonly level: number;
 }
 
 export function encodeRepairRequest(request: RepairRequest): Uint8Array {
@@ -85,6 +87,7 @@ export function encodeRepairAnswer(answer: RepairAnswer): Uint8Array {
   writer.bytes(answer.proof ?? new Uint8Array());
   writer.number(answer.from);
   writeEndorsements(writer, answer.endorsements);
+  writer.number(answer.level);
   return writer.take();
 }
 
@@ -108,6 +111,7 @@ export function decodeRepairAnswer(frame: Uint8Array): RepairAnswer {
     proof: readHash(reader),
     from: reader.number() as MemberId,
     endorsements: readEndorsements(reader),
+    level: reader.isAtEnd ? 1 : reader.number(),
   };
 }
 

@@ -18,6 +18,7 @@ const damage = { problem: 'bad log', isDiverged: false };
 const member = 3 as MemberId;
 const binding = new Uint8Array(32);
 const urls = { clientUrl: 'ws://new:1', peerUrl: 'ws://new:2' };
+const randomBytes = (length: number): Uint8Array => new Uint8Array(length);
 const hmac = (): Uint8Array => new Uint8Array(32);
 
 test('a key identifies a member that has moved, but the rejoin secret needs its recorded address', () => {
@@ -25,7 +26,7 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
   const context = stubContext({
     hmac,
     settings: { clusterId: 'test', rejoinSecret: new Uint8Array(32) },
-    machine: { lastRepair: null, membership: () => stub<Membership>({ members: [record] }) },
+    machine: { lastRepair: null, level: 1, membership: () => stub<Membership>({ members: [record] }) },
   });
   const repairs = new Repairs(
     context,
@@ -53,6 +54,7 @@ test('no peer can make a member give up its ID while it has a reason to wait', a
     proof: null,
     from: member,
     endorsements: [],
+    level: 1,
   });
   const givesUpId = async (isEnabled: boolean, obstacle: string | null): Promise<boolean> => {
     let hasMarker = false;
@@ -63,7 +65,7 @@ test('no peer can make a member give up its ID while it has a reason to wait', a
     const credentials = { roster: { ...roster, joinSecret: null } };
     const damaged = new DamagedMember(
       { damage, marker: null, credentials, isOwnCluster: () => true, peerUrl: '', release: '', isEnabled },
-      { ...stubContext(), store, createJoinSecret: () => new Uint8Array(16) },
+      { ...stubContext(), store, randomBytes },
     );
     void damaged.repair();
     await new Promise(setImmediate);
@@ -95,7 +97,7 @@ test('a damaged member recognizes a newer peer only by a chain from a key in its
         ...stubContext(),
         ...fakeSignatures(''),
         store: stub<RepairStore>({ findObstacle: async () => null }),
-        createJoinSecret: () => new Uint8Array(16),
+        randomBytes,
       },
     );
     void damaged.repair();
@@ -109,7 +111,7 @@ test('a damaged member recognizes a newer peer only by a chain from a key in its
     const connection = { key, binding };
     const obstacle = (): string | null => decodeRepairRequest(damaged.request(connection)).obstacle;
     assert.match(obstacle() ?? '', /has not recognized this peer/);
-    const answer = { ...roster, members: [{ id: from, ...urls, key }], from, endorsements };
+    const answer = { ...roster, members: [{ id: from, ...urls, key }], from, endorsements, level: 1 };
     damaged.receive(encodeRepairAnswer({ ...answer, outcome: 'waiting', obstacle: null, proof: null }), connection);
     return obstacle();
   };

@@ -82,8 +82,10 @@ export class Repairs implements Component {
     const proof = request.proof === null ? null : this.#exchangeProofs(request.proof, call);
     const table = this.#context.machine.membership();
     const { clusterId, id } = this.#context.settings;
+    const { level } = this.#context.machine;
+    const { roster } = this.#peers.membership.directory;
     const endorsements = table.members.find(({ member }) => member === id)?.endorsements ?? [];
-    const common = { clusterId, members: this.#peers.membership.directory.roster, proof, from: id, endorsements };
+    const common = { clusterId, members: roster, proof, from: id, endorsements, level };
     // The old key was removed by the grant, so the secret's hash identifies the repair. Its answer is no secret.
     const successor = table.members.find(
       ({ joinSecretHash, role }) => role !== 'removed' && isSameHash(joinSecretHash, request.joinSecretHash),

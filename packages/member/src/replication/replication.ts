@@ -249,8 +249,9 @@ export class Replication implements Component, TurnHandler {
   /** Until its key is recorded, a repaired member needs the roster that has its join secret. */
   #saveRoster(members: readonly RosterEntry[]): void {
     const { clusterId, id } = this.#context.settings;
+    const { level } = this.#context.machine;
     if (members.some((member) => member.id === id && member.key !== null))
-      this.#context.saveRoster?.({ clusterId, member: id, members, joinSecret: null });
+      this.#context.saveRoster?.({ clusterId, member: id, members, joinSecret: null, ...(level > 1 && { level }) });
   }
 
   peerDisconnected(peer: MemberId): void {

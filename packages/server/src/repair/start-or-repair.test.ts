@@ -62,7 +62,7 @@ test('a server that cannot look up member.json does not take itself for the foun
 test('the new member of a repair keeps its ID if one read of its roster fails', async (context) => {
   const options = await founder(context);
   const { clusterId } = foundingIdentity(options);
-  const roster = { clusterId, member: 3 as MemberId, members: [], joinSecret: randomBytes(joinSecretBytes) };
+  const roster = { clusterId, member: 3 as MemberId, members: [], joinSecret: randomBytes(joinSecretBytes(2)) };
   await new RepairFiles(options.directory).saveRoster(roster);
   const readFile = context.mock.method(promises, 'readFile');
   readFile.mock.mockImplementationOnce(async () => Promise.reject(new Error('EIO: i/o error, read')));

@@ -2,8 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { joinKeys } from '@conclave/client/internal';
 import { DamagedMember, type DamagedMemberSettings, type MemberId } from '@conclave/member';
-import { joinSecretBytes } from '@conclave/protocol';
 import {
   type Damage,
   findUnreadableFile,
@@ -121,7 +121,7 @@ async function repair(
       release: version,
       isEnabled: options.repair ?? true,
     },
-    { clock, hash, hmac, log, store, verify, createJoinSecret: () => randomBytes(joinSecretBytes) },
+    { clock, hash, hmac, joinKeys, log, randomBytes, store, verify },
   );
   const ownKey = await findMemberKey(options.directory);
   // The roster has just matched this key. With another one, the member would wait for good.

@@ -1,14 +1,14 @@
-import { createHash } from 'node:crypto';
 import type { Client } from '@conclave/client';
 import { transferLeadership } from '@conclave/client/admin';
 import { ConclaveError, perform } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
-import type { ClientMutation } from '@conclave/protocol';
+import { type ClientMutation, hashJoinSecret, joinSecretBytes } from '@conclave/protocol';
 import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
+import { joinCrypto } from './join-crypto.ts';
 import type { Joiner } from './joiner.ts';
 import type { MemberObserver } from './observer.ts';
 import type { AppliedCommand } from './oracle.ts';
@@ -189,12 +189,13 @@ export class MemberOperator implements MemberObserver {
   }
 
   async #addMachine(sdk: Client, fixedRole?: 'voter'): Promise<void> {
-    const { random } = this.#world;
+    const { hosts, random } = this.#world;
     const machine = this.#machines + 1;
     const [clientUrl, peerUrl] = [`wss://m${machine}:1`, `ws://p${machine}:1`];
-    const secret = Uint8Array.from({ length: 32 }, () => random.integer(0, 256));
+    const level = Math.max(...hosts.map(({ member }) => member?.status.level ?? 1));
+    const secret = random.source().bytes(joinSecretBytes(level));
     this.#secrets.set(peerUrl, secret);
-    const joinSecretHash = createHash('sha256').update(secret).digest();
+    const joinSecretHash = hashJoinSecret(joinCrypto, secret);
     const role = fixedRole ?? random.pick(['learner', 'voter'] as const);
     await this.#perform(sdk, { type: 'memberAdd', name: null, clientUrl, peerUrl, joinSecretHash, role });
   }

@@ -1,8 +1,9 @@
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { DamagedMember, type DamagedMemberSettings } from '@conclave/member';
 import { fakeSignatures, type Random, type VirtualScheduler } from '@conclave/member/in-memory';
 import type { Damage, RepairMarker, RepairStore, Roster } from '@conclave/storage';
 import type { MemberHost } from '../host.ts';
+import { joinCrypto } from '../join-crypto.ts';
 import type { Microtasks } from '../microtasks.ts';
 
 /** What a server starts with. */
@@ -78,12 +79,12 @@ export class DamagedServer {
       },
       {
         clock: { nowMs: () => scheduler.now, wallMs: () => scheduler.now },
-        hash: (bytes) => createHash('sha256').update(bytes).digest(),
+        ...joinCrypto,
         hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
         verify: fakeSignatures(this.directory.key).verify,
         log: { info: log, warn: log, error: log },
         store: this.#store,
-        createJoinSecret: () => random.source().bytes(16),
+        randomBytes: (length) => random.source().bytes(length),
       },
     );
     microtasks.touch();

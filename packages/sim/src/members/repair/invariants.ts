@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import { type Configuration, type MemberId, votersOf } from '@conclave/core';
 import type { Member } from '@conclave/member';
-import type { MemberRepair } from '@conclave/protocol';
+import { compareBytes, hashJoinSecret, type MemberRepair } from '@conclave/protocol';
 import { assertInvariant } from '../../violation.ts';
 import type { MemberHost } from '../host.ts';
+import { joinCrypto } from '../join-crypto.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand, Oracle } from '../oracle.ts';
 import type { DamagedServer } from './damaged-server.ts';
@@ -64,7 +64,7 @@ export class RepairInvariants implements MemberObserver {
 
   #onGrant({ joinSecretHash, member, successor }: MemberRepair): void {
     const isHashOf = (secret: Uint8Array): boolean =>
-      createHash('sha256').update(secret).digest().equals(joinSecretHash);
+      compareBytes(hashJoinSecret(joinCrypto, secret), joinSecretHash) === 0;
     const server = this.#entitled.find(({ joinSecrets }) => joinSecrets.some(isHashOf));
     const grant = `${member} was replaced by ${successor}`;
     assertInvariant(server !== undefined, 'only damage starts a repair', () => `${grant}, but no disk asked for that`);
