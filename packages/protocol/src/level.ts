@@ -4,7 +4,7 @@
 // History (level, changes):
 // 1 Initial level.
 // 2 Every document has extended history, and a namespace that nobody created gets a budget of its own.
-//   A namespace has the role `reader`.
+//   A namespace has the role `reader`. A join secret is a private key, and a roster holds the level.
 import { ProtocolError } from './error.ts';
 import type { Operation } from './operations/operation.ts';
 

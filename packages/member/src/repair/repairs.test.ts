@@ -1,7 +1,7 @@
 // Both sides of a repair. The simulator covers crashes and races.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberId } from '@conclave/core';
+import { configurationOf, type MemberId, type RaftStatus } from '@conclave/core';
 import type { Membership } from '@conclave/state-machine';
 import type { RepairStore } from '@conclave/storage';
 import { leadership, stub, stubContext } from '../../testing/stubs.ts';
@@ -43,6 +43,43 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
   assert.equal(ask(urls.peerUrl, null), 'waiting');
   assert.throws(() => ask('ws://old:2', null), /needs the recorded address/);
   assert.throws(() => ask(urls.peerUrl, hmac()), /needs the recorded address/);
+});
+
+test('a request that is delayed until the successor has enrolled does not replace that successor', () => {
+  const voters = [1, 2, 3] as MemberId[];
+  const members = voters.map(
+    (id) => ({ member: id, ...urls, role: 'voter', key: `key of ${id}`, joinSecretHash: null }) as const,
+  );
+  let nowMs = 0;
+  const context = stubContext({
+    hmac,
+    clock: { nowMs: () => nowMs },
+    raft: { status: () => stub<RaftStatus>({ configuration: configurationOf(voters) }) },
+    settings: { clusterId: 'test', rejoinSecret: new Uint8Array(32) },
+    machine: { lastRepair: null, level: 1, membership: () => stub<Membership>({ members }) },
+  });
+  const repairs = new Repairs(
+    context,
+    stub<Peers>({ membership: { directory: { roster: [] } } }),
+    stub<Replication>({ reports: { lastHeard: () => null }, divergence: { matchedIndex: () => 1 } }),
+    stub<InternalProposer>({}),
+  );
+  repairs.leadershipChanged(leadership(1, {}));
+  const request = {
+    ...damage,
+    release: '',
+    peerUrl: urls.peerUrl,
+    obstacle: null,
+    joinSecretHash: null,
+    proof: hmac(),
+  };
+  const call = { peer: member, url: urls.peerUrl, key: 'key of an empty disk', binding };
+  const ask = (): string => decodeRepairAnswer(repairs.answer(encodeRepairRequest(request), call)).outcome;
+  nowMs += 3_600_000;
+  repairs.membersChanged();
+  assert.equal(ask(), 'waiting');
+  nowMs += 3_600_000;
+  assert.equal(ask(), 'offered');
 });
 
 test('no peer can make a member give up its ID while it has a reason to wait', async () => {

@@ -35,7 +35,8 @@ export class Repairs implements Component {
   readonly #peers: Peers;
   readonly #replication: Replication;
   readonly #proposer: InternalProposer;
-  readonly #startedAtMs: number;
+  /** When this member started or the members last changed. One that has never reported may be that new. */
+  #membersChangedMs: number;
   readonly #requests = new Map<MemberId, { readonly description: string; readonly atMs: number }>();
   #leadership: Pick<Leadership, 'leaderId' | 'local'> = { leaderId: null, local: null };
 
@@ -44,7 +45,7 @@ export class Repairs implements Component {
     this.#peers = peers;
     this.#replication = replication;
     this.#proposer = proposer;
-    this.#startedAtMs = context.clock.nowMs();
+    this.#membersChangedMs = context.clock.nowMs();
   }
 
   leadershipChanged(leadership: Leadership): void {
@@ -52,6 +53,7 @@ export class Repairs implements Component {
   }
 
   membersChanged(): void {
+    this.#membersChangedMs = this.#context.clock.nowMs();
     const { directory } = this.#peers.membership;
     for (const id of this.#requests.keys()) if (directory.statusOf(id) !== 'member') this.#requests.delete(id);
   }
@@ -154,7 +156,7 @@ export class Repairs implements Component {
     const { clock, machine, raft, settings, tuning } = this.#context;
     if (settings.repair === false) return 'the leader runs with --no-repair: replace the member';
     // Followers receive the reports too, so an election does not restart the wait.
-    const silentMs = clock.nowMs() - (this.#replication.reports.lastHeard(id)?.atMs ?? this.#startedAtMs);
+    const silentMs = clock.nowMs() - (this.#replication.reports.lastHeard(id)?.atMs ?? this.#membersChangedMs);
     const elections = proof === null ? tuning.repairSilenceElections : tuning.rejoinSilenceElections;
     const minSilentMs = Math.max(bounds.minRepairSilenceMs, elections * settings.electionMs);
     const { configuration } = raft.status();
