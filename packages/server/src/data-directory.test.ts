@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@conclave/member';
-import { encodeJoinToken, joinSecretBytes, restoredClusterId } from '@conclave/protocol';
+import { encodeJoinToken, joinSecretBytes, restoredClusterId, supportedLevels } from '@conclave/protocol';
 import { initStorage } from '@conclave/storage';
-import { foundingIdentity, initialConfiguration, resolveIdentity } from './config/identity.ts';
+import { foundingIdentity, initialConfiguration, readOwnRoster, resolveIdentity } from './config/identity.ts';
 import type { FoundingOptions, MemberOptions } from './config/options.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { startMember } from './start-member.ts';
@@ -205,6 +205,13 @@ test('a join token does not replace a sole member, which has data without having
   await running.stop();
   const token = tokenFor(running.member.status.clusterId, 2, 1);
   await assert.rejects(open({ ...options, join: token }), /holds the data of member 1/);
+});
+
+test('the roster holds the cluster level, which selects the kind of secret for a repair', async () => {
+  const options = { ...founder('127.0.0.1', [1]), listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
+  await using _running = await startMember({ ...options, logLevel: 'silent' });
+  while ((await readOwnRoster(options.directory)) === null) await sleep(5);
+  assert.equal((await readOwnRoster(options.directory))?.level, supportedLevels.maxLevel);
 });
 
 test('a member whose key file is missing, damaged or exchanged does not run', { timeout: 60_000 }, async () => {

@@ -22,7 +22,7 @@ export const MemberAdd = variant('memberAdd', 13, {
   name: nullable(memberName),
   clientUrl: MemberUrl,
   peerUrl: MemberUrl,
-  /** SHA-256 of the secret in the join token. */
+  /** SHA-256 of the public half of the join key, or of a plain secret of 16 bytes. */
   joinSecretHash: bytes(limits.joinSecretHashBytes, limits.joinSecretHashBytes),
   role: DesiredRole,
 });

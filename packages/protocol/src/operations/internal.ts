@@ -109,7 +109,7 @@ export const MemberRepair = variant('memberRepair', 61, {
   member: memberId,
   /** The command is ignored unless this is the next member ID. */
   successor: memberId,
-  /** SHA-256 of the secret with which the successor joins. */
+  /** The hash for the secret with which the successor joins, as in `memberAdd`. */
   joinSecretHash: bytes(limits.joinSecretHashBytes, limits.joinSecretHashBytes),
   /** The damage, in the member's words. */
   problem: string(limits.maxRepairProblemBytes),
