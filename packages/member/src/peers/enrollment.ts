@@ -1,7 +1,7 @@
 import type { MemberId } from '@conclave/core';
 import { compareBytes, type Endorsement } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
-import type { Cancel, PeerConnection } from '../environment.ts';
+import type { PeerConnection } from '../environment.ts';
 import type { Directory } from './directory.ts';
 import { endorse, endorsementMessage, verifyChain } from './endorsements.ts';
 import { createJoinProof, verifyJoinProof } from './join-proof.ts';
@@ -36,8 +36,6 @@ export class Enrollment {
   /** The last wrong key with which a process claimed to be each enrolled member. It only selects an error message. */
   readonly #wrongKeys = new Map<MemberId, string>();
   #leadership: Leadership | null = null;
-  #timer: Cancel | null = null;
-  #isStopped = false;
 
   constructor(context: MemberContext, directory: Directory, messenger: PeerMessenger) {
     const { enrollment, id, key } = context.settings;
@@ -183,27 +181,24 @@ export class Enrollment {
   #remember(keys: Map<MemberId, string>, member: MemberId, { key }: PeerConnection): void {
     if (keys.has(member)) return;
     keys.set(member, key);
-    this.#submit();
+    this.submit();
   }
 
   leadershipChanged(leadership: Leadership): void {
     this.#leadership = leadership;
-    this.#submit();
+    this.submit();
   }
 
-  /** Submits the unrecorded keys to the leader, and repeats that until they are recorded. */
-  #submit(): void {
-    this.#timer?.();
+  /** Submits the unrecorded keys to the leader. Every sweep repeats that. */
+  submit(): void {
     const leaderId = this.#leadership?.leaderId ?? null;
-    if (this.#isStopped || leaderId === null) return;
+    if (leaderId === null) return;
     for (const keys of [this.#founders, this.#joiners]) {
       for (const [member, key] of keys) {
         if (this.#isRecorded(member) || this.#directory.statusOf(member) === 'removed') keys.delete(member);
         else this.#submitKey(leaderId, member, key);
       }
     }
-    if (this.#founders.size + this.#joiners.size === 0) return;
-    this.#timer = this.#context.timers.after(this.#context.settings.heartbeatMs, () => this.#submit());
   }
 
   #submitKey(leaderId: MemberId, member: MemberId, key: string): void {
@@ -214,11 +209,6 @@ export class Enrollment {
     const local = this.#leadership?.local ?? null;
     if (local === null) this.#messenger.send(leaderId, { type: 'enroll', ...request });
     else local.reconciler.enroll(request);
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#timer?.();
   }
 }
 

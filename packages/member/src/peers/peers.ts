@@ -58,8 +58,8 @@ export class Peers implements Component {
     this.enrollment.leadershipChanged(leadership);
   }
 
-  stop(): void {
-    this.enrollment.stop();
+  sweep(): void {
+    this.enrollment.submit();
   }
 
   #assertOwnKey(): void {
