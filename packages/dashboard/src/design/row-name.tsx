@@ -11,8 +11,10 @@ export function around<T>(rows: readonly T[], index: number): readonly T[] {
 
 /** Shows a name in one line. If that cuts it, the part that tells it from the most similar of `others` stays. */
 export function RowName({ name, others }: { readonly name: string; readonly others: readonly string[] }): JSX.Element {
-  const characters = [...name];
-  const differences = others.map((other) => [...other].findIndex((character, at) => character !== characters[at]));
+  const characters = Array.from(name);
+  const differences = others.map((other) =>
+    Array.from(other).findIndex((character, at) => character !== characters[at]),
+  );
   const [difference, end] = [Math.max(...differences), Math.max(0, characters.length - pinnedLength)];
   const start = difference < pinnedLength ? end : Math.min(end, difference - 4);
   return (

@@ -43,8 +43,8 @@ export function describeCluster(context: MemberContext, membership: Membership, 
 /** Removed learners stay for a moment, so a burst of changes can leave more members than a status may list. */
 function listedMembers({ directory }: Membership): Directory['members'] {
   const { members } = directory;
-  const dropped = members.filter(({ id, state }) => state === 'learner' && directory.recordOf(id)?.role !== 'learner');
-  return members.length > wireLimits.maxMembers ? members.filter((member) => !dropped.includes(member)) : members;
+  if (members.length <= wireLimits.maxMembers) return members;
+  return members.filter(({ id, state }) => state !== 'learner' || directory.recordOf(id)?.role === 'learner');
 }
 
 function roleOf(id: MemberId, state: MembershipState, raft: RaftStatus): MemberStatus['role'] {
