@@ -246,7 +246,7 @@ async function checkProgress(
     const change = membership === 'joining' || membership === 'leaving' ? membership : null;
     const state = catchUp.has(id) ? `catching up: ${catchUp.get(id)}` : change;
     if (state === null || role === 'unreachable') return [];
-    const remedy = "If this lasts, the leader's log says why a snapshot fails.";
+    const remedy = "If this lasts and no other finding explains it, read the leader's log.";
     return [{ severity, message: `Member ${id} is ${state}.`, remedy }];
   });
 }

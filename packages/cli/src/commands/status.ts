@@ -64,8 +64,17 @@ async function printStatus(
     printLine(
       `alarms: ${alarms.map(({ kind, member }) => `${kind} on member ${member}`).join(', ')}; see conclave check`,
     );
-  const rows = members.map(({ applied, clientUrl, commit, durable, id, peerUrl, pid, role }) => {
-    return [id, role, clientUrl, peerUrl, applied, commit, durable, pid];
+  const rows = members.map(({ applied, clientUrl, commit, durable, id, membership, peerUrl, pid, role }) => {
+    return [
+      id,
+      membership === 'leaving' ? `${role}, leaving` : role,
+      clientUrl,
+      peerUrl,
+      applied,
+      commit,
+      durable,
+      pid,
+    ];
   });
   printTable([['ID', 'ROLE', 'CLIENT URL', 'PEER URL', 'APPLIED', 'COMMIT', 'DURABLE', 'PID'], ...rows], {
     hasHeader: true,

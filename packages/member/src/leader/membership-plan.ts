@@ -11,7 +11,7 @@ export interface DesiredMembers {
 
 /** The leader's current view of the members. */
 export interface MemberHealth {
-  /** Members that are replicating and responded within an election timeout, including the leader. */
+  /** Members that respond and have acknowledged the member table, including the leader. */
   readonly reachable: ReadonlySet<MemberId>;
   /** Learners that may be promoted. */
   readonly caughtUp: ReadonlySet<MemberId>;
@@ -57,8 +57,12 @@ export function describeStuck({ voters }: Configuration, roles: Roles, running: 
   // A future voter that is down is not promoted, and so does not count.
   const next = wanted.filter((member) => voters.includes(member) || running.has(member));
   if (leaving.length === 0 || isQuorumOf(next, running)) return null;
-  const down = wanted.filter((member) => !running.has(member)).join(' and ');
-  return `without member ${leaving.join(' and ')}, no majority of the voters would be up: start or replace member ${down}`;
+  const down = wanted.filter((member) => !running.has(member));
+  return `without ${nameAll(leaving)}, no majority of the voters would be up: start or replace ${nameAll(down)}`;
+}
+
+function nameAll(members: readonly MemberId[]): string {
+  return members.map((member) => `member ${member}`).join(' and ');
 }
 
 /** Returns why a voter must not be removed or demoted now, or `null`. Dropping one that is down can only help. */

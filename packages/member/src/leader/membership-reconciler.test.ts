@@ -15,6 +15,7 @@ class Fixture {
   readonly successors: number[] = [];
   readonly down = new Set<number>();
   nowMs = 0;
+  changedAt = 1;
   roles: Record<number, Role>;
   readonly reconciler: MembershipReconciler;
   readonly #voters: readonly number[];
@@ -69,7 +70,7 @@ class Fixture {
 
   #table(): Membership {
     const members = Object.entries(this.roles).map(([id, role]) => ({ member: Number(id), role }));
-    return { changedAt: 1, nextMember: 5, leaseReads: false, members } as object as Membership;
+    return { changedAt: this.changedAt, nextMember: 5, leaseReads: false, members } as object as Membership;
   }
 
   setRoles(roles: Record<number, Role>): void {
@@ -137,4 +138,12 @@ test('a leader removes other members without transferring leadership', () => {
   const fixture = new Fixture();
   fixture.setRoles({ 2: 'removed' });
   assert.deepEqual([fixture.successors, fixture.changes.length], [[], 1]);
+});
+
+test('a voter that froze just before a removal does not count, although its last response is recent', () => {
+  const fixture = new Fixture();
+  // Member 2 has not acknowledged the removal.
+  fixture.changedAt = 9;
+  fixture.setRoles({ 3: 'removed' });
+  assert.deepEqual(fixture.changes, []);
 });

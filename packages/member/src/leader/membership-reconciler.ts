@@ -47,7 +47,7 @@ export class MembershipReconciler {
 
   /** Takes the next safe step, if there is one. */
   reconcile(): void {
-    const { leaseReads, nextMember } = this.#context.machine.membership();
+    const { changedAt, leaseReads, nextMember } = this.#context.machine.membership();
     const { configuration, id, peers } = this.#context.raft.status();
     if (nextMember === 0) return this.#found();
     if (this.#isProposing || this.#replication.transfers.isInProgress || isJoint(configuration)) return;
@@ -56,7 +56,9 @@ export class MembershipReconciler {
       memberMay('lead', memberState(roles.get(member) ?? 'removed', roleIn(configuration, member)));
     const successor = mayLead(id) ? null : chooseSuccessor(this.#context, mayLead);
     if (successor !== null && this.#isDue('transfer')) return this.#transferLeadership(successor);
-    const reachable = new Set([id, ...replicatingPeers(this.#context).map((peer) => peer.id)]);
+    // A recent response is not enough. A member that failed just before the table changed would stall the new voters.
+    const confirmed = replicatingPeers(this.#context).filter(({ match }) => match >= changedAt);
+    const reachable = new Set([id, ...confirmed.map((peer) => peer.id)]);
     const caughtUp = new Set(peers.filter((peer) => peer.caughtUp).map((peer) => peer.id));
     const change = planChange(configuration, { roles, leaseReads }, { reachable, caughtUp });
     if (change !== null) this.#begin(change);

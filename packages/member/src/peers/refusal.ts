@@ -23,6 +23,6 @@ export class PeerRefusedError extends Error {
 /** A connection must wait until a member's key is recorded. This is a normal step of joining a cluster. */
 export class EnrollmentPendingError extends PeerRefusedError {
   constructor(member: MemberId) {
-    super(`the key of member ${member} is not recorded yet: it must join while the cluster has a leader`);
+    super(`the key of member ${member} is not recorded yet: joining needs a leader, and a member that its token lists`);
   }
 }
