@@ -9,7 +9,7 @@ export interface Outage {
   readonly sinceMs: number | null;
   /** The time at which the counters stand still. */
   readonly stoppedMs: number;
-  /** What happened at each address, such as a member's answer that it was removed. */
+  /** Why the last attempt at each address failed, for example because that member was removed. */
   readonly reason: string;
 }
 

@@ -80,7 +80,7 @@ function RoleEditor({ existing, ...dialog }: RulesProps & { readonly existing: s
   const [name, setName] = useState(existing ?? '');
   const stored = grantsOf(dialog.rules, existing ?? '') ?? [];
   const [[base, typed], setEdit] = useState([stored, stored.join('\n')] as const);
-  // What another admin has added or removed since the last keystroke carries over.
+  // Merge in the grants that another admin has added or removed since the last keystroke.
   const kept = typed.split('\n').filter((line) => stored.includes(line.trim()) || !base.includes(line.trim()));
   const text = [...kept, ...stored.filter((grant) => !base.includes(grant))].join('\n');
   const isTaken = existing === null && grantsOf(dialog.rules, name) !== undefined;

@@ -23,7 +23,7 @@ const maxChangeBytes = 65_536;
 /** The releases that the user may approve, that have failed, or that the user has proposed. */
 export const releases: ReadonlySignal<QueryResult<Findings<Item>>> = keepScanning((signal, user) => {
   const listRecords = watchKeys(signal, (record) => (mayRelease(documentOf(record)) ? record : null));
-  /** What each version of a record has turned out to be. `null` if it does not concern the user. */
+  /** The result for each version of a record, or `null` if it does not concern the user. */
   const known = new WeakMap<KeyEntry, Found | null>();
   return async () => {
     const { isPartial, items: records } = await listRecords([configKeys.release + chosenNamespace.peek()]);

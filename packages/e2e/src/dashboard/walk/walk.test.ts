@@ -268,7 +268,7 @@ test('a notice takes over the outcome if a second Escape closes the dialog at on
 });
 
 test('no form overwrites what somebody else has just changed, and each keeps what was typed', options, async () => {
-  // What removes an item comes last, so that the other forms still find it.
+  // Forms that remove an item come last, so that the others still find it.
   const rankOf = ([kind]: readonly [string, unknown]): number =>
     ['Revoke', 'Remove', 'Delete'].indexOf(kind.slice(0, 6));
   await checkEach(
