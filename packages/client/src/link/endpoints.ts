@@ -53,6 +53,10 @@ export class Endpoints {
     return this.#addresses.length;
   }
 
+  get advertised(): readonly string[] {
+    return this.#addresses.filter(({ isAdvertised }) => isAdvertised).map(({ url }) => url);
+  }
+
   /** Replaces the advertised addresses. The configured ones stay. */
   learn(urls: readonly string[]): void {
     const advertised = new Set(urls.filter((url) => this.#mayUse(url)));

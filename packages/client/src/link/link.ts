@@ -416,10 +416,8 @@ export class Link {
     for (const listener of this.#listeners) listener.stayed?.();
   }
 
-  /** The addresses from a removed member may be outdated, so they only add to the cluster's own. */
-  #learn(referred: readonly string[] = []): void {
+  #learn(urls: readonly string[] = this.#cluster?.members.map(({ clientUrl }) => clientUrl) ?? []): void {
     const { credentials, endpoints } = this.#options;
-    const urls = [...(this.#cluster?.members.map(({ clientUrl }) => clientUrl) ?? []), ...referred];
     this.#endpoints.learn(urls.filter((url) => credentials.maySendTo(url, endpoints)));
   }
 
@@ -457,7 +455,8 @@ export class Link {
     const { clusterId, members } = end.error?.details ?? {};
     if (members && this.#need === 'member') {
       this.#referredClusterId ??= `${clusterId}`;
-      this.#learn(`${members}`.split(' '));
+      // Its list may be outdated. And an address that is dropped and named again would get a second turn in the round.
+      this.#learn([...this.#endpoints.advertised, ...`${members}`.split(' ')]);
     }
     this.#dialer.failed(url, end);
     if (url === this.#move?.url) this.#endMove();

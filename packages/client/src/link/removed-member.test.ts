@@ -107,3 +107,21 @@ test('a removed member gives no addresses to a client of another cluster', async
   await assert.rejects(client.get('k', { timeoutMs: 10_000 }), /is cluster test, not other/);
   assert.deepEqual(dialed(network), ['ws://m3:1']);
 });
+
+test('removed members that name each other do not crowd out a member that was down', async (context) => {
+  const harness = await Harness.start(context, 5);
+  const { client: admin } = await harness.client({ endpoints: ['ws://m1:1'] });
+  for (const id of [3, 4, 5]) await remove(harness, admin, id);
+  const network = new TestNetwork(harness.cluster);
+  network.filters.replace = (sent, { url }) => {
+    if (sent.type !== 'goodbye') return sent;
+    const members = `ws://m1:1 ${url === 'ws://m4:1' ? 'ws://m5:1' : 'ws://m4:1'}`;
+    return { ...sent, error: { ...sent.error, details: { ...sent.error.details, members } } };
+  };
+  network.down.add(1);
+  const connecting = createClient(network.environment, { endpoints: ['ws://m3:1'], timeoutMs: 60_000 });
+  await harness.sleep(10_000);
+  network.down.clear();
+  await using client = await connecting;
+  await client.put('k', 'v');
+});
