@@ -172,8 +172,10 @@ const replace = command({
       const { call, client, write } = connection;
       const members = await listMembers(client, call);
       const oldId = resolveMember(operand, members);
-      const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
+      const oldRecord = members.find(({ id }) => id === oldId);
       if (oldRecord === undefined) throw new NegativeResult(`member ${oldId} not found`);
+      if (oldRecord.role === 'removed')
+        throw new NegativeResult(`member ${oldId} is already removed: add its successor with \`conclave member add\``);
       const role = oldRecord.role === 'learner' ? 'learner' : 'voter';
       const { clientUrl, peerUrl } = oldRecord;
       const urls = address === undefined ? { clientUrl, peerUrl } : resolveUrls(address, members);
