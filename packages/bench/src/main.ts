@@ -19,11 +19,13 @@ import { canSave, drawCharts, saveReport } from './charts.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
 import { formatKubernetes, measureKubernetes } from './etcd/kubernetes.ts';
 import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
+import { formatFeatures, measureFeatures } from './features/features.ts';
 import { CannotRunError } from './harness/machine.ts';
 
 const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- comparison [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- features [--only TEXT] [--rounds N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--rounds N] [--directory DIR] [--json] [--save]
        npm run bench -- fleet --limits [--clients N] [--minutes N] [--keys N] [--memory-mib N] [--directory DIR]
@@ -77,6 +79,11 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const clients = parseInteger('clients', values.clients ?? '50', 2, 1_000);
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
+  },
+  features: async (values) => {
+    const { directory, only } = values;
+    const rounds = parseOptionalInteger('rounds', values.rounds, 1, 100);
+    return toOutcome(await measureFeatures({ directory, progress, only, rounds }), formatFeatures);
   },
   fleet: async (values) => {
     const { clients, directory } = values;

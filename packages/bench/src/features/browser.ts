@@ -1,0 +1,35 @@
+import { openFreezableBrowser } from '@conclave/harness/processes/browser';
+import { sum } from '../harness/statistics.ts';
+
+type Chromium = Awaited<ReturnType<typeof openFreezableBrowser>>;
+type Tab = Awaited<ReturnType<Chromium['context']['newPage']>>;
+
+/** A Chromium that starts when it is first needed. */
+export class Browser implements AsyncDisposable {
+  readonly #profile: string;
+  #chromium: Chromium | undefined;
+
+  constructor(profile: string) {
+    this.#profile = profile;
+  }
+
+  async openTab(): Promise<Tab> {
+    return (await this.#context()).newPage();
+  }
+
+  /** Returns the CPU time of the browser's live processes. */
+  async readCpuMs(): Promise<number> {
+    const session = await (await this.#context()).browser()!.newBrowserCDPSession();
+    const { processInfo } = await session.send('SystemInfo.getProcessInfo');
+    await session.detach();
+    return 1_000 * sum(processInfo.map(({ cpuTime }) => cpuTime));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#chromium?.[Symbol.asyncDispose]();
+  }
+
+  async #context(): Promise<Chromium['context']> {
+    return (this.#chromium ??= await openFreezableBrowser(this.#profile)).context;
+  }
+}

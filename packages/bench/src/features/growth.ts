@@ -1,0 +1,34 @@
+// Decides whether a cost grows faster than its work.
+
+/** The cost of one run of a case. */
+export interface Cost {
+  /** CPU time of all three members. */
+  readonly membersMs: number;
+  /** CPU time of the SDK, the command, the HTTP or etcd client, or the browser. */
+  readonly clientMs: number;
+  /** Reads and writes that the members have served. */
+  readonly requests: number;
+  readonly wallMs: number;
+}
+
+/** The costs of a case at the usual size and at ten times that. */
+export type Costs = readonly [usual: Cost, large: Cost];
+
+/** Wall time is not judged, because it depends on what else the machine does. */
+export type Resource = Exclude<keyof Cost, 'wallMs'>;
+
+/** A cost may grow this much more than its work. Two clusters of the same build can differ by 20%. */
+const tolerance = 1.5;
+
+/** A smaller excess is noise: a garbage collection, a heartbeat or a keepalive. */
+const floors: Readonly<Record<Resource, number>> = { membersMs: 1, clientMs: 1, requests: 2 };
+
+/** Returns the resources that grew faster than the work in every measurement. The large size does `work` times more. */
+export function findSteep(work: number, measurements: readonly Costs[]): Resource[] {
+  return (Object.keys(floors) as Resource[]).filter((resource) =>
+    measurements.every(([usual, large]) => {
+      const expected = usual[resource] * work;
+      return large[resource] > expected * tolerance && large[resource] - expected > floors[resource];
+    }),
+  );
+}

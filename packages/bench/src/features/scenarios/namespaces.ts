@@ -1,0 +1,39 @@
+import type { Client } from '@conclave/client';
+import { setNamespace } from '@conclave/client/internal';
+import { once } from '@conclave/client/jobs';
+import { setConfigs } from '@conclave/config';
+import { command, type Scenario, times } from '../scenario.ts';
+
+const creations = 10;
+
+async function addDocumentAndJob(client: Client): Promise<void> {
+  await setConfigs(client, [{ name: 'limits', text: '{"max":1}' }]);
+  await once(client, 'migrate', () => 1);
+}
+
+const emptyNamespaces: Scenario = {
+  size: 100,
+  unit: 'empty namespaces',
+  prepare: async ({ client, size }) => {
+    await times(size, async (i) => setNamespace(client, `team${i}/`, `team${i}`));
+    await addDocumentAndJob(client.namespace('team0/'));
+  },
+  cases: [
+    command('config list', 1),
+    command('jobs list', 1),
+    command('jobs check', 1),
+    command('timeline', 1),
+    command('role list', 10),
+    {
+      name: 'sdk create a namespace',
+      work: 1,
+      script: async ({ client }, measure) => {
+        // The large cluster has as many namespaces as it may.
+        await times(creations, async (i) => setNamespace(client, `team${i + 1}/`, null));
+        await measure(async (i) => setNamespace(client, `team${i + 1}/`, `team${i + 1}`), creations);
+      },
+    },
+  ],
+};
+
+export const namespaces: readonly Scenario[] = [emptyNamespaces];
