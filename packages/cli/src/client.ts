@@ -3,6 +3,7 @@ import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import { defaultEndpoints } from '@conclave/client/internal';
 import { readCaFile } from '@conclave/client/internal/node';
+import { adminSocketPath } from '@conclave/server/admin-socket';
 import { formatDuration } from '@conclave/server/units';
 import { duration, type Flag, type FlagTable, given, text, toggle } from './command-line/flag.ts';
 import { readCredentials } from './credentials.ts';
@@ -83,7 +84,7 @@ export async function parseTarget(flags: EndpointFlags & Partial<ClientFlags>): 
 }
 
 async function findAdminSocket(directory: string): Promise<string> {
-  const path = (await import('@conclave/server')).adminSocketPath(directory);
+  const path = adminSocketPath(directory);
   try {
     // After `statSync` on a socket or pipe, Node.js stops resolving symbolic links, and the next import can fail.
     await stat(path);

@@ -34,8 +34,8 @@ export {
   wireLimits,
 } from '@conclave/protocol';
 export { type LostLock, listIncidents, listLostLocks } from './admin/incidents.ts';
-export { joinKeys } from './admin/join-keys.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
+export { loadJoinKeys } from './admin/load-join-keys.ts';
 export {
   type Episode,
   inspectLockActivity,

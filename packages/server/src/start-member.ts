@@ -1,4 +1,4 @@
-import { joinKeys } from '@conclave/client/internal';
+import { loadJoinKeys } from '@conclave/client/internal';
 import type { EtcdApi } from '@conclave/etcd';
 import {
   type EnrollmentMethod,
@@ -9,6 +9,7 @@ import {
   StateTooLargeError,
   ValueCache,
 } from '@conclave/member';
+import type { JoinKeys } from '@conclave/protocol';
 import { hasMemberFile, quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { explainStateError } from './backup/state-errors.ts';
@@ -79,6 +80,7 @@ export interface RunningMember extends AsyncDisposable {
 export async function startMember(options: MemberOptions): Promise<RunningMember> {
   // These are loaded before any wait, because installing the next release deletes their files.
   const parts = {
+    joinKeys: await loadJoinKeys(),
     dashboard: options.dashboard === undefined ? null : await readWebFiles(options.dashboard),
     // Most members never need protobufjs and node:http2, which take time and memory to load.
     adapter: options.etcd === true ? await import('@conclave/etcd') : null,
@@ -86,12 +88,13 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
   return startOrRepair(options, async () => start(options, parts));
 }
 
-interface OptionalParts {
+interface LoadedParts {
+  readonly joinKeys: JoinKeys;
   readonly dashboard: ReadonlyMap<string, WebFile> | null;
   readonly adapter: { readonly EtcdApi: typeof EtcdApi } | null;
 }
 
-async function start(options: MemberOptions, parts: OptionalParts): Promise<RunningMember> {
+async function start(options: MemberOptions, parts: LoadedParts): Promise<RunningMember> {
   const identity = await resolveIdentity(options);
   // Invalid options are rejected before the directory is created.
   parseAllowed(options);
@@ -146,7 +149,7 @@ function logIgnoredOptions(options: MemberOptions, { by }: EnrollmentMethod, mem
   log.warn({ unknown }, 'some configured members are not in the member table: add them with `conclave member add`');
 }
 
-interface Resources extends OptionalParts {
+interface Resources extends LoadedParts {
   readonly limits: ConnectionLimits;
   readonly log: Logger;
   readonly memoryBudgetBytes: number;
@@ -156,7 +159,7 @@ async function run(
   options: MemberOptions,
   identity: MemberIdentity,
   { enrollment, key, storage }: DataDirectory,
-  { adapter, dashboard, limits, log, memoryBudgetBytes }: Resources,
+  { adapter, dashboard, joinKeys, limits, log, memoryBudgetBytes }: Resources,
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
   const { clusterId, id } = identity;

@@ -26,7 +26,7 @@ import { type CallOptions, callRules, type WriteOptions, writeRules } from '../c
 import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore } from '../client-handle.ts';
-import { joinKeys } from './join-keys.ts';
+import { loadJoinKeys } from './load-join-keys.ts';
 import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */
@@ -86,6 +86,7 @@ export async function listMembers(client: Client, options: CallOptions = {}): Pr
 export async function addMember(client: Client, options: AddMemberOptions): Promise<AddedMember> {
   checkArgumentCount('addMember', arguments, 2);
   const { random } = getCore(client).environment;
+  const joinKeys = await loadJoinKeys();
   const checked = beginCall(client, options, addRules);
   check('clientUrl', checked.clientUrl, url);
   check('peerUrl', checked.peerUrl, url);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Client, connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
-import { assessUpgrade, clusterHealth, findProblems, joinKeys, type Problem } from '@conclave/client/internal';
+import { assessUpgrade, clusterHealth, findProblems, loadJoinKeys, type Problem } from '@conclave/client/internal';
 import { Harness } from '@conclave/client/testing/harness.ts';
 import { updatePolicy } from '@conclave/config';
 import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
@@ -87,7 +87,7 @@ function inVirtualTime(run: (world: Virtual) => Promise<void>, size = 3, setting
   return async (context) => {
     const harness = await Harness.start(context, size, undefined, {
       hash,
-      joinKeys,
+      joinKeys: await loadJoinKeys(),
       heartbeatMs: 250,
       electionMs: 1_000,
       ...settings,

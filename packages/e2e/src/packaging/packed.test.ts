@@ -98,6 +98,18 @@ test('every entry point of every package can be imported and required', () => {
   assert.equal(run(process.execPath, ['--eval', isShared], project), 'true\n');
 });
 
+test('no entry point of the SDK loads the elliptic curve, which only addMember needs', () => {
+  const program = `
+    const session = new (require('node:inspector').Session)();
+    session.connect();
+    session.on('Debugger.scriptParsed', ({ params }) => console.log(params.url));
+    for (const entry of ${JSON.stringify(entriesOf('client'))}) require(entry);
+    session.post('Debugger.enable');`;
+  const loaded = run(process.execPath, ['--eval', program], project);
+  assert.match(loaded, /client\/bundle\/admin\.js/);
+  assert.doesNotMatch(loaded, /@noble\/curves/);
+});
+
 /**
  * Writes the code samples of the docs into the project, and returns the files of those that use the SDK. Each page gets
  * a folder, in which a first line such as `// name.ts` sets the file name.

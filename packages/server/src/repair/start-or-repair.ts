@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { joinKeys } from '@conclave/client/internal';
+import { loadJoinKeys } from '@conclave/client/internal';
 import { DamagedMember, type DamagedMemberSettings, type MemberId } from '@conclave/member';
 import {
   type Damage,
@@ -121,7 +121,7 @@ async function repair(
       release: version,
       isEnabled: options.repair ?? true,
     },
-    { clock, hash, hmac, joinKeys, log, randomBytes, store, verify },
+    { clock, hash, hmac, joinKeys: await loadJoinKeys(), log, randomBytes, store, verify },
   );
   const ownKey = await findMemberKey(options.directory);
   // The roster has just matched this key. With another one, the member would wait for good.

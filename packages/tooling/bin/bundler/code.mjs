@@ -14,12 +14,13 @@ const fileOfLibrary = /readFileSync\(new URL\(import\.meta\.resolve\('([@a-z][^'
  * @returns {Promise<string[]>} The paths of the files that went into the bundle.
  */
 export async function bundleCode(published, dir) {
-  const { entries, main, variants } = published;
+  const { core, entries, variants } = published;
   const output = { dir, sourcemap: true, minifyInternalExports: false, comments: { jsdoc: false } };
-  // The modules of the main entry point stay in one file. It loads faster, and compresses better in an application.
-  const mainModules = new Set(main === null ? [] : await bundle(published, [main], { write: false }));
+  // One file loads faster than many, and compresses better in an application.
+  const shared = new Set(core.length === 0 ? [] : await bundle(published, core, { write: false }));
   // An application's bundler drops the entry point itself, and with it the check of the Node.js version.
-  const groups = [{ name: 'sdk', test: (id) => mainModules.has(id) && id !== main && !id.endsWith('check-node.ts') }];
+  const isShared = (id) => shared.has(id) && !entries.includes(id) && !id.endsWith('check-node.ts');
+  const groups = [{ name: published.isCommand ? 'common' : 'sdk', test: isShared }];
   const modules = await bundle(published, entries, { output: { ...output, codeSplitting: { groups } } });
   // That file imports a variant, so each variant gets its own copies of the modules that it needs.
   for (const variant of variants) modules.push(...(await bundle(published, [variant], { output })));

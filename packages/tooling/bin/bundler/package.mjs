@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
  * @property {string[]} exported The source files of the entry points that users import.
  * @property {string[]} entries The same, and the command line's program.
  * @property {string[]} variants The files that are bundled on their own, such as those in `imports`.
- * @property {string | null} main The source file of the SDK's main entry point. `null` for other packages.
+ * @property {string[]} core The source files that nearly every use needs. They and their imports share one file.
  * @property {(specifier: string) => boolean} isExternal Whether an import stays in the bundle as it is.
  * @property {(specifier: string) => boolean} isPeer Whether an import names a peer dependency.
  * @property {ReadonlyMap<string, string>} [patched] Text that replaces source files, by absolute path.
@@ -16,6 +16,8 @@ import { basename, join } from 'node:path';
 
 /** A member pipes this program into its child process, so it must be one file. */
 const validatorProgram = '../config-server/src/validator-child.ts';
+
+const coreSources = { client: ['src/index.ts'], cli: ['src/signals.ts', 'src/commands/keys.ts'] };
 
 /**
  * Derives the contents of a bundle from the manifest. Each source file in `exports` and `imports` is an entry point.
@@ -42,7 +44,7 @@ export function readPackage(folder) {
     exported,
     entries: [...exported, ...inFolder(isCommand ? ['src/main.ts'] : [])],
     variants,
-    main: basename(folder) === 'client' ? join(folder, 'src/index.ts') : null,
+    core: inFolder(coreSources[basename(folder)] ?? []),
     isExternal: (specifier) => specifier.startsWith('node:') || isIn(external, specifier),
     isPeer: (specifier) => isIn(Object.keys(manifest.peerDependencies ?? {}), specifier),
   };

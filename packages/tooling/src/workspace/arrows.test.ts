@@ -150,10 +150,10 @@ test('only code that runs at the start of a command loads modules on demand', ()
   assert.deepEqual(found.toSorted(), [
     "packages/cli/src/backups/encryption.ts 'age-encryption'",
     "packages/cli/src/backups/location.ts './s3-store.ts'",
-    "packages/cli/src/client.ts '@conclave/server'",
     "packages/cli/src/commands/config/apply.ts './plan.ts'",
     "packages/cli/src/commands/import-etcd.ts '@conclave/etcd/reader'",
     "packages/cli/src/environment.ts './commands/server-configuration.ts'",
+    "packages/client/src/admin/load-join-keys.ts './join-keys.ts'",
     "packages/config/src/secrets/encryption.ts 'age-encryption'",
     "packages/config/src/secrets/encryption.ts 'age-encryption'",
     "packages/server/src/start-member.ts '@conclave/etcd'",
