@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatKey, jsonKey, printJson } from './output.ts';
+import { formatKey, jsonKey, printJson, printTable } from './output.ts';
 
 const keys = [
   [0xff],
@@ -49,4 +49,17 @@ test('JSON output contains no characters that control a terminal', (context) => 
   const { mock } = context.mock.method(console, 'log', () => {});
   printJson('\u009b2J\u202e\n');
   assert.deepEqual(mock.calls[0]?.arguments, [String.raw`"\u009b2J\u202e\n"`]);
+});
+
+test('a table of any length takes one write', (context) => {
+  const log = context.mock.method(console, 'log', () => {});
+  printTable([]);
+  printTable([
+    ['a', '%s'],
+    ['bcd', null],
+  ]);
+  assert.deepEqual(
+    log.mock.calls.map((call) => call.arguments),
+    [['a    %s\nbcd  -']],
+  );
 });

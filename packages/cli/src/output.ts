@@ -143,15 +143,17 @@ export function printTable(rows: readonly (readonly Cell[])[], { colors = {}, ha
   const escaped = rows.map((row) => row.map(formatCell));
   const widths: number[] = [];
   for (const row of escaped) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
-  for (const [i, row] of escaped.entries()) {
+  const lines = escaped.map((row, i) => {
     const line = row.map((cell, column) => {
       const padded = column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0);
       const color = Object.hasOwn(colors, cell) ? colors[cell] : undefined;
       return color === undefined ? padded : colorize(color, padded);
     });
     const text = line.join('  ').trimEnd();
-    console.log(hasHeader === true && i === 0 ? colorize('dim', text) : text);
-  }
+    return hasHeader === true && i === 0 ? colorize('dim', text) : text;
+  });
+  // A write for each line would take most of the time of a long table.
+  if (lines.length > 0) console.log(lines.join('\n'));
 }
 
 /** Writes the exact bytes to a pipe or file, and escaped text or base64 to a terminal. */

@@ -1,6 +1,6 @@
 // The text form of grants, such as `keys read,write payments/`.
 
-import { compareBytes, type Grant, type KeyRange, type Permission } from '@conclave/protocol';
+import { compareBytes, endOfPrefix, type Grant, type KeyRange, type Permission } from '@conclave/protocol';
 import { invalidArgument } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
 import { toBytes, toLatin1 } from '../call/text.ts';
@@ -78,8 +78,8 @@ function formatScope(range: KeyRange | null): string {
   if (range === null) return '*';
   const start = escapeScope(range.key);
   if (range.end === null) return start.replace(/\/$/, '\\x2f');
-  const prefixEnd = new KeySpace().range({ prefix: range.key }).end as Uint8Array;
-  if (compareBytes(range.end, prefixEnd) !== 0) return `${start || '*'} .. ${escapeScope(range.end) || '*'}`;
+  if (compareBytes(range.end, endOfPrefix(range.key)) !== 0)
+    return `${start || '*'} .. ${escapeScope(range.end) || '*'}`;
   return start.endsWith('/') ? start : `${start}*`;
 }
 

@@ -112,5 +112,6 @@ export function withoutByteOrderMark(text: string): string {
  * Returns one character per byte, so that the strings compare like the bytes. Truncates beyond the maximum key size.
  */
 export function toLatin1(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes.subarray(0, limits.maxKeyBytes + 1));
+  // A spread would run the array's iterator, which takes several times as long.
+  return Reflect.apply(String.fromCharCode, null, bytes.subarray(0, limits.maxKeyBytes + 1)) as string;
 }
