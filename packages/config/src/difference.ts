@@ -2,13 +2,13 @@ import { parseJson } from '@conclave/client/internal';
 import { Aligner, type Gap } from './alignment.ts';
 import {
   childrenOf,
-  compactText,
   type JsonArray,
   type JsonNode,
   type JsonObject,
   locateJson,
   pointer,
   textOf,
+  withoutWhitespace,
 } from './json-text.ts';
 import { ValueIds } from './value-ids.ts';
 
@@ -50,7 +50,9 @@ const maxChanges = 20_000;
 export function differences(before: string | null, after: string | null): Difference[] {
   if (before === after) return [];
   const comparison = new Comparison();
-  comparison.compare(parseContent(before), parseContent(after), '');
+  // Nothing is compared with the parts of a document that was added or removed.
+  if (before === null || after === null) comparison.compare(before ?? undefined, after ?? undefined, '');
+  else comparison.compare(parseContent(before), parseContent(after), '');
   return comparison.changes.map(({ after: value, before: previous, path }) => {
     if (previous === undefined) return { op: 'add', path, ...newValue(value!) };
     if (value === undefined) return { op: 'remove', path, ...oldValue(previous) };
@@ -58,11 +60,10 @@ export function differences(before: string | null, after: string | null): Differ
   });
 }
 
-/** A JSON value, a string that is not valid JSON, or `undefined` for a missing value. */
+/** A JSON value, a text that counts only as a whole, or `undefined` for a missing value. */
 type Content = JsonNode | string | undefined;
 
-function parseContent(text: string | null): Content {
-  if (text === null) return undefined;
+function parseContent(text: string): Content {
   try {
     return locateJson(text);
   } catch {
@@ -162,6 +163,10 @@ function oldValue(content: JsonNode | string): { readonly previous: Json; readon
 }
 
 function newValue(content: JsonNode | string): { readonly value: Json; readonly valueText: string } {
-  if (typeof content === 'string') return { value: content, valueText: content };
-  return { value: parseJson(textOf(content)) as Json, valueText: compactText(content) };
+  const text = typeof content === 'string' ? content : textOf(content);
+  try {
+    return { value: parseJson(text) as Json, valueText: withoutWhitespace(text) };
+  } catch {
+    return { value: text, valueText: text };
+  }
 }

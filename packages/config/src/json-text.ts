@@ -92,11 +92,12 @@ export function textOf({ end, source, start }: Located): string {
 
 /** Returns the text of a value without whitespace between its tokens. */
 export function compactText(node: JsonNode): string {
-  const text = textOf(node);
-  if (node.kind === 'scalar') return text;
-  const tokens: string[] = [];
-  forEachToken(text, (start, end) => tokens.push(text.slice(start, end)));
-  return tokens.join('');
+  return withoutWhitespace(textOf(node));
+}
+
+/** Removes the whitespace around the tokens of valid JSON text, and its byte order mark. */
+export function withoutWhitespace(json: string): string {
+  return /\s/.test(json) ? json.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1') : json;
 }
 
 /** Visits the tokens in valid JSON text. `value` is the decoded text of a string. */
