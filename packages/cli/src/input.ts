@@ -36,6 +36,15 @@ export async function readJson(label: string, source: InputSource): Promise<Json
   return parseJson(label, await readInput(label, async () => readText(source, valueInput)));
 }
 
+/** For many small files, this takes a fraction of the time of `readJson`. */
+export function readJsonFile(path: string): JsonInput {
+  try {
+    return parseJson(path, readTextSync(path, valueInput));
+  } catch (error) {
+    throw toCommandError(path, error);
+  }
+}
+
 export function parseJson(label: string, text: string, hint = ''): JsonInput {
   try {
     return { text, value: parseJsonInput(text, parseExactly) };

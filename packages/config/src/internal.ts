@@ -18,5 +18,5 @@ export { type ReleasedDocument, undoRelease } from './releases.ts';
 export { hasRightToLeft, reveal, revealTogether } from './reveal.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
-export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
+export { isAt, keyOf, readAllStored, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
 export { endingOf, type ReleaseChange, rolledBack, toReason, transition, verifiedEndingOf } from './transition.ts';

@@ -6,7 +6,15 @@ import {
   type Revision,
   type TxnCompare,
 } from '@conclave/client';
-import { beginCall, callRules, checkArgumentCount, documentKey, toExactText, unwrap } from '@conclave/client/internal';
+import {
+  beginCall,
+  callRules,
+  checkArgumentCount,
+  documentKey,
+  listGroups,
+  toExactText,
+  unwrap,
+} from '@conclave/client/internal';
 import { type Policy, policyKey, type ReleaseRecord, releaseKey } from './records.ts';
 
 /** A document, its policy and its latest release, all at one revision. */
@@ -48,6 +56,24 @@ export async function readStored(root: Client, key: string, options: ReadAt): Pr
   const [release = null] = entries;
   const get = async (part: string): Promise<Entry | null> => root.get(part, { ...options, revision });
   const [document, policy] = await Promise.all([get(key), get(policyKey(key))]);
+  return toStored(key, revision, [document, policy, release]);
+}
+
+/** Like `readStored` for any number of documents, with about one request for each megabyte. */
+export async function readAllStored(
+  root: Client,
+  keys: readonly string[],
+  call: CallOptions,
+): Promise<StoredDocument[]> {
+  const groups = keys.map((key) => [key, policyKey(key), releaseKey(key)].map((part) => ({ select: { key: part } })));
+  return (await listGroups(root, groups, call)).map(({ lists, revision }, index) => {
+    const parts = lists.map(([entry = null]) => entry);
+    return toStored(keys[index]!, revision, parts);
+  });
+}
+
+function toStored(key: string, revision: Revision, parts: readonly (Entry | null)[]): StoredDocument {
+  const [document = null, policy = null, release = null] = parts;
   return {
     key,
     revision,

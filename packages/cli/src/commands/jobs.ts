@@ -1,4 +1,3 @@
-import { ConclaveError } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import {
   assessJob,
@@ -9,13 +8,14 @@ import {
   type JobName,
   type JobStatus,
   jobFolders,
-  jobKey,
   lastOutcome,
+  listGroups,
   parseJobName,
-  readJob,
+  readJobs,
   runsForStatus,
   suggestName,
   unwrap,
+  wholeJobKey,
 } from '@conclave/client/internal';
 import { deleteJob, formatDuration, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
 import { type Connection, clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
@@ -27,7 +27,6 @@ import { listScopes, type Scope, tabulate } from '../scopes.ts';
 
 const kinds = ['cron', 'once'] as const;
 const maxInspectedRuns = 20;
-const maxConcurrentReads = 32;
 const noRecord: Job = { cron: null, running: null, isInterrupted: false, runs: [] };
 
 interface ScopedJob extends JobName, Scope {}
@@ -188,24 +187,26 @@ async function findTargets(
 
 /** Returns the named jobs, or all if there are no names. A name that no job has may start with a namespace. */
 async function findJobs(flags: NamespaceFlags, connection: Connection, names: readonly string[]): Promise<ScopedJob[]> {
-  const all: ScopedJob[] = [];
-  for (const scope of await listScopes(flags, connection, 'keys read', 'jobs')) {
-    for (const kind of kinds) {
-      for await (const { key } of scope.client.list(jobFolders[kind], { ...scope.call, keysOnly: true })) {
-        const name = parseJobName(key.slice(jobFolders[kind].length));
-        if (name !== null) all.push({ ...scope, kind, name });
-      }
-    }
-  }
-  const known = all.map(({ name }) => name);
+  const scopes = await listScopes(flags, connection, 'keys read', 'jobs');
+  const folders = scopes.flatMap((scope) => kinds.map((kind) => ({ ...scope, kind })));
+  const prefixes = folders.map((folder) => folder.namespace + jobFolders[folder.kind]);
+  const groups = prefixes.map((prefix) => [{ select: { prefix }, keysOnly: true }]);
+  const found = await listGroups(unwrap(connection.client).root, groups, connection.call);
+  const all = folders.flatMap((folder, index) =>
+    found[index]!.lists.flat().flatMap(({ key }) => {
+      const name = parseJobName(key.slice(prefixes[index]!.length));
+      return name === null ? [] : { ...folder, name };
+    }),
+  );
+  const known = new Set(all.map(({ name }) => name));
   const isCalled = (job: ScopedJob, name: string): boolean =>
-    name === (known.includes(name) ? job.name : job.namespace + job.name);
+    name === (known.has(name) ? job.name : job.namespace + job.name);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
   if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}`);
   const unknown = names.find((name) => !all.some((job) => isCalled(job, name)));
   if (unknown !== undefined)
-    throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
+    throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, [...known])}`);
   return all.filter((job) => names.length === 0 || names.some((name) => isCalled(job, name)));
 }
 
@@ -216,21 +217,17 @@ async function inspectJobs(
   maxRuns = runsForStatus,
 ): Promise<Inspection[]> {
   const ids = await findJobs(flags, connection, names);
-  const { allows } = await whoami(unwrap(connection.client).root, connection.call);
-  const inspectJob = async (id: ScopedJob): Promise<Inspection> => {
-    const mayReadLock = allows('locks read', id.namespace + jobKey(id));
-    try {
-      const job = (await readJob(id.client, id, { ...id.call, maxRuns, mayReadLock })) ?? noRecord;
-      return { ...id, ...job, status: assessJob(job, Date.now()) };
-    } catch (error) {
-      if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
-      return { ...id, ...noRecord, status: { tone: 'bad', text: 'Unreadable', advice: error.message } };
-    }
-  };
-  const found: Inspection[] = [];
-  for (let i = 0; i < ids.length; i += maxConcurrentReads)
-    found.push(...(await Promise.all(ids.slice(i, i + maxConcurrentReads).map(inspectJob))));
-  return found;
+  const { root } = unwrap(connection.client);
+  const { allows } = await whoami(root, connection.call);
+  const mayReadLock = (name: string): boolean => allows('locks read', name);
+  const found = await readJobs(root, ids, { ...connection.call, maxRuns, mayReadLock });
+  const byKey = new Map(found.map((stored) => [stored.key, stored]));
+  return ids.map((id) => {
+    const { job = null, problem = null } = byKey.get(wholeJobKey(id)) ?? {};
+    const status: JobStatus =
+      problem === null ? assessJob(job ?? noRecord, Date.now()) : { tone: 'bad', text: 'Unreadable', advice: problem };
+    return { ...id, ...(job ?? noRecord), status };
+  });
 }
 
 /** Says why the job needs attention. A failure counts until a later run has succeeded. */

@@ -1,4 +1,4 @@
-import { limits, type Range, type RangeResult, rangeQuery } from '@conclave/protocol';
+import { limits, type Range, type RangeResult, type Revision, rangeQuery } from '@conclave/protocol';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
 import { type Entry, toEntry } from './entry.ts';
@@ -11,11 +11,14 @@ export interface RangeRequest {
   /** Default: 1. */
   readonly limit?: number;
   readonly reverse?: boolean;
+  /** Default: the option of the call. */
+  readonly keysOnly?: boolean;
 }
 
 export interface RangePage {
   readonly entries: readonly Entry[];
   readonly more: boolean;
+  readonly revision: Revision;
 }
 
 /** Leaves room for the encoding within `limits.maxOperationBytes`. */
@@ -25,20 +28,20 @@ const maxKeyBytesPerRequest = 1_048_576;
 export async function listEach(
   client: Client,
   requests: readonly RangeRequest[],
-  { keysOnly = false, ...read }: Omit<ReadOptions, 'revision'> & { readonly keysOnly?: boolean },
+  { keysOnly: allKeysOnly = false, ...read }: Omit<ReadOptions, 'revision'> & { readonly keysOnly?: boolean },
 ): Promise<RangePage[]> {
   const { core, space } = getInternals(client);
-  const steps = requests.map(({ limit = 1, reverse, select }) =>
+  const steps = requests.map(({ keysOnly = allKeysOnly, limit = 1, reverse, select }) =>
     rangeQuery(space.range(select), { keysOnly, limit, order: reverse ? 'descending' : 'ascending' }),
   );
   const pages: RangePage[] = [];
   while (pages.length < steps.length) {
     const then = takeBatch(steps, pages.length);
     const { result } = await core.query('list', { type: 'txn', compares: [], then, else: [] }, read);
-    for (const [index, { entries, more }] of (result.results as readonly RangeResult[]).entries()) {
+    for (const [index, { entries, more, revision }] of (result.results as readonly RangeResult[]).entries()) {
       // Earlier results have left no room for this one, so it starts the next request.
       if (index > 0 && more && entries.length < then[index]!.limit) break;
-      pages.push({ entries: entries.map((entry) => toEntry(entry, space)), more });
+      pages.push({ entries: entries.map((entry) => toEntry(entry, space)), more, revision });
     }
   }
   return pages;

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
-import { unwrap } from '@conclave/client/internal';
+import { ConclaveError, type TxnCompare } from '@conclave/client';
+import { limits, unwrap } from '@conclave/client/internal';
 import { type DocumentChange, inspectRelease, type ReleaseStatus } from '@conclave/config';
 import {
   applyConfigs,
@@ -10,12 +11,12 @@ import {
   releaseKey,
   toRelease,
 } from '@conclave/config/internal';
-import { type Connection, reason, type WriteConnection } from '../../client.ts';
+import { type Connection, reason, toExitCode, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
 import { exitCode, NegativeResult } from '../../exit.ts';
 import { formatCount, printError, printJson, printLine } from '../../output.ts';
-import { jsonDifference, printChanges, printDifferences } from './differences.ts';
+import { jsonDifference, printDifferences } from './differences.ts';
 import { type Folder, fileOf } from './directory.ts';
 import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocuments } from './document.ts';
 import { documentsPrefix } from './listing.ts';
@@ -35,8 +36,8 @@ export const apply: Command = command({
   summary: 'Make the documents and policies of the namespace match a directory.',
   details: [
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
-    'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
-    'values. Formatting and the order of fields are no change. It deletes nothing, and is safe to run again.',
+    'writes new documents and changed policies, in the order of the plan. Last, one transaction writes or proposes the',
+    'changed values. Formatting and the order of fields are no change. It deletes nothing, and is safe to run again.',
     'It refuses a file that would undo a rollback or a forced change. It never ends an open release,',
     'but exits with 1 if an earlier `apply` has proposed a value that DIR no longer has, as after a revert.',
   ],
@@ -88,12 +89,21 @@ interface Proposal {
   readonly revision: number;
 }
 
-async function carryOut(
-  { client, write }: WriteConnection,
-  source: string,
-  changes: readonly Change[],
-): Promise<Proposal[]> {
+/** The write of a new document, of a policy, or of both. */
+interface Step {
+  readonly name: string;
+  readonly if: readonly TxnCompare[];
+  readonly then: readonly { readonly put: string; readonly value: string }[];
+  /** What a member reads to review the step. */
+  readonly bytes: number;
+}
+
+/** A member validates this much in about a second, and a whole transaction must fit into --timeout. */
+const maxBatchBytes = 1_048_576;
+
+async function carryOut(connection: WriteConnection, source: string, changes: readonly Change[]): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
+  const steps: Step[] = [];
   const last: DocumentChange[] = [];
   for (const { name, policy, stored, value } of changes) {
     const { key, revision, revisions } = stored;
@@ -103,13 +113,49 @@ async function carryOut(
     else if (value !== null && value.action !== 'keep')
       last.push({ name, text: value.text, ifRevision: revisions.text });
     if (then.length === 0) continue;
-    const request = { if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then };
-    if (!(await unwrap(client).root.txn(request, write)).ok) throw outdated(name);
+    const bytes = [stored.text ?? '', ...then.map((put) => put.value)].reduce(
+      (sum, text) => sum + Buffer.byteLength(text),
+      0,
+    );
+    steps.push({ name, if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then, bytes });
   }
+  for (const batch of toBatches(steps)) await writeSteps(connection, batch);
   if (last.length === 0) return proposals;
-  const result = await applyConfigs(client, last, source, write);
+  const result = await applyConfigs(connection.client, last, source, connection.write);
   if (!result.ok) throw outdated('a document');
   return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
+}
+
+function toBatches(steps: readonly Step[]): Step[][] {
+  const batches: Step[][] = [];
+  let bytes = 0;
+  for (const step of steps) {
+    const batch = batches.at(-1);
+    bytes += step.bytes;
+    if (batch !== undefined && batch.length < limits.maxManagedDocuments && bytes <= maxBatchBytes) batch.push(step);
+    else {
+      batches.push([step]);
+      ({ bytes } = step);
+    }
+  }
+  return batches;
+}
+
+/**
+ * Writes the steps with one transaction. If the cluster refuses that, this writes them one by one, so that it stops at
+ * the document that is to blame, with that document's error.
+ */
+async function writeSteps(connection: WriteConnection, steps: readonly Step[]): Promise<void> {
+  const request = { if: steps.flatMap((step) => step.if), then: steps.flatMap((step) => step.then) };
+  try {
+    if ((await unwrap(connection.client).root.txn(request, connection.write)).ok) return;
+  } catch (error) {
+    const isRefusal =
+      ConclaveError.is(error) && error.outcome !== 'unknown' && toExitCode(error) !== exitCode.unavailable;
+    if (!isRefusal || steps.length === 1) throw error;
+  }
+  if (steps.length === 1) throw outdated(steps[0]!.name);
+  for (const step of steps) await writeSteps(connection, [step]);
 }
 
 function outdated(name: string): NegativeResult {
@@ -192,7 +238,7 @@ function printPlan(flags: DocumentFlags, changes: readonly Change[], missing: re
       printLine(`${release} stays open. To stop it: ${formatCommand(flags, 'rollback', name)}`);
     } else if (value !== null) {
       printLine(`${headings[value.action]} ${name}`);
-      printChanges(stored.text, value.text, '  ');
+      printDifferences(value.differences, '  ');
     }
   }
   for (const path of missing) printLine(`only in the cluster, where it stays: ${path}`);

@@ -1,8 +1,8 @@
 // The commands that read all documents of a namespace.
 import { dirname, join } from 'node:path';
 import type { Entry } from '@conclave/client';
-import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { stringifyJson, unwrap } from '@conclave/client/internal';
+import { whoami } from '@conclave/client/admin';
+import { listGroups, stringifyJson, unwrap } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
 import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
 import { makeDirectory, openOutputFile } from '@conclave/trust/files';
@@ -10,10 +10,13 @@ import type { Connection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
 import { formatCount, report, warnOnce } from '../../output.ts';
-import { listScopes, type Scope, tabulate } from '../../scopes.ts';
+import { listScopes, tabulate } from '../../scopes.ts';
 import { checkNamespace } from '../../unknown-names.ts';
 import { checkNames, type Folder, fileOf, namesIn } from './directory.ts';
 import { documentFlags, withDocuments } from './document.ts';
+
+/** Files that are written together share the wait for the disk. */
+const maxOpenFiles = 32;
 
 export const list: Command = command({
   summary: 'List the documents with the settings of their policies and the states of their releases.',
@@ -23,16 +26,17 @@ export const list: Command = command({
   async run(flags) {
     const documents = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
-      const access = await whoami(unwrap(connection.client).root, connection.call);
-      const lists: Listed[][] = [];
-      for (const scope of await listScopes(flags, connection, 'keys read', 'documents'))
-        lists.push(await listDocuments(scope, access));
-      return lists.flat();
+      const scopes = await listScopes(flags, connection, 'keys read', 'documents');
+      return listDocuments(connection, scopes);
     });
     const toRow = ({ name, policy, release, revision }: Listed) => [name, revision, policy.join() || null, release];
     report(flags, { documents }, tabulate(flags, documents, toRow, ['NAME', 'REVISION', 'POLICY', 'RELEASE']));
   },
 });
+
+type ByName = ReadonlyMap<string, Entry>;
+
+const noEntries: ByName = new Map();
 
 interface Listed {
   readonly namespace: string;
@@ -42,21 +46,25 @@ interface Listed {
   readonly release: Release['state'] | null;
 }
 
-async function listDocuments(scope: Scope, { allows }: AccessInfo): Promise<Listed[]> {
-  const prefix = documentsPrefix(scope);
-  const records = [policyKey(prefix), releaseKey(prefix)];
-  const isAllowed = records.every((record) => allows('keys read', { prefix: record }));
-  if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
-  const { entries, revision } = await unwrap(scope.client).root.list(prefix, { ...scope.call, keysOnly: true });
-  const stored = new Map(entries.map(({ key, modRevision }) => [key.slice(prefix.length), modRevision]));
-  const [policies, releases] = isAllowed ? await readByName(scope, { revision }, ...records) : [];
-  return [...new Set([...stored.keys(), ...(policies?.keys() ?? [])])].toSorted().map((name) => ({
-    namespace: scope.namespace,
-    name,
-    revision: stored.get(name) ?? null,
-    policy: Object.keys(policies?.get(name)?.json() ?? {}),
-    release: (releases?.get(name)?.json() as Release | undefined)?.state ?? null,
-  }));
+async function listDocuments(connection: Connection, scopes: readonly Pick<Listed, 'namespace'>[]): Promise<Listed[]> {
+  const { allows } = await whoami(unwrap(connection.client).root, connection.call);
+  const groups = scopes.map(documentsPrefix).map((prefix) => {
+    const records = [policyKey(prefix), releaseKey(prefix)];
+    const isAllowed = records.every((record) => allows('keys read', { prefix: record }));
+    if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
+    return [{ select: { prefix }, keysOnly: true }, ...(isAllowed ? records.map(below) : [])];
+  });
+  const found = await readByName(connection, groups);
+  return scopes.flatMap(({ namespace }, index) => {
+    const [stored = noEntries, policies = noEntries, releases = noEntries] = found[index]!;
+    return [...new Set([...stored.keys(), ...policies.keys()])].toSorted().map((name) => ({
+      namespace,
+      name,
+      revision: stored.get(name)?.modRevision ?? null,
+      policy: Object.keys(policies.get(name)?.json() ?? {}),
+      release: (releases.get(name)?.json() as Release | undefined)?.state ?? null,
+    }));
+  });
 }
 
 export const exportDocuments: Command = command({
@@ -70,9 +78,9 @@ export const exportDocuments: Command = command({
   flags: documentFlags,
   async run(flags, directory) {
     const prefix = documentsPrefix(flags);
-    const [documents, policies] = await withDocuments(flags, async (connection) => {
+    const [documents = noEntries, policies = noEntries] = await withDocuments(flags, async (connection) => {
       await checkNamespace(flags, connection);
-      return readByName(connection, {}, prefix, policyKey(prefix));
+      return (await readByName(connection, [[below(prefix), below(policyKey(prefix))]])).flat();
     });
     checkNames(new Set([...documents.keys(), ...policies.keys()]));
     const values = await saveFolder(directory, 'documents', documents, ({ value }) => value);
@@ -89,36 +97,44 @@ export function documentsPrefix({ namespace = '' }: NamespaceFlags): string {
   return namespace + configKeys.document;
 }
 
-/** Lists each prefix at the same revision, and returns its entries by the rest of their keys. */
-async function readByName<Prefixes extends string[]>(
-  { call, client }: Connection,
-  start: { readonly revision?: number },
-  ...prefixes: Prefixes
-): Promise<{ [Index in keyof Prefixes]: Map<string, Entry> }> {
-  const lists: Map<string, Entry>[] = [];
-  let at = start;
-  for (const prefix of prefixes) {
-    const { entries, revision } = await unwrap(client).root.list(prefix, { ...call, ...at });
-    at = { revision };
-    lists.push(new Map(entries.map((entry) => [entry.key.slice(prefix.length), entry])));
-  }
-  return lists as never;
+interface PrefixRange {
+  readonly select: { readonly prefix: string };
+}
+
+function below(prefix: string): PrefixRange {
+  return { select: { prefix } };
+}
+
+/** Lists each group of prefixes at one revision, and returns the entries by the rest of their keys. */
+async function readByName({ call, client }: Connection, groups: readonly PrefixRange[][]): Promise<ByName[][]> {
+  return (await listGroups(unwrap(client).root, groups, call)).map(({ lists }, group) =>
+    lists.map((entries, index) => {
+      const { length } = groups[group]![index]!.select.prefix;
+      return new Map(entries.map((entry) => [entry.key.slice(length), entry]));
+    }),
+  );
 }
 
 /** Returns the files that it wrote, and the others in the folder. */
 async function saveFolder(
   directory: string,
   folder: Folder,
-  entries: ReadonlyMap<string, Entry>,
+  entries: ByName,
   encode: (entry: Entry) => Uint8Array,
 ): Promise<Record<'saved' | 'stale', string[]>> {
   const pathOf = (name: string): string => fileOf(directory, folder, name);
-  await makeDirectory(join(directory, folder));
-  for (const [name, entry] of entries) {
-    await makeDirectory(dirname(pathOf(name)));
+  const all = [...entries];
+  for (const path of new Set([join(directory, folder), ...all.map(([name]) => dirname(pathOf(name)))]))
+    await makeDirectory(path);
+  const save = async ([name, entry]: [string, Entry]): Promise<void> => {
     await using file = await openOutputFile(pathOf(name));
     await file.write(encode(entry));
     await file.commit();
+  };
+  for (let start = 0; start < all.length; start += maxOpenFiles) {
+    // An exit in the middle of the other writes could leave their temporary files behind.
+    const results = await Promise.allSettled(all.slice(start, start + maxOpenFiles).map(save));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
   const stale = (await namesIn(directory, folder)).filter((name) => !entries.has(name));
   return { saved: [...entries.keys()].map(pathOf), stale: stale.map(pathOf) };

@@ -1,14 +1,22 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
 
-import { findRepeatedField, limits, stringifyJson } from '@conclave/client/internal';
-import { type Difference, inspectConfig, type Policy, type StoredDocument } from '@conclave/config';
-import { differences, findCopiedSecret, isOpen, requiresRelease, secretsIn } from '@conclave/config/internal';
+import { findRepeatedField, limits, stringifyJson, unwrap } from '@conclave/client/internal';
+import type { Difference, Policy, StoredDocument } from '@conclave/config';
+import {
+  differences,
+  findCopiedSecret,
+  isOpen,
+  keyOf,
+  readAllStored,
+  requiresRelease,
+  secretsIn,
+} from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
-import { type JsonInput, readJson } from '../../input.ts';
+import { type JsonInput, readJsonFile } from '../../input.ts';
 import { formatError, printError } from '../../output.ts';
 import { type Folder, fileOf, namesToApply } from './directory.ts';
 import { checkPolicyNames, warnOfUncheckedNames } from './policy-names.ts';
@@ -58,15 +66,14 @@ export async function makePlan(
   const names = await namesToApply(directory);
   const wanted: Wanted[] = [];
   const problems = new Map<string, string>();
-  const all = new Set([...names.documents, ...names.policies]);
-  for (const name of all) {
-    const stored = await inspectConfig(client, name, call);
-    const read = async (folder: Folder): Promise<JsonInput | null> => {
-      const path = fileOf(directory, folder, name);
-      return names[folder].has(name) ? readJson(path, path) : null;
-    };
+  const all = [...new Set([...names.documents, ...names.policies])];
+  const keys = all.map((name) => keyOf(client, name));
+  for (const [index, stored] of (await readAllStored(unwrap(client).root, keys, call)).entries()) {
+    const name = all[index]!;
+    const read = (folder: Folder): JsonInput | null =>
+      names[folder].has(name) ? readJsonFile(fileOf(directory, folder, name)) : null;
     try {
-      const [document, file] = [await read('documents'), await read('policies')];
+      const [document, file] = [read('documents'), read('policies')];
       const policy = file && toPolicy(stored.key, file.value);
       wanted.push({ name, stored, policy, text: document && withStoredFormat(document.text, stored) });
     } catch (error) {
@@ -88,7 +95,7 @@ export async function makePlan(
       problems.set(document.name, formatError(error));
     }
   }
-  const lines = [...all].filter((name) => problems.has(name)).map((name) => `${name}: ${problems.get(name)}`);
+  const lines = all.filter((name) => problems.has(name)).map((name) => `${name}: ${problems.get(name)}`);
   const managed = changes.filter((change) => isFinal(change) && (change.policy ?? change.stored.policy) !== null);
   if (managed.length > limits.maxManagedDocuments)
     lines.push(`${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}`);
