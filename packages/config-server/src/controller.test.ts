@@ -262,3 +262,23 @@ test('a hundred instances that stay alive complete a release, although one has c
   const { failed, passed: count } = documents[0]?.progress ?? {};
   assert.deepEqual([release.state, count, failed?.length], ['completed', 100, 1]);
 });
+
+test('releases that wait for their instances cost no reads, and a change rereads only its own release', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect();
+  const names = ['mail', ...Array.from({ length: 30 }, (_, i) => `unused-${i}`)];
+  for (const name of names) {
+    await updatePolicy(client, name, () => ({ rollout: { ...rollout, steps: ['100%'] } }), { initialText: '1' });
+    await setConfigs(client, [{ name, text: '2' }]);
+  }
+  await cluster.sleep(2_000);
+  const { reads } = (cluster.hosts.member(1) ?? assert.fail('there is no member')).stats.meters;
+  const before = reads.count;
+  await cluster.sleep(10_000);
+  assert.equal(reads.count - before, 0);
+
+  await cluster.app({ id: 'web@1', name: 'mail' });
+  await cluster.sleep(10_000);
+  assert.ok(reads.count - before < 5 * names.length, `${reads.count - before} reads`);
+  assert.equal((await inspectRelease(client, 'mail'))?.release.state, 'completed');
+});

@@ -14,7 +14,8 @@ import {
   transition,
 } from '@conclave/config/internal';
 import type { LeaderDuty, Logger, Member } from '@conclave/member';
-import { decide, type Observed } from './decide.ts';
+import { ChangeLog, changeId } from './change-log.ts';
+import { decide, dependsOnTime, type Observed } from './decide.ts';
 import { connectInMemory } from './memory-socket.ts';
 import { recordId } from './record-id.ts';
 import type { ReleaseCensus } from './release-census.ts';
@@ -85,14 +86,22 @@ export class Controller implements LeaderDuty {
 
   async #run(signal: AbortSignal): Promise<void> {
     const client = await connectInMemory(this.#options, (error) => this.#warn(error, null));
-    while (this.#isWoken && !signal.aborted) {
-      this.#isWoken = false;
+    const changes = new ChangeLog();
+    let waiting: ReadonlySet<string> = new Set();
+    while ((this.#isWoken || waiting.size > 0) && !signal.aborted) {
       this.#keysRead = 0;
       try {
-        if (await this.#round(client, { signal })) this.#isWoken = true;
-        if (this.#census !== undefined) await this.#census.update(client, { signal });
+        const changed = await changes.take(client, signal);
+        if (this.#isWoken || changed?.size !== 0) {
+          this.#isWoken = false;
+          const stillWaits = (id: string, key: string): boolean =>
+            waiting.has(id) && changed?.has(changeId(key)) === false;
+          waiting = await this.#round(client, stillWaits, { signal });
+          if (this.#census !== undefined) await this.#census.update(client, { signal });
+        }
       } catch (error) {
         this.#isWoken = true;
+        waiting = new Set();
         if (!signal.aborted) this.#warn(error, null);
       }
       const pauseMs = pauseMsPerKey * this.#keysRead;
@@ -102,16 +111,25 @@ export class Controller implements LeaderDuty {
     await client.close();
   }
 
-  /** Returns whether another round is needed. An approval wakes the controller. */
-  async #round(client: Client, options: CallOptions): Promise<boolean> {
+  /** Returns the ID of each record whose release waits for its instances. An approval wakes the controller. */
+  async #round(
+    client: Client,
+    stillWaits: (id: string, key: string) => boolean,
+    options: CallOptions,
+  ): Promise<Set<string>> {
     const round = ++this.#rounds;
     const idle = new Set<string>();
     const active = new Set<string>();
+    const waiting = new Set<string>();
     for await (const { key: record, modRevision } of client.list(configKeys.release, { ...options, keysOnly: true })) {
       this.#keysRead++;
       const key = record.slice(configKeys.release.length);
       const id = recordId(modRevision, key);
       if (active.has(id)) continue;
+      if (stillWaits(id, key)) {
+        waiting.add(id);
+        continue;
+      }
       try {
         const first = this.#idle.has(id) ? null : await readWithoutSchema(client, key, options);
         if (first === null || !canAdvance(first)) idle.add(id);
@@ -119,21 +137,23 @@ export class Controller implements LeaderDuty {
           const [keys, at] = [first.release?.documents ?? [], { ...options, revision: first.revision }];
           for (const document of keys) active.add(recordId(modRevision, document));
           const documents = keys.map(async (other) => (other === key ? first : readWithoutSchema(client, other, at)));
-          await this.#advance(client, await Promise.all(documents), options);
+          if (await this.#advance(client, await Promise.all(documents), options)) this.#isWoken = true;
+          else for (const document of keys) waiting.add(recordId(modRevision, document));
         }
       } catch (error) {
         options.signal?.throwIfAborted();
-        active.add(id);
+        this.#isWoken = true;
         this.#warn(error, key);
       }
     }
     this.#idle = idle;
     for (const times of [this.#departures, this.#passes])
       for (const [id, known] of times) if (known.round < round) times.delete(id);
-    return active.size > 0;
+    return waiting;
   }
 
-  async #advance(client: Client, documents: readonly StoredDocument[], options: CallOptions): Promise<void> {
+  /** Returns false if the release cannot advance before an instance or a policy changes. */
+  async #advance(client: Client, documents: readonly StoredDocument[], options: CallOptions): Promise<boolean> {
     const [{ key: first, policy, release, revision, revisions }] = documents as [
       StoredDocument & { readonly release: Release },
     ];
@@ -153,13 +173,14 @@ export class Controller implements LeaderDuty {
         observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });
       }
       const change = decide(policy?.rollout, observed);
-      if (change === null) return;
-      if (endsStep(release, change) && !this.#areAlive(recordId(revisions.release, first), observed)) return;
+      if (change === null) return observed.some(dependsOnTime);
+      if (endsStep(release, change) && !this.#areAlive(recordId(revisions.release, first), observed)) return true;
       await this.#commit(client, documents, release, { ...change, id }, options);
     } catch (error) {
       if (!ConclaveError.is(error) || !refusals.has(error.code)) throw error;
       await this.#commit(client, documents, release, rolledBack(error.message), options);
     }
+    return true;
   }
 
   /**

@@ -80,6 +80,11 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
   return steps.some(({ cutoff }) => cutoff >= 0) ? { steps } : null;
 }
 
+/** Returns whether `sinceDepartureMs` can affect the decision. */
+export function dependsOnTime({ fleet }: Observed): boolean {
+  return [...fleet.reports.values()].some(({ departures, result }) => departures > 0 || result === 'left');
+}
+
 function assess(document: Observed, name: string): Assessed {
   const step = document.step as Step;
   const progress = progressOf(document.fleet, step, document.began);
