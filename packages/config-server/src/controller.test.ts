@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client, Entry } from '@conclave/client';
-import { setQuota } from '@conclave/client/admin';
+import { setQuota, transferLeadership } from '@conclave/client/admin';
 import {
   approveRelease,
   deleteConfig,
+  inspectConfig,
   inspectRelease,
   rollbackConfig,
   setConfigs,
@@ -281,4 +282,24 @@ test('releases that wait for their instances cost no reads, and a change rereads
   await cluster.sleep(10_000);
   assert.ok(reads.count - before < 5 * names.length, `${reads.count - before} reads`);
   assert.equal((await inspectRelease(client, 'mail'))?.release.state, 'completed');
+});
+
+test('a new leader does not read the ended releases one by one before it starts another', async () => {
+  await using cluster = await ConfigCluster.start({ members: 3 });
+  const client = await manage(cluster);
+  await Promise.all(
+    Array.from({ length: 40 }, async (_, i) => {
+      await updatePolicy(client, `ended-${i}`, () => ({ rollout }), { initialText: '1' });
+      await setConfigs(client, [{ name: `ended-${i}`, text: '2' }]);
+      await rollbackConfig(client, `ended-${i}`);
+    }),
+  );
+  const successor = ((cluster.hosts.leader as number) % 3) + 1;
+  const { meters } = (cluster.hosts.member(successor) ?? assert.fail('there is no member')).stats;
+  const before = meters.reads.count;
+  await transferLeadership(client, successor);
+  await propose(client, '2');
+  await cluster.sleep(2_000);
+  assert.equal((await inspectConfig(client, 'limits')).release?.state, 'rolling');
+  assert.ok(meters.reads.count - before < 40, `${meters.reads.count - before} reads`);
 });

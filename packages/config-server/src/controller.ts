@@ -11,6 +11,7 @@ import {
   readStored,
   rolledBack,
   toReason,
+  toRelease,
   transition,
 } from '@conclave/config/internal';
 import type { LeaderDuty, Logger, Member } from '@conclave/member';
@@ -121,7 +122,10 @@ export class Controller implements LeaderDuty {
     const idle = new Set<string>();
     const active = new Set<string>();
     const waiting = new Set<string>();
-    for await (const { key: record, modRevision } of client.list(configKeys.release, { ...options, keysOnly: true })) {
+    // At first, every record is new. Reading the ended ones one by one would hold up a rollback after an election.
+    const keysOnly = round > 1;
+    for await (const entry of client.list(configKeys.release, { ...options, keysOnly })) {
+      const { key: record, modRevision } = entry;
       this.#keysRead++;
       const key = record.slice(configKeys.release.length);
       const id = recordId(modRevision, key);
@@ -131,7 +135,8 @@ export class Controller implements LeaderDuty {
         continue;
       }
       try {
-        const first = this.#idle.has(id) ? null : await readWithoutSchema(client, key, options);
+        const isIdle = keysOnly ? this.#idle.has(id) : !isOpen(toRelease(entry));
+        const first = isIdle ? null : await readWithoutSchema(client, key, options);
         if (first === null || !canAdvance(first)) idle.add(id);
         else {
           const [keys, at] = [first.release?.documents ?? [], { ...options, revision: first.revision }];

@@ -32,3 +32,18 @@ test('a release counts once, ages from its proposal, and a new term counts no ea
   census.close();
   assert.deepEqual(stats.meters.openReleases, []);
 });
+
+test('a new term does not read the history of releases that ended before it', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect();
+  const { stats } = cluster.hosts.member(1) ?? assert.fail('there is no member');
+  for (let i = 0; i < 10; i++) {
+    await manage(client, `d${i}`, { rollout: { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 } });
+    await setConfigs(client, [{ name: `d${i}`, text: '2' }]);
+    await rollbackConfig(client, `d${i}`);
+  }
+  await cluster.sleep(2_000);
+  const before = stats.meters.reads.count;
+  await new ReleaseCensus(stats).update(client, {});
+  assert.equal(stats.meters.reads.count - before, 2);
+});

@@ -1,5 +1,5 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
-import { type Change, configKeys, readChanges, supersededBy, toRelease } from '@conclave/config/internal';
+import { type Change, configKeys, isOpen, readChanges, supersededBy, toRelease } from '@conclave/config/internal';
 import type { Member, OpenRelease } from '@conclave/member';
 import { recordId } from './record-id.ts';
 
@@ -25,12 +25,16 @@ export class ReleaseCensus {
 
   async update(client: Client, options: CallOptions): Promise<void> {
     const { revision } = await client.list({ key: configKeys.release }, { ...options, countOnly: true });
-    const records = client.list(configKeys.release, { ...options, keysOnly: true, revision });
+    // At first, the values show which records need no look at their history.
+    const keysOnly = this.#open.size > 0;
+    const records = client.list(configKeys.release, { ...options, keysOnly, revision });
     const open = new Map<string, OpenRelease | null>();
     const endings: Ended[] = [];
-    for await (const { key, modRevision } of records) {
+    for await (const entry of records) {
+      const { key, modRevision } = entry;
       const id = recordId(modRevision, key);
-      const known = this.#open.get(id);
+      const hadEnded = !keysOnly && modRevision <= this.#revision && !isOpen(toRelease(entry));
+      const known = hadEnded ? null : this.#open.get(id);
       const changes = readChanges(client, key, { ...options, before: revision + 1 });
       open.set(id, known === undefined ? await this.#read(key, changes, endings) : known);
     }
