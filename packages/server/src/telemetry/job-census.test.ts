@@ -94,3 +94,24 @@ test("invalid, huge or countless records hide no other namespace's jobs", async 
     'shop/': { ...none, failed: 1 },
   });
 });
+
+test('a count does not read a one-time job again that has succeeded, but notices every change', async (t) => {
+  await using cluster = await ConfigCluster.start();
+  const client = await cluster.connect({ onError: () => {} });
+  await Promise.all(Array.from({ length: 300 }, async (_, i) => once(client, `job-${i}`, () => i)));
+  await assert.rejects(once(client, 'job-15-b', fail));
+  const census = new JobCensus(memberOf(cluster));
+  const countLater = async (): Promise<unknown> => {
+    await cluster.sleep(censusLimits.minCacheMs);
+    return (await census.count()).get('');
+  };
+  assert.deepEqual(await countLater(), { ...none, failed: 1 });
+  const queries = t.mock.method(memberOf(cluster), 'queryLocally');
+  assert.deepEqual(await countLater(), { ...none, failed: 1 });
+  assert.ok(queries.mock.callCount() < 20, `${queries.mock.callCount()} queries`);
+
+  await client.put('jobs/once/job-200', 'damaged');
+  for (let i = 0; i < 2; i++) assert.deepEqual(await countLater(), { ...none, failed: 2 });
+  await once(client, 'job-15-b', () => 1);
+  assert.deepEqual(await countLater(), { ...none, failed: 1 });
+});

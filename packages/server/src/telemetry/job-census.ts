@@ -12,6 +12,7 @@ import {
 } from '@conclave/client/internal';
 import type { Member } from '@conclave/member';
 import {
+  compareBytes,
   endOfPrefix,
   type KeyValue,
   type LockListResult,
@@ -20,6 +21,7 @@ import {
   noConnection,
   ProtocolError,
   type RangeResult,
+  type Revision,
   rangeQuery,
 } from '@conclave/protocol';
 
@@ -44,7 +46,18 @@ export const censusLimits = {
   waitMs: 1_000,
 } as const;
 
+/** The one-time jobs that a scan has found to be done. Time cannot change that, so the next scan skips them. */
+interface Settled {
+  /** Records that are newer than this are not settled. */
+  readonly revision: Revision;
+  /** The scan has not looked at this key, or any after it. */
+  readonly end: Uint8Array;
+  /** The revisions of the records that are not settled either. */
+  readonly exceptions: ReadonlySet<Revision>;
+}
+
 interface Cached {
+  settled?: Settled | undefined;
   counts: JobCounts | null;
   /** Monotonic time. Infinite while a count is in progress. */
   expiresMs: number;
@@ -52,6 +65,7 @@ interface Cached {
 
 /** All namespaces take turns within the share of one client. */
 const flow = { client: 'job census', connection: noConnection };
+const skippedPerStep = 64;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -109,9 +123,10 @@ export class JobCensus {
     const startedMs = clock.nowMs();
     cached.expiresMs = Number.POSITIVE_INFINITY;
     try {
-      const scan = new Scan(this.#member, namespace);
+      const scan = new Scan(this.#member, namespace, cached.settled);
       while (!scan.isDone) await admission.scheduler.inTurn(flow, recordBytes, () => scan.step());
       cached.counts = scan.counts;
+      cached.settled = scan.settled;
     } catch (error) {
       cached.counts = null;
       // The member refuses reads once it stops, or installs a snapshot.
@@ -122,9 +137,10 @@ export class JobCensus {
   }
 }
 
-/** One pass over the jobs of a namespace. Each step reads one job, and keeps none of its values. */
+/** One pass over the jobs of a namespace. Each step reads at most one job, and keeps none of its values. */
 class Scan {
   readonly counts: JobCounts = { failed: 0, overdue: 0, unchecked: 0 };
+  settled: Settled | undefined;
   readonly #member: Member;
   readonly #namespace: string;
   /** The kinds that are left. Scheduled jobs go first, because one-time jobs accumulate. */
@@ -132,8 +148,13 @@ class Scan {
   #from: Uint8Array | null = null;
   #jobs = 0;
   #bytes = 0;
+  readonly #previous: Settled | undefined;
+  readonly #revision: Revision;
+  readonly #exceptions = new Set<Revision>();
 
-  constructor(member: Member, namespace: string) {
+  constructor(member: Member, namespace: string, previous: Settled | undefined) {
+    this.#previous = previous;
+    this.#revision = member.stats.contents.revision;
     this.#member = member;
     this.#namespace = namespace;
   }
@@ -145,6 +166,7 @@ class Scan {
   step(): void {
     const [kind = 'once'] = this.#kinds;
     const folder = encoder.encode(this.#namespace + jobFolders[kind]);
+    if (kind === 'once' && this.#skipSettled(folder)) return;
     const countOnly = this.#jobs >= censusLimits.jobsPerNamespace || this.#bytes >= censusLimits.bytesPerNamespace;
     const { count, entries } = this.#read(
       { key: this.#from ?? folder, end: endOfPrefix(folder) },
@@ -153,6 +175,8 @@ class Scan {
     const [stored] = entries;
     if (stored === undefined) {
       this.counts.unchecked += count;
+      if (kind === 'once' && this.#from !== null)
+        this.settled = { revision: this.#revision, end: this.#from, exceptions: this.#exceptions };
       this.#kinds.shift();
       this.#from = null;
       return;
@@ -162,19 +186,38 @@ class Scan {
     const name = parseJobName(decoder.decode(stored.key.subarray(folder.length)));
     if (name === null) return;
     const runs = kind === 'cron' ? this.#readLastRuns(name) : [];
-    if ([stored, ...runs].some(({ value }) => (value?.length ?? 0) > censusLimits.recordBytes)) this.counts.unchecked++;
-    else this.#assess(kind, stored, runs);
+    const isTooLarge = [stored, ...runs].some(({ value }) => (value?.length ?? 0) > censusLimits.recordBytes);
+    if (isTooLarge) this.counts.unchecked++;
+    if (isTooLarge || !this.#assess(kind, stored, runs)) this.#exceptions.add(stored.modRevision);
   }
 
-  #assess(kind: JobName['kind'], stored: KeyValue, runs: readonly KeyValue[]): void {
+  /** Moves past some settled jobs without reading their values. Returns whether more of them may follow. */
+  #skipSettled(folder: Uint8Array): boolean {
+    const limit = Math.min(skippedPerStep, censusLimits.jobsPerNamespace - this.#jobs);
+    const key = this.#from ?? folder;
+    if (this.#previous === undefined || limit <= 0 || compareBytes(key, this.#previous.end) >= 0) return false;
+    const { end, exceptions, revision } = this.#previous;
+    const { entries, more } = this.#read({ key, end }, { keysOnly: true, limit });
+    const index = entries.findIndex(({ modRevision }) => modRevision > revision || exceptions.has(modRevision));
+    const skipped = index < 0 ? entries : entries.slice(0, index);
+    this.#jobs += skipped.length;
+    if (skipped.length > 0) this.#from = Uint8Array.of(...skipped.at(-1)!.key, 0);
+    return index < 0 && more;
+  }
+
+  /** Counts the job. Returns whether it has succeeded and is not running. */
+  #assess(kind: JobName['kind'], stored: KeyValue, runs: readonly KeyValue[]): boolean {
     try {
       const parsed = parseStoredJob(kind, stored, runs);
       const job = { ...parsed, isInterrupted: parsed.running !== null && !this.#isHeld(stored.key) };
       if (findFailure(job) !== null) this.counts.failed++;
-      if (assessJob(job, this.#member.clock.wallMs()).advice !== undefined) this.counts.overdue++;
+      const { advice, tone } = assessJob(job, this.#member.clock.wallMs());
+      if (advice !== undefined) this.counts.overdue++;
+      return tone === 'good';
     } catch (error) {
       if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
       this.counts.failed++;
+      return false;
     }
   }
 
