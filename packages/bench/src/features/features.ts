@@ -37,7 +37,7 @@ export interface FeaturesReport {
 const growth = 10;
 const maxRounds = 3;
 /** A case starts no further round after this time. */
-const caseBudgetMs = 1_500;
+const caseBudgetMs = 1_000;
 
 export async function measureFeatures({ directory, only, progress, rounds }: FeaturesOptions): Promise<FeaturesReport> {
   const names = select(

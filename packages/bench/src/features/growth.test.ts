@@ -17,6 +17,7 @@ test('each resource is judged on its own, and wall time is not', () => {
 test('growth below the floor is not named', () => {
   const tiny: Cost = { membersMs: 0.1, clientMs: 0, requests: 0, wallMs: 1 };
   assert.deepEqual(findSteep(1, [[tiny, { membersMs: 0.9, clientMs: 0.5, requests: 1, wallMs: 1 }]]), []);
+  assert.deepEqual(findSteep(1, [grownTo({ membersMs: 40, wallMs: 1_000 })]), []);
 });
 
 test('growth is named only if it repeats', () => {

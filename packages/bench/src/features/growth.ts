@@ -20,15 +20,20 @@ export type Resource = Exclude<keyof Cost, 'wallMs'>;
 /** A cost may grow this much more than its work. Two clusters of the same build can differ by 20%. */
 const tolerance = 1.5;
 
-/** A smaller excess is noise: a garbage collection, a heartbeat or a keepalive. */
-const floors: Readonly<Record<Resource, number>> = { membersMs: 1, clientMs: 1, requests: 2 };
+const resources: readonly Resource[] = ['membersMs', 'clientMs', 'requests'];
+
+/** A smaller excess is noise. Heartbeats and keepalives go on for as long as a case takes. */
+function floorOf(resource: Resource, { wallMs }: Cost): number {
+  if (resource === 'requests') return 10;
+  return resource === 'clientMs' ? 1 : 1 + wallMs / 20;
+}
 
 /** Returns the resources that grew faster than the work in every measurement. The large size does `work` times more. */
 export function findSteep(work: number, measurements: readonly Costs[]): Resource[] {
-  return (Object.keys(floors) as Resource[]).filter((resource) =>
+  return resources.filter((resource) =>
     measurements.every(([usual, large]) => {
       const expected = usual[resource] * work;
-      return large[resource] > expected * tolerance && large[resource] - expected > floors[resource];
+      return large[resource] > expected * tolerance && large[resource] - expected > floorOf(resource, large);
     }),
   );
 }

@@ -1,4 +1,5 @@
 // The form in which the benchmark's cases are declared.
+import type { StandardSchema } from '@conclave/client';
 import type { Stage } from './stage.ts';
 
 export type Interface = 'sdk' | 'cli' | 'http' | 'etcd' | 'dashboard';
@@ -48,6 +49,17 @@ export async function times<T>(count: number, work: (index: number) => Promise<T
 export function listOf<T>(length: number, item: (index: number) => T): T[] {
   return Array.from({ length }, (_, index) => item(index));
 }
+
+export async function drain<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+/** A schema that accepts every document. */
+export const anything: StandardSchema = {
+  '~standard': { version: 1, vendor: 'bench', validate: (value) => ({ value }) },
+};
 
 /** A case that runs `conclave` with these arguments, which contain no spaces. */
 export function command(line: string, work: Case['work']): Case {

@@ -13,7 +13,8 @@ import type { Browser } from './browser.ts';
 
 /** No call should fail because the machine is busy. */
 const timeoutMs = 120_000;
-const visitMs = 3_000;
+const visitMs = 2_000;
+const grpcOptions = { 'grpc.max_receive_message_length': -1 };
 
 /** Runs a command, and prints the CPU time of the shell and then that of the command. */
 const timedCommand = '"$@" > /dev/null && times';
@@ -42,10 +43,10 @@ export class Stage implements AsyncDisposable {
   static async start({ directory: parent, ...options }: StageOptions): Promise<Stage> {
     const directory = mkdtempSync(join(parent, 'stage-'));
     const cluster = await startProductionCluster(directory, 'bench', { etcd: true });
+    const endpoint = cluster.endpoint(await cluster.leader());
     const token = options.isEnforced
       ? (await enforceAccess(cluster, ['cluster read'])).adminAccess.credentials
       : undefined;
-    const endpoint = cluster.endpoint(await cluster.leader());
     const client = await connect({ endpoints: [endpoint], credentials: token, timeoutMs });
     return new Stage({ ...options, directory }, cluster, endpoint, token, client);
   }
@@ -68,7 +69,7 @@ export class Stage implements AsyncDisposable {
 
   get etcd(): Etcd3 {
     const auth = this.#token === undefined ? {} : { auth: { username: 'root', password: this.#token } };
-    return (this.#etcd ??= new Etcd3({ hosts: httpUrl(this.#endpoint), ...auth }));
+    return (this.#etcd ??= new Etcd3({ hosts: httpUrl(this.#endpoint), grpcOptions, ...auth }));
   }
 
   /** Returns a name that this cluster has not seen. */

@@ -2,7 +2,7 @@ import type { Client } from '@conclave/client';
 import { setNamespace } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { setConfigs } from '@conclave/config';
-import { command, type Scenario, times } from '../scenario.ts';
+import { command, page, type Scenario, times } from '../scenario.ts';
 
 const creations = 10;
 
@@ -36,4 +36,26 @@ const emptyNamespaces: Scenario = {
   ],
 };
 
-export const namespaces: readonly Scenario[] = [emptyNamespaces];
+const usedNamespaces: Scenario = {
+  size: 100,
+  unit: 'namespaces with a document and a job',
+  prepare: async ({ client, size }) =>
+    times(size, async (i) => {
+      await setNamespace(client, `team${i}/`, `team${i}`);
+      await addDocumentAndJob(client.namespace(`team${i}/`));
+    }),
+  cases: [
+    command('config list', 10),
+    command('jobs list', 10),
+    command('timeline', 10),
+    command('namespace list', 10),
+    command('config list --namespace team1/', 1),
+    { name: 'sdk put in one', work: 1, run: async ({ client }) => client.put('team1/a', 'v') },
+    { name: 'sdk lock cycle in one', work: 1, run: async ({ client }) => (await client.lock('team1/a')).release() },
+    { name: 'http /metrics', work: 10, run: async (stage) => (await stage.fetch('/metrics')).text() },
+    page('overview', 10),
+    page('overview?namespace=team1/', 1),
+  ],
+};
+
+export const namespaces: readonly Scenario[] = [emptyNamespaces, usedNamespaces];
