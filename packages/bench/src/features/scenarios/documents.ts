@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { diffConfig, listConfigHistory, setConfigs, updateConfig, updatePolicy } from '@conclave/config';
-import { anything, type Case, command, listOf, page, type Scenario } from '../scenario.ts';
+import { anything, type Case, command, listOf, page, type Scenario, times } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
 
 const route = {
@@ -63,11 +63,11 @@ const amongDocuments: readonly Case[] = [
     run: async ({ client }) => setConfigs(client.namespace('shop/'), [{ name: 'd1', text: documentOf(2, 1) }]),
   },
   {
-    name: 'sdk config of all',
+    name: 'sdk config of each',
     work: 10,
     run: async ({ client, size }) => {
-      const all = Object.fromEntries(listOf(size, (i) => [`d${i}`, { name: `d${i}`, schema: anything }]));
-      await (await client.namespace('shop/').config(all)).close();
+      const shop = client.namespace('shop/');
+      await times(size, async (i) => (await shop.config(`d${i}`, anything)).close());
     },
   },
 ];
