@@ -18,7 +18,7 @@ export {
 } from './errors.ts';
 export type { ChangedKeys, ChangedKeysQuery } from './keys/changed-keys.ts';
 export type { AppliedEvents } from './keys/events.ts';
-export type { HistoryPage } from './keys/history.ts';
+export type { HistoryDemand, HistoryPage, Need } from './keys/history.ts';
 export type { RestrictedNamespacesInUse } from './keys/namespaces-in-use.ts';
 export type { FirstByRevision } from './keys/range.ts';
 export { mayBeManaged, type ReviewSubject } from './keys/review.ts';

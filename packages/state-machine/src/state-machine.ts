@@ -25,7 +25,13 @@ import { giveUp, readInSteps } from './incremental-read.ts';
 import { itemBytes } from './item-bytes.ts';
 import { type ChangedKeys, type ChangedKeysQuery, findChangedKeys } from './keys/changed-keys.ts';
 import { clearedUpTo } from './keys/cleared-history.ts';
-import { encodeRevisionInSteps, type HistoryPage, historyPageInSteps } from './keys/history.ts';
+import {
+  encodeRevisionInSteps,
+  type HistoryDemand,
+  type HistoryFilter,
+  type HistoryPage,
+  historyPageInSteps,
+} from './keys/history.ts';
 import { oldestOfKey } from './keys/range.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
@@ -299,11 +305,11 @@ export class StateMachine {
   }
 
   /** Incremental `history`, since one revision may have 10,000 changes. Entries may be applied between steps. */
-  *historyInSteps(from: Revision, maxBytes: number): Steps<HistoryPage> {
+  *historyInSteps(from: Revision, maxBytes: number, demand?: HistoryDemand): Steps<HistoryPage> {
     // Restart after any compaction, because it may remove the previous entries that events read lazily.
     return yield* readInSteps(
       this.#currentState,
-      (state) => historyPageInSteps(state, from, maxBytes),
+      (state) => historyPageInSteps(state, from, maxBytes, demand),
       () => 0,
     );
   }
@@ -311,12 +317,12 @@ export class StateMachine {
   /** Reads a revision that is too large for `history`. After a restart of the read, `encode` sees parts again. */
   *encodeRevisionInSteps(
     revision: Revision,
-    ranges: readonly KeyRange[],
+    filter: HistoryFilter,
     encode: (part: RevisionEvents) => Uint8Array | null,
   ): Steps<Uint8Array[]> {
     return yield* readInSteps(
       this.#currentState,
-      (state) => encodeRevisionInSteps(state, revision, ranges, encode),
+      (state) => encodeRevisionInSteps(state, revision, filter, encode),
       () => revision - 1,
     );
   }

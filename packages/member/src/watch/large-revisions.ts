@@ -88,7 +88,7 @@ export class LargeRevisions {
 
   *#encodeAndSend({ filter, next: revision }: Watch, isPeer: (watch: Watch) => boolean): Generator<undefined, void> {
     const eventCounts = new Map<Uint8Array, number>();
-    const parts = yield* this.#machine.encodeRevisionInSteps(revision, filter.selectors, (part) => {
+    const parts = yield* this.#machine.encodeRevisionInSteps(revision, filter, (part) => {
       const fanout = new EventFanout(part, this.#meters);
       const bytes = fanout.bytesFor(filter);
       if (bytes !== null) eventCounts.set(bytes, fanout.eventsIn(bytes));

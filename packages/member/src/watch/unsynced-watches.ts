@@ -1,13 +1,14 @@
 import { encodeEntries, fromErrorBody, ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
-import type { HistoryPage, Response, StateMachine } from '@conclave/state-machine';
+import { type HistoryPage, type Response, type StateMachine, toLatin1 } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
 import { reportUnexpected, toRequestError } from '../request-error.ts';
 import { bounds } from '../settings.ts';
+import { CatchUpIndex, type PageDemand } from './catch-up-index.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { LargeRevisions } from './large-revisions.ts';
 import type { Watch } from './watch.ts';
-import type { WatchFilter } from './watch-filter.ts';
+import { keyOf, type WatchFilter } from './watch-filter.ts';
 
 export interface SyncListener {
   /** The watch has received every revision up to the current one. */
@@ -18,10 +19,14 @@ export interface SyncListener {
 
 type Steps<Page> = Generator<undefined, Page, undefined>;
 
+interface SharedPage extends HistoryPage {
+  readonly demand: PageDemand;
+}
+
 /** A read of history or of a snapshot that did not finish within one step. */
 interface UnfinishedRead {
   readonly watch: Watch;
-  readonly steps: Steps<HistoryPage | Response>;
+  readonly steps: Steps<SharedPage | Response>;
 }
 
 /**
@@ -37,6 +42,7 @@ export class UnsyncedWatches {
   readonly #listener: SyncListener;
   readonly #large: LargeRevisions;
   readonly #waiting = new Set<Watch>();
+  readonly #index = new CatchUpIndex();
   /** The watches that were ready when this round began, and how many of them have had their turn. */
   #round: readonly Watch[] = [];
   #served = 0;
@@ -70,8 +76,12 @@ export class UnsyncedWatches {
   }
 
   remove(watch: Watch): void {
-    this.#waiting.delete(watch);
+    this.#stopWaiting(watch);
     this.#large.remove(watch);
+  }
+
+  #stopWaiting(watch: Watch): void {
+    if (this.#waiting.delete(watch)) this.#index.release(watch);
   }
 
   /** Schedules a round over the watches. */
@@ -112,13 +122,23 @@ export class UnsyncedWatches {
   }
 
   /** Starts or resumes a read for `watch`. Returns `null` if it needs another step. */
-  #read<Page extends HistoryPage | Response>(watch: Watch, begin: () => Steps<Page>): Page | null {
+  #read<Page extends SharedPage | Response>(watch: Watch, begin: () => Steps<Page>): Page | null {
     const steps = (this.#unfinished?.steps as Steps<Page> | undefined) ?? begin();
     this.#unfinished = null;
     const { done, value } = steps.next();
     if (done === true) return value;
     this.#unfinished = { watch, steps };
     return null;
+  }
+
+  /** Reads the events that `first` needs next, and those of the ready watches that are not behind it. */
+  *#readPage(first: Watch): Steps<SharedPage> {
+    const { historyPageBytes, maxWatchChecks } = this.#context.tuning;
+    const canJoin = (watch: Watch): boolean => watch.phase === 'behind' && watch.next >= first.next && watch.canReceive;
+    const demand = this.#index.plan([first, ...[...this.#waiting].filter(canJoin)], maxWatchChecks);
+    // Indexing new filters can take a whole step.
+    yield;
+    return { ...(yield* this.#machine.historyInSteps(first.next, historyPageBytes, demand)), demand };
   }
 
   /** Sends a page of history to `first`, and to all ready watches whose next revision is in that page. */
@@ -128,15 +148,13 @@ export class UnsyncedWatches {
       const message = `revision ${first.next} belongs to a deleted namespace; the oldest readable revision is ${oldest}`;
       throw new ProtocolError('COMPACTED', message, 'not-applied', { oldest, revision: first.next });
     }
-    const page = this.#read(first, () =>
-      this.#machine.historyInSteps(first.next, this.#context.tuning.historyPageBytes),
-    );
+    const page = this.#read(first, () => this.#readPage(first));
     if (page === null) return;
-    const { done, next, revisions } = page;
-    if (revisions.length === 0 && !done) return this.#handOver(first.next, next);
+    const { demand, done, next, revisions } = page;
+    if (next === first.next && !done) return this.#handOver(next);
     const isInPage = (watch: Watch): boolean =>
       watch.phase === 'behind' &&
-      watch.next >= first.next &&
+      demand.covers(watch.filter, watch.next) &&
       watch.next <= next &&
       this.#oldestVisible(watch) <= watch.next;
     const group = [...this.#waiting].filter((watch) => watch === first || (isInPage(watch) && this.#isReady(watch)));
@@ -155,7 +173,10 @@ export class UnsyncedWatches {
         break;
       }
       const fanout = new EventFanout(revision, this.#context.meters);
-      for (const [filter, watches] of byFilter) {
+      const keys = revision.events.map((event) => toLatin1(keyOf(event)));
+      for (const filter of demand.filtersFor(keys, revision.revision)) {
+        const watches = byFilter.get(filter);
+        if (watches === undefined) continue;
         checks += watches.length;
         // Once the budget is used up, the remaining watches get this revision in a later step.
         const isOverBudget = fanout.isFull || bytes >= bounds.maxDeliveredBytes;
@@ -193,15 +214,11 @@ export class UnsyncedWatches {
     return this.#machine.firstUncleared(filter.selectors, next);
   }
 
-  /**
-   * Passes on the watches that have reached a `revision` which is too large for a page. No key changed since `from`.
-   */
-  #handOver(from: Revision, revision: Revision): void {
+  /** Passes on the watches that have reached a `revision` which is too large for a page. */
+  #handOver(revision: Revision): void {
     for (const watch of this.#waiting) {
-      if (watch.phase !== 'behind' || watch.next < from || watch.next > revision) continue;
-      if (this.#oldestVisible(watch) > watch.next) continue;
-      watch.next = revision;
-      this.#waiting.delete(watch);
+      if (watch.phase !== 'behind' || watch.next !== revision || this.#oldestVisible(watch) > revision) continue;
+      this.#stopWaiting(watch);
       this.#large.add(watch);
     }
   }
@@ -211,7 +228,7 @@ export class UnsyncedWatches {
     let selectors = 0;
     for (const watch of watches) {
       if (selectors >= bounds.indexedSelectorsPerStep) return;
-      this.#waiting.delete(watch);
+      this.#stopWaiting(watch);
       if (watch.filter.live.size === 0) selectors += watch.filter.selectors.length;
       this.#listener.caughtUp(watch);
     }

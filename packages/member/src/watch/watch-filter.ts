@@ -1,5 +1,5 @@
 import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } from '@conclave/protocol';
-import { toLatin1 } from '@conclave/state-machine';
+import { type Need, toLatin1 } from '@conclave/state-machine';
 import { selectsAny } from './watch-index.ts';
 
 /** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */
@@ -22,6 +22,12 @@ export class WatchFilter {
   /** Filters with the same shape encode an event identically. */
   get shape(): number {
     return (this.keysOnly ? 1 : 0) + (this.previous ? 2 : 0);
+  }
+
+  /** Returns what the filter needs of a put or deletion of a key that it selects. */
+  needs(isPut: boolean): Need {
+    if (this.events === (isPut ? 'delete' : 'put')) return 'nothing';
+    return this.keysOnly ? 'key' : 'value';
   }
 
   matches(event: KeyEvent): boolean {

@@ -222,7 +222,8 @@ test('watches with many selectors leave and rejoin the index over several turns'
   for (const id of ids) client.client.handle({ type: 'watchCredit', watch: id, bytes: 1_000 });
   write();
   write();
-  assert.equal(updates(), 2 * 64 * ids.length);
+  // Each selector leaves the live index, joins that of the watches which catch up, and returns.
+  assert.equal(updates(), 3 * 64 * ids.length);
   for (const id of ids) assert.deepEqual(client.transcript(id), ['2: a=v', '3: a=v', '4: a=v', '5: a=v']);
 });
 

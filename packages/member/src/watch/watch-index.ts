@@ -99,12 +99,17 @@ export class WatchIndex<T> {
     };
     let previous: string | null = null;
     for (const key of keys.toSorted()) {
-      const exact = this.#keys.get(key);
-      if (exact !== undefined) visitAll(exact);
       // Skipping the ranges that an earlier key has found keeps the cost from growing with keys × watches.
-      this.#ranges.match(key, visitAll, previous);
+      this.matchKey(key, visitAll, previous);
       previous = key;
     }
+  }
+
+  /** Calls `onMatch` with the items of each range that selects `key`, except ranges that start at or before `after`. */
+  matchKey(key: string, onMatch: (items: ReadonlySet<T>) => void, after: string | null = null): void {
+    const exact = this.#keys.get(key);
+    if (exact !== undefined) onMatch(exact);
+    this.#ranges.match(key, onMatch, after);
   }
 }
 

@@ -35,11 +35,34 @@ const bytesPerPart = 1_048_576;
 /** Keys that one step checks against the ranges of a watch. */
 const keysPerStep = 1_024;
 
+/** A page that passes over this many versions takes a few milliseconds. */
+const maxVersionsPerPage = 16_384;
+
+/** What a reader needs of a change. With `key`, it gets an event without the value. */
+export type Need = 'nothing' | 'key' | 'value';
+
+/** Chooses the events of a page. The keys are in memory, so a change that nobody needs costs no read. */
+export interface HistoryDemand {
+  /** `key` is a Latin-1 string. */
+  needs(key: string, isPut: boolean, revision: Revision): Need;
+  /** Whether the page must end after the current revision, because choosing has taken too long. */
+  readonly isExhausted: boolean;
+}
+
+/** Chooses the events of a large revision. */
+export interface HistoryFilter {
+  /** Sorted and disjoint. */
+  readonly selectors: readonly KeyRange[];
+  needs(isPut: boolean): Need;
+}
+
+const allEvents: HistoryDemand = { needs: () => 'value', isExhausted: false };
+
 /** A page of history for a watch that is catching up. */
 export interface HistoryPage {
-  /** The events that were emitted when these revisions were applied, in order and without gaps. */
+  /** The needed events among those that were emitted when the revisions before `next` were applied, in order. */
   readonly revisions: readonly RevisionEvents[];
-  /** Where the next page begins. If this page is empty and not `done`, that revision is too large for a page. */
+  /** Where the next page begins. If this page began there too and is not `done`, that revision is too large. */
   readonly next: Revision;
   /** Whether the page reaches the current revision. */
   readonly done: boolean;
@@ -50,39 +73,58 @@ export interface HistoryPage {
  * below the compacted revision. Events at exactly that revision have no previous entries. Entries may be applied
  * between steps, as long as `from` is not compacted.
  */
-export function* historyPageInSteps(state: State, from: Revision, maxBytes: number): Steps<HistoryPage> {
+export function* historyPageInSteps(
+  state: State,
+  from: Revision,
+  maxBytes: number,
+  demand: HistoryDemand = allEvents,
+): Steps<HistoryPage> {
   const { counters, keys } = state;
   const { byRevision } = keys;
   const first = Math.max(from, 1);
   if (first > counters.revision) return { revisions: [], next: first, done: true };
   checkReadable(state, first);
   const revisions: RevisionEvents[] = [];
+  const start = byRevision.find(first);
+  const needs = new Map<Version, Need>();
   let bytes = 0;
-  for (let position = byRevision.find(first); position < byRevision.end; ) {
+  for (let position = start; position < byRevision.end; ) {
     const revision = keys.revision(byRevision.at(position));
-    const versions = byRevision.versionsOf(revision, position, limits.maxEventsPerPart + 1);
+    const isFull = position > start && (demand.isExhausted || position - start >= maxVersionsPerPage);
+    if (isFull) return { revisions, next: revision, done: false };
+    for (const tooMany = position + limits.maxEventsPerPart; position < byRevision.end; position++) {
+      const version = byRevision.at(position);
+      if (keys.revision(version) !== revision) break;
+      if (position === tooMany) return { revisions, next: revision, done: false };
+      const need = demand.needs(keys.key(version), keys.isPut(version), revision);
+      if (need !== 'nothing') needs.set(version, need);
+    }
+    if (needs.size === 0) continue;
+    const versions = [...needs.keys()];
     const revisionBytes = wholeRevisionBytes(keys, versions, (version) => previousOf(state, version));
     if (revisionBytes === null) return { revisions, next: revision, done: false };
     bytes += revisionBytes;
     if (bytes > maxBytes && revisions.length > 0) return { revisions, next: revision, done: false };
-    revisions.push(yield* readEvents(state, versions));
-    position += versions.length;
+    revisions.push(yield* readEvents(state, versions, (version) => needs.get(version)!));
+    needs.clear();
   }
   return { revisions, next: counters.revision + 1, done: true };
 }
 
 /**
- * Passes the events of `revision` that are in `ranges` to `encode`, a part at a time, and returns its results other
+ * Passes the events of `revision` that `filter` needs to `encode`, a part at a time, and returns its results other
  * than `null`. Throws COMPACTED if they exceed `wireLimits.maxRevisionBytes`, which only previous entries can cause.
  */
 export function* encodeRevisionInSteps(
   state: State,
   revision: Revision,
-  ranges: readonly KeyRange[],
+  filter: HistoryFilter,
   encode: (part: RevisionEvents) => Uint8Array | null,
 ): Steps<Uint8Array[]> {
   checkReadable(state, revision);
-  const versions = yield* findVersions(state, revision, ranges.map(spanOf));
+  const needOf = (version: Version): Need => filter.needs(state.keys.isPut(version));
+  const selected = yield* findVersions(state, revision, filter.selectors.map(spanOf));
+  const versions = selected.filter((version) => needOf(version) !== 'nothing');
   const parts: Uint8Array[] = [];
   let encodedBytes = 0;
   for (let start = 0, end = 0; start < versions.length; start = end) {
@@ -90,7 +132,7 @@ export function* encodeRevisionInSteps(
       bytes += eventBytes(state.keys, versions[end]!, previousOf(state, versions[end]!));
       if (bytes > bytesPerPart && end > start) break;
     }
-    const part = encode(yield* readEvents(state, versions.slice(start, end)));
+    const part = encode(yield* readEvents(state, versions.slice(start, end), needOf));
     if (part !== null) parts.push(part);
     encodedBytes += part?.length ?? 0;
     if (encodedBytes > wireLimits.maxRevisionBytes) {
@@ -126,13 +168,17 @@ function previousOf({ counters, keys }: State, version: Version): Version | null
   return keys.revision(version) <= counters.compacted ? null : keys.replaced(version);
 }
 
-/** Reads the versions of one revision. */
-function* readEvents(state: State, versions: readonly Version[]): Steps<RevisionEvents> {
+/** Reads versions of one revision. */
+function* readEvents(
+  state: State,
+  versions: readonly Version[],
+  needOf: (version: Version) => Need,
+): Steps<RevisionEvents> {
   const { keys } = state;
   const { author, reason, revision, wallTimeMs } = keys.origin(versions[0]!);
   const events: KeyEvent[] = [];
   for (const version of versions) {
-    const value = keys.isPut(version) ? keys.value(version, true) : null;
+    const value = keys.isPut(version) && needOf(version) === 'value' ? keys.value(version, true) : null;
     events.push(keyEvent(keys, version, value, previousOf(state, version)));
     if (events.length % versionsPerStep === 0) yield;
   }
