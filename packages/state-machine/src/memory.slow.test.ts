@@ -81,7 +81,7 @@ test('the densest access rules take at most 1.5 times their estimate', () => {
     const changes = roles.map((role) => ({ type: 'roleSet' as const, role }));
     isFull = member.do({ type: 'rulesSet', changes, ifIndex: null }).response?.type === 'error';
   }
-  assert.ok(member.machine.rules.encodedListing.length > 0.9 * maxRulesBytes);
+  assert.ok(member.machine.rules.maxEncodedBytes > 0.9 * maxRulesBytes);
   member.checkpoint();
   assertEstimated(member);
 });

@@ -1,5 +1,5 @@
 // The stored form of the state, for `@conclave/migration`. Everything else goes through `StateMachine`.
-export { AccessRules } from './access/rules.ts';
+export { type AccessRules, createRules } from './access/rules.ts';
 export { tables } from './checkpoint/tables.ts';
 export { RunningDigest } from './encoding/digest.ts';
 export type { Field } from './encoding/fields.ts';

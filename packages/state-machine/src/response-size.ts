@@ -37,11 +37,11 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
     return rangeBytes(state, rangeQuery({ key: operation.key, end: null }));
   if (type === 'delete') return deleteBytes(state, operation);
   if (type === 'txn') return txnBytes(state, operation);
-  if (type === 'rules') return state.rules.current.encodedListing.length;
+  if (type === 'rules') return state.rules.current.maxEncodedBytes;
   if (type === 'history' || type === 'quotas' || type === 'namespacesInUse') return limits.maxRangeBytes;
   // Even the smallest page sorts all keys of the lease.
   if (type === 'leaseKeys') return listBytes(0, state.leases.get(operation.lease)?.keys.size ?? 0);
-  if (type === 'namespaces') return listBytes(0, state.prefixQuotas.quotas.length);
+  if (type === 'namespaces') return listBytes(0, state.prefixQuotas.size);
   if (type === 'lostHolds') return overheadBytes + Math.min(state.lostHolds.bytes, limits.maxRangeBytes);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
   if (type === 'locks') return listBytes(operation.limit, state.locks.size);

@@ -48,7 +48,10 @@ export function* convertHistory(
     .filter(({ text }) => text !== bypasses)
     .map((prefix) => (prefix.text === killSwitches ? { ...prefix, text: bypasses } : prefix))
     .toSorted((a, b) => (a.text < b.text ? -1 : 1));
-  assignHistory(state);
+  assignHistory(
+    state,
+    prefixQuotas.namespaces.map(({ prefix }) => prefix),
+  );
   return checksums.values();
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deriveRoles, encodeResult, type Role } from '@conclave/protocol';
-import { AccessRules, type State } from '@conclave/state-machine/records';
+import { deriveRoles, type Role } from '@conclave/protocol';
+import { createRules, type State } from '@conclave/state-machine/records';
 import { deriveNamespaceRoles } from './roles.ts';
 
 test("a role with the name of a namespace's reader is neither renamed nor deleted, because level 1 has no reader", () => {
@@ -10,8 +10,8 @@ test("a role with the name of a namespace's reader is neither renamed nor delete
   const custom: Role[] = [{ name: 'shop-reader', grants: [{ permission: 'cluster read', range: null }] }];
   for (const roles of [derived, custom]) {
     const empty = { namespaces: [], principals: [], blocked: [], tokens: [], issuers: [] };
-    const listing = encodeResult({ type: 'rules', index: 1, mode: 'enforce', roles, ...empty });
-    const state = { rules: { current: new AccessRules(listing, [], 0) }, tracker: { markDirty: () => {} } };
+    const listing = { type: 'rules', index: 1, mode: 'enforce', roles, ...empty } as const;
+    const state = { rules: { current: createRules(listing, [], 0) }, tracker: { markDirty: () => {} } };
     assert.equal(deriveNamespaceRoles(state as unknown as State, [namespace]).size, 0);
     assert.deepEqual(state.rules.current.listing.roles, roles);
   }

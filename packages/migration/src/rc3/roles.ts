@@ -1,7 +1,6 @@
 // rc.3 stored the five roles of a namespace like any others, and an admin could change them. They are now derived.
 import {
   deriveRoles,
-  encodeResult,
   endOfPrefix,
   fromLatin1,
   type Grant,
@@ -10,10 +9,10 @@ import {
   type Role,
   type RulesResult,
 } from '@conclave/protocol';
-import { AccessRules, type State } from '@conclave/state-machine/records';
+import { type AccessRules, createRules, type State } from '@conclave/state-machine/records';
 
 export function withListing(rules: AccessRules, changes: Partial<RulesResult>): AccessRules {
-  return new AccessRules(encodeResult({ ...rules.listing, ...changes }), [...rules.tokens.keys()], rules.revokedAt);
+  return createRules({ ...rules.listing, ...changes }, [...rules.tokens.keys()], rules.revokedAt);
 }
 
 /**

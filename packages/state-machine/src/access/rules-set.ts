@@ -8,9 +8,7 @@ import {
   limits,
   type NamespaceRecord,
   Permissions,
-  type Principal,
   ProtocolError,
-  type Role,
   type RuleChange,
   type RulesSet,
   type RulesSetResult,
@@ -23,7 +21,8 @@ import { toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import type { State } from '../state.ts';
 import { checkGrowth, isHostAdmin } from './host-admin.ts';
-import { AccessRules, byName } from './rules.ts';
+import type { ListName, RuleList } from './rule-list.ts';
+import { AccessRules, type RuleLists } from './rules.ts';
 import { checkSubject, invalid, validateChange } from './validation.ts';
 
 /** Only these changes are subject to `maxRulesBytes`, so that a full table cannot prevent a revocation. */
@@ -72,7 +71,7 @@ export function deleteNamespaceRoles(state: State, context: ApplyContext, namesp
  * additions, add them again, and so grow the rules.
  */
 function checkSize(current: AccessRules, next: AccessRules): void {
-  if (next.encodedListing.length <= maxRulesBytes) return;
+  if (next.maxEncodedBytes <= maxRulesBytes) return;
   const sizeOf = ({ listing }: AccessRules): number => encodeResult({ ...listing, blocked: [], namespaces: [] }).length;
   const bytes = sizeOf(next);
   if (bytes <= maxRulesBytes || bytes <= sizeOf(current)) return;
@@ -84,14 +83,9 @@ class RulesBuilder {
   readonly #context: ApplyContext;
   readonly #level: number;
   readonly #before: AccessRules;
-  readonly #roles: Map<string, Role>;
-  /** Keyed by role prefix. */
-  readonly #namespaces: Map<string, NamespaceRecord>;
-  readonly #principals: Map<string, Principal>;
-  readonly #issuers: Map<string, Issuer>;
-  readonly #blocked: Set<string>;
-  /** Keyed by ID. */
-  readonly #tokens: Map<string, { readonly hash: string; readonly token: TokenDescription }>;
+  readonly #lists: RuleLists;
+  /** The hashes of the added tokens, by ID. */
+  readonly #addedHashes = new Map<string, string>();
   #mode: AccessMode;
   #revokedAt: number;
 
@@ -100,12 +94,8 @@ class RulesBuilder {
     this.#level = state.level.current;
     this.#context = context;
     this.#before = rules;
-    this.#roles = byName(rules.listing.roles);
-    this.#namespaces = new Map(rules.namespaces);
-    this.#principals = new Map(rules.principals);
-    this.#issuers = new Map(rules.issuers);
-    this.#blocked = new Set(rules.blocked);
-    this.#tokens = new Map([...rules.tokens].map(([hash, token]) => [token.id, { hash, token }]));
+    const forks = Object.entries(rules.lists).map(([name, list]) => [name, list.fork()]);
+    this.#lists = Object.fromEntries(forks) as RuleLists;
     this.#mode = rules.mode;
     this.#revokedAt = rules.revokedAt;
   }
@@ -119,42 +109,42 @@ class RulesBuilder {
         return;
       case 'roleSet':
         this.#refuseDerived(change.role.name);
-        return void this.#roles.set(change.role.name, change.role);
+        return this.#lists.roles.set(change.role);
       case 'roleDelete':
         this.#refuseDerived(change.name);
         this.#requireUnused(`role ${change.name} is`, [change.name]);
-        return remove(this.#roles, 'role', change.name);
+        return remove(this.#lists.roles, 'role', change.name);
       case 'principalSet':
         this.#requireRoles(change.principal.roles);
-        return void this.#principals.set(change.principal.name, change.principal);
+        return this.#lists.principals.set(change.principal);
       case 'principalDelete':
-        remove(this.#principals, 'principal', change.name);
+        remove(this.#lists.principals, 'principal', change.name);
         return this.#dropTokens(({ principal }) => principal === change.name);
       case 'blockSet':
         return this.#setBlocked(change.principal, change.blocked);
       case 'tokenAdd':
         return this.#addToken(change);
       case 'tokenRevoke':
-        return remove(this.#tokens, 'token', change.id);
+        return remove(this.#lists.tokens, 'token', change.id);
       case 'issuerSet':
         this.#requireRoles(rolesOf(change.issuer));
-        return void this.#issuers.set(change.issuer.name, change.issuer);
+        return this.#lists.issuers.set(change.issuer);
       case 'issuerDelete':
-        return remove(this.#issuers, 'issuer', change.name);
+        return remove(this.#lists.issuers, 'issuer', change.name);
     }
   }
 
   addNamespace(namespace: NamespaceRecord): void {
-    const taken = deriveRoleNames(namespace, this.#level).find((name) => this.#roles.has(name));
+    const taken = deriveRoleNames(namespace, this.#level).find((name) => this.#lists.roles.items.has(name));
     if (taken !== undefined) throw invalid(`role ${taken} already exists: delete it, or choose another role prefix`);
-    this.#namespaces.set(namespace.rolePrefix, namespace);
+    this.#lists.namespaces.set(namespace);
   }
 
   /** Anyone who kept one of the roles would get into a later namespace with the same role prefix. */
   deleteNamespace(namespace: NamespaceRecord): void {
-    const derived = deriveRoleNames(namespace, this.#level).filter((name) => !this.#roles.has(name));
+    const derived = deriveRoleNames(namespace, this.#level).filter((name) => !this.#lists.roles.items.has(name));
     this.#requireUnused(`the roles of ${namespace.prefix} are`, derived);
-    this.#namespaces.delete(namespace.rolePrefix);
+    this.#lists.namespaces.delete(namespace.rolePrefix);
   }
 
   /** Returns whether the change can forbid a request that was allowed before. */
@@ -164,17 +154,17 @@ class RulesBuilder {
         return change.mode === 'enforce' && this.#mode !== 'enforce';
       case 'roleSet': {
         const after = new Permissions(change.role.grants);
-        const before = this.#roles.get(change.role.name)?.grants ?? [];
+        const before = this.#lists.roles.items.get(change.role.name)?.grants ?? [];
         return !after.includes(before);
       }
       case 'principalSet': {
         const { name, roles } = change.principal;
-        return (this.#principals.get(name)?.roles ?? []).some((role) => !roles.includes(role));
+        return (this.#lists.principals.items.get(name)?.roles ?? []).some((role) => !roles.includes(role));
       }
       case 'blockSet':
         return change.blocked;
       case 'issuerSet':
-        return this.#issuers.has(change.issuer.name);
+        return this.#lists.issuers.items.has(change.issuer.name);
       case 'principalDelete':
       case 'tokenRevoke':
       case 'issuerDelete':
@@ -187,16 +177,22 @@ class RulesBuilder {
 
   #requireRoles(names: readonly string[]): void {
     for (const name of names) {
-      if (this.#roles.has(name) || builtInRoles.some((role) => role.name === name)) continue;
-      if (findNamespaceRole(this.#namespaces, name, this.#level) !== undefined) continue;
-      const derived = [...this.#namespaces.values()].flatMap((namespace) => deriveRoleNames(namespace, this.#level));
-      throw notFound('role', name, [...builtInRoles.map((role) => role.name), ...this.#roles.keys(), ...derived]);
+      if (this.#lists.roles.items.has(name) || builtInRoles.some((role) => role.name === name)) continue;
+      if (findNamespaceRole(this.#lists.namespaces.items, name, this.#level) !== undefined) continue;
+      const derived = [...this.#lists.namespaces.items.values()].flatMap((namespace) =>
+        deriveRoleNames(namespace, this.#level),
+      );
+      throw notFound('role', name, [
+        ...builtInRoles.map((role) => role.name),
+        ...this.#lists.roles.items.keys(),
+        ...derived,
+      ]);
     }
   }
 
   #refuseDerived(name: string): void {
-    const namespace = findNamespaceRole(this.#namespaces, name, this.#level)?.namespace;
-    if (namespace === undefined || this.#roles.has(name)) return;
+    const namespace = findNamespaceRole(this.#lists.namespaces.items, name, this.#level)?.namespace;
+    if (namespace === undefined || this.#lists.roles.items.has(name)) return;
     throw invalid(
       `role ${name} belongs to the namespace ${namespace} and cannot be changed: put other grants in another role`,
     );
@@ -205,8 +201,8 @@ class RulesBuilder {
   /** `subject` starts the error message, and includes its verb. */
   #requireUnused(subject: string, names: readonly string[]): void {
     const hasOne = (roles: readonly string[]): boolean => roles.some((role) => names.includes(role));
-    const issuers = [...this.#issuers.values()].filter((issuer) => hasOne(rolesOf(issuer)));
-    const principals = [...this.#principals.values()].filter(({ roles }) => hasOne(roles));
+    const issuers = [...this.#lists.issuers.items.values()].filter((issuer) => hasOne(rolesOf(issuer)));
+    const principals = [...this.#lists.principals.items.values()].filter(({ roles }) => hasOne(roles));
     const users = [
       ...issuers.map(({ name }) => `the issuer ${name}`),
       ...principals.map(({ name }) => `the principal ${name}`),
@@ -218,52 +214,50 @@ class RulesBuilder {
 
   /** Rejects unknown names, because a typo would silently leave the intended principal unblocked. */
   #setBlocked(principal: string, isBlocked: boolean): void {
-    if (!isBlocked && this.#blocked.delete(principal)) return;
-    requirePrincipal({ principals: this.#principals, issuers: this.#issuers }, principal);
+    if (!isBlocked && this.#lists.blocked.delete(principal)) return;
+    requirePrincipal({ principals: this.#lists.principals.items, issuers: this.#lists.issuers.items }, principal);
     checkSubject(principal);
-    if (isBlocked) this.#blocked.add(principal);
+    if (isBlocked) this.#lists.blocked.set(principal);
   }
 
   #addToken({ expiresAtMs, hash, id, note, principal }: Extract<RuleChange, { type: 'tokenAdd' }>): void {
-    if (!this.#principals.has(principal)) throw notFound('principal', principal, this.#principals.keys());
-    if (this.#tokens.has(id)) throw invalid(`a token with the ID ${id} already exists`);
-    const token = { id, principal, note, createdAtMs: this.#context.wallTimeMs, expiresAtMs };
-    this.#tokens.set(id, { hash: toLatin1(hash), token });
+    if (!this.#lists.principals.items.has(principal))
+      throw notFound('principal', principal, this.#lists.principals.items.keys());
+    if (this.#lists.tokens.items.has(id)) throw invalid(`a token with the ID ${id} already exists`);
+    this.#lists.tokens.set({ id, principal, note, createdAtMs: this.#context.wallTimeMs, expiresAtMs });
+    this.#addedHashes.set(id, toLatin1(hash));
   }
 
   #dropTokens(matches: (token: TokenDescription) => boolean): void {
-    for (const [id, { token }] of this.#tokens) if (matches(token)) this.#tokens.delete(id);
+    const { tokens } = this.#lists;
+    for (const token of [...tokens.items.values()].filter(matches)) tokens.delete(token.id);
     this.#revokedAt = this.#context.index;
   }
 
   build(): AccessRules {
     const { index, principal, wallTimeMs } = this.#context;
+    const [before, lists] = [this.#before, this.#lists];
     // Drop expired tokens only when the table is full. Otherwise a leader with a wrong clock would destroy valid ones.
-    if (this.#tokens.size > limits.maxTokens) {
+    if (lists.tokens.items.size > limits.maxTokens) {
       this.#dropTokens(({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= wallTimeMs);
     }
-    const [tokens, principals] = [[...this.#tokens.values()], [...this.#principals.values()]];
-    const before = this.#before;
-    checkGrowth(principal, 'tokens', { before: before.tokens.size, after: tokens.length, limit: limits.maxTokens });
-    checkGrowth(principal, 'principals', {
-      before: before.principals.size,
-      after: principals.length,
-      limit: limits.maxPrincipals,
-    });
-    const hashes = tokens.map(({ hash }) => hash);
-    if (new Set(hashes).size < hashes.length) throw invalid('the token is already registered under another ID');
-    const listing = encodeResult({
-      type: 'rules',
-      index,
-      mode: this.#mode,
-      roles: toList(this.#roles.values(), 'roles', limits.maxRoles),
-      namespaces: [...this.#namespaces.values()],
-      principals,
-      blocked: toList(this.#blocked, 'blocked principals', limits.maxBlockedPrincipals),
-      tokens: tokens.map(({ token }) => token),
-      issuers: toList(this.#issuers.values(), 'issuers', limits.maxIssuers),
-    });
-    return new AccessRules(listing, hashes, this.#revokedAt);
+    for (const [name, limit] of [
+      ['tokens', limits.maxTokens],
+      ['principals', limits.maxPrincipals],
+    ] as const)
+      checkGrowth(principal, name, { before: before[name].size, after: lists[name].items.size, limit });
+    const tokens = lists.tokens.items === before.lists.tokens.items ? before.tokens : this.#tokensByHash();
+    if (tokens.size < lists.tokens.items.size) throw invalid('the token is already registered under another ID');
+    checkLength(lists.roles, 'roles', limits.maxRoles);
+    checkLength(lists.blocked, 'blocked principals', limits.maxBlockedPrincipals);
+    checkLength(lists.issuers, 'issuers', limits.maxIssuers);
+    return new AccessRules({ index, mode: this.#mode, lists, tokens, revokedAt: this.#revokedAt }, before);
+  }
+
+  #tokensByHash(): Map<string, TokenDescription> {
+    const hashes = new Map([...this.#before.tokens].map(([hash, { id }]) => [id, hash]));
+    const tokens = [...this.#lists.tokens.items.values()];
+    return new Map(tokens.map((token) => [this.#addedHashes.get(token.id) ?? hashes.get(token.id)!, token]));
   }
 }
 
@@ -271,14 +265,12 @@ function rolesOf({ rules }: Issuer): string[] {
   return rules.flatMap(({ roles }) => roles);
 }
 
-function toList<T>(items: Iterable<T>, plural: string, limit: number): T[] {
-  const list = [...items];
-  if (list.length > limit) throw limitExceeded(`the cluster would have ${list.length} ${plural}`, limit);
-  return list;
+function checkLength<Name extends ListName>({ items }: RuleList<Name>, plural: string, limit: number): void {
+  if (items.size > limit) throw limitExceeded(`the cluster would have ${items.size} ${plural}`, limit);
 }
 
-function remove(table: Map<string, unknown>, kind: string, name: string): void {
-  if (!table.delete(name)) throw notFound(kind, name, table.keys());
+function remove<Name extends ListName>(list: RuleList<Name>, kind: string, name: string): void {
+  if (!list.delete(name)) throw notFound(kind, name, list.items.keys());
 }
 
 /** Throws NOT_FOUND unless the principal exists, or for `ISSUER/SUBJECT`, its issuer. */

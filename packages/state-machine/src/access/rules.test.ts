@@ -242,7 +242,7 @@ test('full rules still fit in a response after the most and longest blocks', () 
     return { type: 'blockSet', principal: `ci/${i}`.padEnd(limits.maxPrincipalBytes, 'x'), blocked: true };
   });
   while (blocks.length > 0) assert.equal(change(member, ...blocks.splice(0, limits.maxRuleChanges)), 'ok');
-  const total = member.machine.rules.encodedListing.length + maxRulesBytes;
+  const total = member.machine.rules.maxEncodedBytes + maxRulesBytes;
   assert.ok(total <= limits.maxResponseBytes, `the rules can take ${total} bytes`);
 });
 

@@ -1,13 +1,11 @@
 import {
   type AccessMode,
   builtInRoles,
-  compareBytes,
   decodeResult,
   encodeResult,
   findNamespaceRole,
   foldSubject,
   type Issuer,
-  type NamespaceRecord,
   type Principal,
   type Role,
   type RulesResult,
@@ -19,61 +17,80 @@ import type { Hash64 } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
+import { emptyListing, type ListName, RuleList } from './rule-list.ts';
+
+export type RuleLists = { readonly [Name in ListName]: RuleList<Name> };
+
+interface RulesParts extends Pick<AccessRules, 'index' | 'lists' | 'mode' | 'revokedAt' | 'tokens'> {}
+
+/** More than the encoded listing takes besides its items. */
+const listingOverheadBytes = 64;
 
 /** One version of the access rules. A change creates a new object, so comparing references detects it. */
 export class AccessRules {
-  /** The rules as clients see them. Token hashes are stored separately, so that no query can return them. */
-  readonly listing: RulesResult;
-  readonly encodedListing: Uint8Array;
   /** The rules index: the log index of the latest change. */
   readonly index: number;
   /** Log index of the latest change that took away a permission or a credential. */
   readonly revokedAt: number;
   readonly mode: AccessMode;
-  /** The built-in roles and those that admins have defined. */
-  readonly #roles: ReadonlyMap<string, Role>;
-  /** Keyed by role prefix. */
-  readonly namespaces: ReadonlyMap<string, NamespaceRecord>;
+  readonly lists: RuleLists;
   readonly principals: ReadonlyMap<string, Principal>;
   readonly issuers: ReadonlyMap<string, Issuer>;
-  readonly blocked: ReadonlySet<string>;
   readonly #foldedBlocked: ReadonlySet<string>;
-  /** Keyed by hash, as a Latin-1 string. */
+  /** Keyed by hash, as a Latin-1 string, in the order of their list. */
   readonly tokens: ReadonlyMap<string, TokenDescription>;
+  /** An upper bound for the length of the encoded listing. */
+  readonly maxEncodedBytes: number;
   /** Estimated memory. Rules made of short grants take up to thirty times their encoded length. */
   readonly memoryBytes: number;
+  #listing: RulesResult | null = null;
 
-  /** `hashes` has one element for each token in the listing. */
-  constructor(encodedListing: Uint8Array, hashes: readonly string[], revokedAt: number) {
-    // Decode a copy, because the decoded key ranges point into the input buffer.
-    this.encodedListing = new Uint8Array(encodedListing);
-    const listing = decodeResult(this.encodedListing);
-    invariant(listing.type === 'rules' && listing.tokens.length === hashes.length, 'the access rules are malformed');
-    this.listing = listing;
-    this.index = listing.index;
+  constructor({ index, lists, mode, revokedAt, tokens }: RulesParts, previous?: AccessRules) {
+    this.index = index;
     this.revokedAt = revokedAt;
-    this.mode = listing.mode;
-    this.#roles = byName([...builtInRoles, ...listing.roles]);
-    this.namespaces = new Map(listing.namespaces.map((namespace) => [namespace.rolePrefix, namespace]));
-    this.principals = byName(listing.principals);
-    this.issuers = byName(listing.issuers);
-    this.blocked = new Set(listing.blocked);
-    this.#foldedBlocked = new Set(listing.blocked.map(foldSubject));
-    this.tokens = new Map(listing.tokens.map((token, i) => [hashes[i]!, token]));
+    this.mode = mode;
+    this.lists = lists;
+    this.principals = lists.principals.items;
+    this.issuers = lists.issuers.items;
+    this.tokens = tokens;
+    const blocked = lists.blocked.items;
+    this.#foldedBlocked =
+      previous?.lists.blocked.items === blocked
+        ? previous.#foldedBlocked
+        : new Set([...blocked.keys()].map(foldSubject));
+    const sum = (field: 'bytes' | 'values'): number => Object.values(lists).reduce((n, each) => n + each[field], 0);
+    this.maxEncodedBytes = listingOverheadBytes + sum('bytes');
     // Each text exists encoded and as a string, which can have two bytes per character.
-    this.memoryBytes = 3 * encodedListing.length + itemBytes.ruleValue * countValues(listing);
+    this.memoryBytes = 3 * this.maxEncodedBytes + itemBytes.ruleValue * sum('values');
+  }
+
+  /** The rules as clients see them. Token hashes are stored separately, so that no query can return them. */
+  get listing(): RulesResult {
+    const { index, lists, mode } = this;
+    this.#listing ??= {
+      ...emptyListing,
+      index,
+      mode,
+      ...Object.fromEntries(Object.entries(lists).map(([name, { items }]) => [name, [...items.values()]])),
+    };
+    return this.#listing;
   }
 
   /** Returns a role of any kind: built in, defined by an admin, or derived from a namespace. */
   findRole(name: string): Role | undefined {
-    return this.#roles.get(name) ?? findNamespaceRole(this.namespaces, name);
+    const { namespaces, roles } = this.lists;
+    return (
+      roles.items.get(name) ??
+      builtInRoles.find((role) => role.name === name) ??
+      findNamespaceRole(namespaces.items, name)
+    );
   }
 
   /** Compares everything but the two log indexes. */
-  equals(other: AccessRules): boolean {
-    const listing = encodeResult({ ...this.listing, index: other.index });
-    const hasSameHashes = [...this.tokens].every(([hash, { id }]) => other.tokens.get(hash)?.id === id);
-    return hasSameHashes && compareBytes(listing, other.encodedListing) === 0;
+  equals({ lists, mode, tokens }: AccessRules): boolean {
+    const isSame = <Name extends ListName>(name: Name): boolean => this.lists[name].equals(lists[name]);
+    if (mode !== this.mode || !(Object.keys(lists) as ListName[]).every(isSame)) return false;
+    return tokens === this.tokens || [...this.tokens].every(([hash, { id }]) => tokens.get(hash)?.id === id);
   }
 
   isBlocked(principal: string): boolean {
@@ -86,30 +103,30 @@ export class AccessRules {
   }
 }
 
-function countValues(value: unknown): number {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return 1;
-  return Object.values(value).reduce((sum: number, child) => sum + countValues(child), 1);
+/** `hashes` has one element for each token in the listing. */
+export function createRules(listing: RulesResult, hashes: readonly string[], revokedAt: number): AccessRules {
+  invariant(listing.tokens.length === hashes.length, 'the access rules are malformed');
+  const byName = ({ name }: { readonly name: string }): string => name;
+  const lists = {
+    roles: new RuleList('roles', byName, listing.roles),
+    namespaces: new RuleList('namespaces', ({ rolePrefix }) => rolePrefix, listing.namespaces),
+    principals: new RuleList('principals', byName, listing.principals),
+    blocked: new RuleList('blocked', (principal) => principal, listing.blocked),
+    tokens: new RuleList('tokens', ({ id }) => id, listing.tokens),
+    issuers: new RuleList('issuers', byName, listing.issuers),
+  };
+  const tokens = new Map(listing.tokens.map((token, i) => [hashes[i]!, token]));
+  return new AccessRules({ index: listing.index, mode: listing.mode, lists, tokens, revokedAt });
 }
 
-export function byName<T extends { readonly name: string }>(items: readonly T[]): Map<string, T> {
-  return new Map(items.map((item) => [item.name, item]));
+function decodeListing(encoded: Uint8Array): RulesResult {
+  // Decode a copy, because the decoded key ranges point into the input buffer.
+  const listing = decodeResult(new Uint8Array(encoded));
+  invariant(listing.type === 'rules', 'the access rules are malformed');
+  return listing;
 }
 
-const noRules = new AccessRules(
-  encodeResult({
-    type: 'rules',
-    index: 0,
-    mode: 'off',
-    roles: [],
-    namespaces: [],
-    principals: [],
-    blocked: [],
-    tokens: [],
-    issuers: [],
-  }),
-  [],
-  0,
-);
+const noRules = createRules(emptyListing, [], 0);
 
 /** Holds the current access rules. They rarely change, so they are one record, stored on first use. */
 export class RulesRecord implements StoredRecord {
@@ -124,12 +141,12 @@ export const rulesTable: Table<{ readonly rules: RulesRecord }> = defineTable({
   fields: struct({
     current: converted(
       struct({ encodedListing: bytes, hashes: list(latin1), revokedAt: uint }),
-      ({ encodedListing, revokedAt, tokens }: AccessRules) => ({
-        encodedListing,
+      ({ listing, revokedAt, tokens }: AccessRules) => ({
+        encodedListing: encodeResult(listing),
         hashes: [...tokens.keys()],
         revokedAt,
       }),
-      ({ encodedListing, hashes, revokedAt }) => new AccessRules(encodedListing, hashes, revokedAt),
+      ({ encodedListing, hashes, revokedAt }) => createRules(decodeListing(encodedListing), hashes, revokedAt),
     ),
   }),
   load: ({ rules }, row) => Object.assign(rules, row),
@@ -139,6 +156,5 @@ export const rulesTable: Table<{ readonly rules: RulesRecord }> = defineTable({
 export function restoredRules(rules: AccessRules, revokeTokens: boolean): AccessRules {
   if (rules === noRules) return rules;
   const tokens = new Map(revokeTokens ? [] : rules.tokens);
-  const listing = encodeResult({ ...rules.listing, index: 0, tokens: [...tokens.values()] });
-  return new AccessRules(listing, [...tokens.keys()], 0);
+  return createRules({ ...rules.listing, index: 0, tokens: [...tokens.values()] }, [...tokens.keys()], 0);
 }

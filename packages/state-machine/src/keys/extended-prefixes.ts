@@ -3,7 +3,7 @@
 
 import { auditKey, auditSubjects, configKeys, documentPrefixOf, type Revision } from '@conclave/protocol';
 import { prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import { partitionPoint } from '../mvcc/binary-search.ts';
+import { insertSorted, partitionPoint } from '../mvcc/binary-search.ts';
 
 export interface ExtendedPrefix {
   /** The prefix as a Latin-1 string. */
@@ -77,28 +77,61 @@ export function raiseFloors(prefixes: ExtendedPrefixes, floorOf: (owner: string)
   return prefixes.map((prefix) => ({ ...prefix, from: Math.max(prefix.from, floorOf(prefix.owner)) }));
 }
 
+export function isNamespaceOwner(owner: string): boolean {
+  return owner.endsWith('/');
+}
+
+interface Reassignment {
+  /** Selects the entries of the namespaces that have not changed. */
+  readonly stays: (prefix: ExtendedPrefix) => boolean;
+  /** The namespaces that need entries besides those. */
+  readonly added: readonly string[];
+  readonly configured: readonly string[];
+  readonly compacted: Revision;
+  readonly coversAllDocuments: boolean;
+}
+
 /**
- * Returns the list for new namespaces or configured prefixes. No key's floor falls, because some members may already
- * have swept the versions below it.
+ * Returns the list for new namespaces or configured prefixes, and the owners of the entries that it has replaced or
+ * added. No key's floor falls, because some members may already have swept the versions below it.
  */
 export function reassignPrefixes(
   before: ExtendedPrefixes,
-  namespaces: readonly string[],
-  configured: readonly string[],
-  compacted: Revision,
-  coversAllDocuments: boolean,
-): ExtendedPrefixes {
-  const owners = assignOwners(namespaces, configured);
+  { added, compacted, configured, coversAllDocuments, stays }: Reassignment,
+): { readonly after: ExtendedPrefixes; readonly owners: ReadonlySet<string> } {
+  const [after, replaced]: [ExtendedPrefix[], ExtendedPrefix[]] = [[], []];
+  for (const prefix of before) (stays(prefix) ? after : replaced).push(prefix);
+  const owners = assignOwners(
+    added,
+    configured.filter((text) => findListed(after, text) === null),
+  );
   if (coversAllDocuments) owners.set(otherDocuments, otherDocuments);
-  const after = [...owners.keys()].toSorted().map((text) => {
-    return { text, owner: owners.get(text)!, from: findExtendedPrefix(before, text)?.from ?? compacted };
+  const assigned = [...owners].map(([text, owner]) => {
+    return { text, owner, from: findExtendedPrefix(before, text)?.from ?? compacted };
   });
-  for (const { from, text } of before) {
+  insertSorted(after, assigned, ({ text }) => text);
+  for (const { from, text } of replaced) {
     // A configured prefix can contain documents.
-    const heir: { from: Revision } | null = findListed(after, text) ?? findListed(after, otherDocuments);
-    if (heir !== null) heir.from = Math.max(heir.from, Math.min(from, compacted));
+    const heir = findListed(after, text) ?? findListed(after, otherDocuments);
+    const floor = Math.min(from, compacted);
+    if (heir !== null && heir.from < floor) after[after.indexOf(heir)] = { ...heir, from: floor };
   }
-  return after;
+  return { after, owners: new Set(owners.values()) };
+}
+
+/** Returns the owners that gain or lose keys between two lists. */
+export function findChangedOwners(a: ExtendedPrefixes, b: ExtendedPrefixes): Set<string> {
+  const owners = new Set<string>();
+  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+    const text = j === b.length || (i < a.length && a[i]!.text <= b[j]!.text) ? a[i]!.text : b[j]!.text;
+    const old = a[i]?.text === text ? a[i++] : undefined;
+    const next = b[j]?.text === text ? b[j++] : undefined;
+    if (old?.owner === next?.owner) continue;
+    // A prefix can contain documents that no other entry covers.
+    owners.add(otherDocuments);
+    for (const list of [a, b]) owners.add(findListed(list, text)?.owner ?? otherDocuments);
+  }
+  return owners;
 }
 
 function assignOwners(namespaces: readonly string[], configured: readonly string[]): Map<string, string> {

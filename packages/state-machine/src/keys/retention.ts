@@ -20,7 +20,7 @@ import type { Counters } from '../counters.ts';
 import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import { partitionPoint } from '../mvcc/binary-search.ts';
+import { insertSorted, partitionPoint } from '../mvcc/binary-search.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
@@ -29,6 +29,7 @@ import {
   findExtendedPrefix,
   floorOfSpan,
   floorsOfOwners,
+  isNamespaceOwner,
   otherDocuments,
   raiseFloors,
   reassignPrefixes,
@@ -90,7 +91,7 @@ interface RetentionState {
   readonly retention: RetentionRecord;
   readonly counters: Counters;
   readonly keys: VersionStore;
-  readonly prefixQuotas: Pick<PrefixQuotas, 'namespaceOf' | 'namespaces'>;
+  readonly prefixQuotas: Pick<PrefixQuotas, 'namespaceOf'>;
   readonly tracker: ChangeTracker;
 }
 
@@ -164,8 +165,9 @@ export function adoptNamespaces(state: RetentionState, changes: readonly { reado
     if (isValid && prefixQuotas.namespaceOf(namespace) === '') (adopted ??= new Set()).add(namespace);
   }
   if (adopted === undefined) return;
-  retention.uncreated = [...retention.uncreated, ...adopted].slice(0, limits.maxNamespaces);
-  assignHistory(state);
+  const added = [...adopted].slice(0, limits.maxNamespaces - retention.uncreated.length);
+  retention.uncreated = [...retention.uncreated, ...added];
+  assignHistory(state, added);
 }
 
 function wrap(byteTotal: number): number {
@@ -250,17 +252,28 @@ export function activateRetention(state: RetentionState): void {
   else assignHistory(state);
 }
 
-/** Updates the extended prefixes and their budgets after the namespaces or the configured prefixes have changed. */
-export function assignHistory({ counters, prefixQuotas, retention, tracker }: RetentionState): void {
-  const created = new Set(prefixQuotas.namespaces.map(({ prefix }) => prefix));
-  const uncreated = retention.uncreated?.filter((prefix) => !created.has(prefix)) ?? null;
-  const namespaces = [...created, ...(uncreated ?? [])];
-  const { configured, prefixes } = retention;
-  retention.uncreated = uncreated;
-  retention.prefixes = reassignPrefixes(prefixes, namespaces, configured, counters.compacted, uncreated !== null);
-  const existing = new Map(retention.budgets.map((budget) => [budget.owner, budget]));
-  const owners = [...floorsOfOwners(retention.prefixes).keys()].toSorted();
-  retention.budgets = owners.map((owner) => existing.get(owner) ?? { owner, samples: [], changes: 0, bytes: 0 });
+/** Updates the extended prefixes and their budgets after an admin has created or deleted a namespace. */
+export function setNamespaceHistory(state: RetentionState, prefix: string, exists: boolean): void {
+  const { retention } = state;
+  retention.uncreated = retention.uncreated?.filter((other) => other !== prefix) ?? null;
+  assignHistory(state, exists ? [prefix] : [], exists ? [] : [prefix]);
+}
+
+/** Updates the extended prefixes and their budgets. Those of the namespaces that it does not name stay as they are. */
+export function assignHistory(
+  { counters, retention, tracker }: RetentionState,
+  added: readonly string[] = [],
+  removed: readonly string[] = [],
+): void {
+  const { budgets, configured, prefixes, uncreated } = retention;
+  const stays = ({ owner }: { readonly owner: string }): boolean =>
+    isNamespaceOwner(owner) && !added.includes(owner) && !removed.includes(owner);
+  const change = { stays, added, configured, compacted: counters.compacted, coversAllDocuments: uncreated !== null };
+  const { after, owners } = reassignPrefixes(prefixes, change);
+  const existing = new Map(budgets.filter((budget) => !stays(budget)).map((budget) => [budget.owner, budget]));
+  const assigned = [...owners].map((owner) => existing.get(owner) ?? { owner, samples: [], changes: 0, bytes: 0 });
+  retention.prefixes = after;
+  retention.budgets = insertSorted(budgets.filter(stays), assigned, ({ owner }) => owner);
   retention.isActive = true;
   tracker.markDirty(retention);
 }

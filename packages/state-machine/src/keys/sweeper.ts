@@ -6,7 +6,7 @@ import type { BlockStore } from '../mvcc/block-store.ts';
 import type { Version } from '../mvcc/version.ts';
 import { VersionQueue } from '../mvcc/version-queue.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
-import { type ExtendedPrefixes, findExtendedPrefix, floorsOfOwners } from './extended-prefixes.ts';
+import { type ExtendedPrefixes, findChangedOwners, findExtendedPrefix, floorsOfOwners } from './extended-prefixes.ts';
 
 export interface Sweep {
   /** Work added to the next checkpoint, in versions. A rewritten block counts as a full block of versions. */
@@ -44,7 +44,7 @@ export class Sweeper {
   readonly #keys: VersionStore;
   readonly #blocks: BlockStore;
   /** By owner. */
-  #deferred = new Map<string, Deferred>();
+  readonly #deferred = new Map<string, Deferred>();
   /** The horizon of the current or last pass. */
   #horizon: Horizon = { floor: 0, prefixes: [] };
   #pass: Iterator<number, void> | null = null;
@@ -84,9 +84,9 @@ export class Sweeper {
   *#sweepTo(horizon: Horizon): Generator<number, void> {
     const { floor, prefixes } = horizon;
     const { byRevision } = this.#keys;
-    const hasNewOwners = !hasSameOwners(prefixes, this.#horizon.prefixes);
+    const changedOwners = findChangedOwners(this.#horizon.prefixes, prefixes);
     this.#horizon = horizon;
-    if (hasNewOwners) yield* this.#reassign();
+    yield* this.#reassign([...changedOwners]);
 
     const compactedEnd = byRevision.find(floor);
     while (byRevision.start < compactedEnd) yield this.#expireOrDefer(byRevision.shift());
@@ -107,10 +107,12 @@ export class Sweeper {
     for (const _ of this.#blocks.rewriteSparseBlocks()) yield slotsPerBlock;
   }
 
-  /** Passes each deferred version to its new owner, if any. Merging the old queues keeps the new ones in order. */
-  *#reassign(): Generator<number, void> {
-    const queues = [...this.#deferred.values()].map(({ versions }) => versions).filter(({ end, start }) => start < end);
-    this.#deferred = new Map();
+  /** Passes the owners' deferred versions to their new owners, if any. Merging the queues keeps them in order. */
+  *#reassign(owners: readonly string[]): Generator<number, void> {
+    const queues = owners
+      .flatMap((owner) => this.#deferred.get(owner)?.versions ?? [])
+      .filter(({ end, start }) => start < end);
+    for (const owner of owners) this.#deferred.delete(owner);
     const firstRevision = (queue: VersionQueue): Revision => this.#keys.revision(queue.at(queue.start));
     while (queues.length > 0) {
       const oldest = queues.reduce((a, b) => (firstRevision(a) <= firstRevision(b) ? a : b));
@@ -163,8 +165,4 @@ export class Sweeper {
   #ownerOf(version: Version): string | null {
     return findExtendedPrefix(this.#horizon.prefixes, this.#keys.key(version))?.owner ?? null;
   }
-}
-
-function hasSameOwners(a: ExtendedPrefixes, b: ExtendedPrefixes): boolean {
-  return a.length === b.length && a.every(({ owner, text }, i) => b[i]!.text === text && b[i]!.owner === owner);
 }

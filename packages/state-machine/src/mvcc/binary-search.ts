@@ -7,3 +7,12 @@ export function partitionPoint(low: number, high: number, isBefore: (index: numb
   }
   return low;
 }
+
+/** Inserts the `added` items into a list that is sorted by `keyOf`, and returns that list. */
+export function insertSorted<T>(list: T[], added: Iterable<T>, keyOf: (item: T) => string): T[] {
+  for (const item of added) {
+    const position = partitionPoint(0, list.length, (index) => keyOf(list[index]!) < keyOf(item));
+    list.splice(position, 0, item);
+  }
+  return list;
+}

@@ -15,7 +15,7 @@ import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import { deleteIncidents } from '../incidents.ts';
 import { clearHistory, overlapsClearedPrefix } from '../keys/cleared-history.ts';
-import { assignHistory } from '../keys/retention.ts';
+import { setNamespaceHistory } from '../keys/retention.ts';
 import { deleteEpisodes } from '../locks/episodes.ts';
 import { deleteLostHolds } from '../locks/lost-holds.ts';
 import type { State } from '../state.ts';
@@ -30,13 +30,13 @@ export function namespaceSet(state: State, context: ApplyContext, operation: Nam
     checkNew(state, prefix, rolePrefix);
     addNamespaceRoles(state, context, { prefix, rolePrefix });
     prefixQuotas.addNamespace(prefix);
-    assignHistory(state);
+    setNamespaceHistory(state, prefix, true);
     // The previous application may have left more behind since its namespace was deleted.
     if (overlapsClearedPrefix(state, prefix)) clearPast(state, prefix);
   } else if (changed && existing !== undefined) {
     deleteNamespaceRoles(state, context, existing);
     prefixQuotas.removeNamespace(prefix);
-    assignHistory(state);
+    setNamespaceHistory(state, prefix, false);
     clearPast(state, prefix);
   }
   prefixQuotas.count(keysCountedPerQuotaSet);

@@ -48,7 +48,7 @@ function validate({ prefixQuotas, principalQuotas, rules }: State, context: Appl
   const prefixes = operation.prefixes.filter(({ limit }) => limit !== null).map(({ prefix }) => prefix);
   const reserved = prefixes.find(isReservedKey);
   if (reserved !== undefined) throw invalid(`a prefix must not begin with 0x00, got "${printable(reserved)}"`);
-  const size = new Set([...prefixQuotas.prefixes, ...prefixes.map(toLatin1)]).size - prefixQuotas.namespaces.length;
+  const size = prefixQuotas.countWith(prefixes.map(toLatin1));
   if (size > limits.maxPrefixQuotas) throw limitExceeded(`${size} prefixes would have quotas`, limits.maxPrefixQuotas);
 
   const principals = operation.principals.filter(({ limit }) => limit !== null).map(({ principal }) => principal);
@@ -57,10 +57,9 @@ function validate({ prefixQuotas, principalQuotas, rules }: State, context: Appl
     // A typo would silently leave the intended principal at its old limit.
     if (principal !== everyPrincipal) requirePrincipal(rules.current, principal);
   }
-  const { names } = principalQuotas;
   checkGrowth(context.principal, 'principals with quotas', {
-    before: names.length,
-    after: new Set([...names, ...principals]).size,
+    before: principalQuotas.size,
+    after: principalQuotas.size + new Set(principals.filter((principal) => !principalQuotas.has(principal))).size,
     limit: limits.maxPrincipalQuotas,
   });
 }

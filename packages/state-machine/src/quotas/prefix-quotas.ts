@@ -17,6 +17,7 @@ import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.
 import { boolean, latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { insertSorted } from '../mvcc/binary-search.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import { type SortedMap, sortedMap } from '../sorted-map.ts';
@@ -83,9 +84,10 @@ export class PrefixQuotas implements StoredRecord {
   checksum: Hash64 | null = null;
   readonly #store: VersionStore;
   readonly #tracker: ChangeTracker;
-  #quotas: readonly PrefixQuota[] = [];
-  /** The quotas that have a cursor. */
-  #uncounted: readonly PrefixQuota[] = [];
+  readonly #byPrefix: SortedMap<string, PrefixQuota> = sortedMap();
+  #namespaceCount = 0;
+  /** The quotas that have a cursor. All lists of quotas are sorted by prefix. */
+  #uncounted: PrefixQuota[] = [];
   /** The quotas that cover the keys from each bound of a span up to the next. One delete can have 200,000 keys. */
   readonly #byBound: SortedMap<string, PrefixQuota[]> = sortedMap();
 
@@ -96,18 +98,35 @@ export class PrefixQuotas implements StoredRecord {
 
   /** Sorted by prefix. */
   get quotas(): readonly PrefixQuota[] {
-    return this.#quotas;
+    return this.#byPrefix.valuesArray();
   }
 
-  set quotas(quotas: readonly PrefixQuota[]) {
-    this.#quotas = quotas;
-    this.#uncounted = quotas.filter(({ cursor }) => cursor !== null);
-    this.#byBound.clear();
-    for (const { high, low } of quotas.flatMap(({ spans }) => spans))
-      for (const bound of [low, high]) this.#byBound.set(bound, []);
-    for (const quota of quotas) {
-      for (const { high, low } of quota.spans)
-        this.#byBound.forRange(low, high, false, (_, covering) => void covering.push(quota));
+  get size(): number {
+    return this.#byPrefix.size;
+  }
+
+  /** Adds a quota for a prefix that has none. */
+  insert(quota: PrefixQuota): void {
+    const insertInto = (list: PrefixQuota[]): void => void insertSorted(list, [quota], ({ prefix }) => prefix);
+    this.#byPrefix.set(quota.prefix, quota);
+    if (quota.isNamespace) this.#namespaceCount++;
+    if (quota.cursor !== null) insertInto(this.#uncounted);
+    for (const { high, low } of quota.spans) {
+      for (const bound of [low, high]) this.#byBound.set(bound, [...this.#covering(bound)]);
+      this.#byBound.forRange(low, high, false, (_, covering) => insertInto(covering));
+    }
+  }
+
+  #remove(quota: PrefixQuota): void {
+    this.#byPrefix.delete(quota.prefix);
+    if (quota.isNamespace) this.#namespaceCount--;
+    this.#uncounted = this.#uncounted.filter((other) => other !== quota);
+    for (const { high, low } of quota.spans) {
+      this.#byBound.forRange(low, high, false, (_, covering) => void covering.splice(covering.indexOf(quota), 1));
+      for (const bound of [low, high]) {
+        const [below, above] = [this.#byBound.nextLowerPair(bound)?.[1] ?? [], this.#covering(bound)];
+        if (below.length === above.length && below.every((other, i) => other === above[i])) this.#byBound.delete(bound);
+      }
     }
   }
 
@@ -116,15 +135,16 @@ export class PrefixQuotas implements StoredRecord {
   }
 
   get isEmpty(): boolean {
-    return this.quotas.length === 0;
+    return this.#byPrefix.size === 0;
   }
 
   get isCounting(): boolean {
     return this.#uncounted.length > 0;
   }
 
-  get prefixes(): string[] {
-    return this.quotas.map(({ prefix }) => prefix);
+  /** Returns how many prefixes other than namespaces would have quotas, if these had them too. */
+  countWith(prefixes: readonly string[]): number {
+    return this.size - this.#namespaceCount + new Set(prefixes.filter((prefix) => !this.#byPrefix.has(prefix))).size;
   }
 
   get namespaces(): readonly PrefixQuota[] {
@@ -140,35 +160,37 @@ export class PrefixQuotas implements StoredRecord {
 
   /** Makes the prefix a namespace. It keeps any limits that it has. */
   addNamespace(prefix: string): void {
-    const quota = this.quotas.find((other) => other.prefix === prefix) ?? new PrefixQuota(prefix);
+    const quota = this.#byPrefix.get(prefix) ?? new PrefixQuota(prefix);
+    if (this.#byPrefix.has(prefix)) this.#remove(quota);
     quota.isNamespace = true;
-    this.#replace([...new Set([...this.quotas, quota])]);
+    this.insert(quota);
+    this.#tracker.markDirty(this);
   }
 
   /** Removes a namespace together with its limits, and those of the prefixes within it. */
   removeNamespace(prefix: string): void {
-    this.#replace(this.quotas.filter((quota) => !quota.prefix.startsWith(prefix)));
-  }
-
-  #replace(quotas: readonly PrefixQuota[]): void {
-    this.quotas = quotas.toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1));
+    for (const [, quota] of this.#byPrefix.getRange(prefix, prefixEnd(prefix))) this.#remove(quota);
     this.#tracker.markDirty(this);
   }
 
   /** Returns whether a limit changed. A prefix that still has a limit afterward does not need to be recounted. */
   set(changes: readonly PrefixLimit[]): boolean {
-    const quotas = new Map(this.quotas.map((quota) => [quota.prefix, quota]));
-    let changed = false;
+    const changed = new Map<string, PrefixQuota>();
     for (const { limit, prefix, resource } of changes) {
-      const quota = quotas.get(toLatin1(prefix)) ?? new PrefixQuota(toLatin1(prefix));
-      quotas.set(quota.prefix, quota);
+      const text = toLatin1(prefix);
+      const quota = changed.get(text) ?? this.#byPrefix.get(text) ?? new PrefixQuota(text);
       if (quota.limits[resource] === limit) continue;
-      changed = true;
+      changed.set(text, quota);
       quota.baseline[resource] = quota.used[resource];
       quota.limits[resource] = limit;
     }
-    if (changed) this.#replace([...quotas.values()].filter((quota) => quota.hasLimits || quota.isNamespace));
-    return changed;
+    for (const quota of changed.values()) {
+      const [isNeeded, exists] = [quota.hasLimits || quota.isNamespace, this.#byPrefix.has(quota.prefix)];
+      if (isNeeded && !exists) this.insert(quota);
+      if (exists && !isNeeded) this.#remove(quota);
+      this.#tracker.markDirty(this);
+    }
+    return changed.size > 0;
   }
 
   /** Counts up to `maxKeys` existing keys toward newly created quotas. */
@@ -262,7 +284,7 @@ export const prefixQuotasTable: Table<{ readonly prefixQuotas: PrefixQuotas }> =
   prefix: 0x0c,
   fields: struct({ quotas: list(quotaFields) }),
   load: ({ prefixQuotas }, { quotas }) => {
-    prefixQuotas.quotas = quotas.map((row) => Object.assign(new PrefixQuota(row.prefix), row));
+    for (const row of quotas) prefixQuotas.insert(Object.assign(new PrefixQuota(row.prefix), row));
     return prefixQuotas;
   },
 });

@@ -36,6 +36,14 @@ export class PrincipalQuotas implements StoredRecord {
     return [...this.#limits.keys()].toSorted();
   }
 
+  get size(): number {
+    return this.#limits.size;
+  }
+
+  has(principal: string): boolean {
+    return this.#limits.has(principal);
+  }
+
   /** The limits that admins have set, sorted by principal and resource. */
   get limits(): PrincipalLimit[] {
     return this.names.flatMap((principal) => {
