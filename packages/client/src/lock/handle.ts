@@ -177,7 +177,7 @@ export class LockHandle implements Lock {
   protected readonly core: ClientCore;
   protected readonly grant: Grant;
   protected readonly hold: Hold;
-  /** `null` while there is no limit. The hold checks each one that it knows of in every call of the client. */
+  /** `null` while there is no limit. Every call of the client ends a hold whose limit has passed. */
   protected liftLimit: Cancel | null;
   #released: Promise<boolean> | null = null;
 
@@ -220,6 +220,7 @@ export class LockHandle implements Lock {
     this.assertHeld();
     this.limit.restart(maxHoldMs);
     this.liftLimit ??= this.hold.addLimit(this.limit);
+    this.hold.limitChanged();
     return this;
   }
 

@@ -45,6 +45,8 @@ export interface HoldOwner {
   readonly ttl: SessionTtl;
   readonly lease: LocalLease;
   addHold(hold: Hold): void;
+  /** Must be called whenever the hold may end sooner than before. */
+  watchDeadline(hold: Hold): void;
   removeHold(hold: Hold): void;
   explainExpiry(lease: LocalLease): Loss;
 }
@@ -132,6 +134,18 @@ export class Hold {
     return Math.max(0, leftMs);
   }
 
+  /** `checkDeadline` does nothing before this time. A confirmation can only delay it. */
+  get earliestEndMs(): number {
+    let atMs = this.lease.deadlineMs;
+    for (const limit of this.#limits?.keys() ?? []) atMs = Math.min(atMs, limit.earliestEndMs);
+    return atMs;
+  }
+
+  /** Must be called after one of its limits was restarted, because the new one may be shorter. */
+  limitChanged(): void {
+    this.#owner.watchDeadline(this);
+  }
+
   advanceFence(fence: Fence): void {
     this.#fence = Math.max(this.#fence, fence);
   }
@@ -142,6 +156,7 @@ export class Hold {
     const stopListening = limit.onReached((loss) => this.#giveUp(loss));
     this.#limits ??= new Map();
     this.#limits.set(limit, stopListening);
+    this.limitChanged();
     return () => {
       stopListening();
       this.#limits?.delete(limit);

@@ -44,6 +44,8 @@ export class SessionLiveness implements HoldOwner {
   readonly #listener: LivenessListener;
   readonly #controller = new AbortController();
   #holds = new Set<Hold>();
+  /** No hold ends before this time. Every call checks the deadlines, and a session can have thousands of holds. */
+  #checkHoldsAtMs = Number.POSITIVE_INFINITY;
   #state: SessionState = 'active';
 
   constructor({ clock, report }: Environment, ttl: SessionTtl, listener: LivenessListener) {
@@ -79,8 +81,13 @@ export class SessionLiveness implements HoldOwner {
 
   addHold(hold: Hold): void {
     this.#holds.add(hold);
+    this.watchDeadline(hold);
     if (this.hasEnded) this.#endWithSession(hold);
     else this.#listener.leaseStarted(hold.lease);
+  }
+
+  watchDeadline(hold: Hold): void {
+    this.#checkHoldsAtMs = Math.min(this.#checkHoldsAtMs, hold.earliestEndMs);
   }
 
   removeHold(hold: Hold): void {
@@ -103,7 +110,10 @@ export class SessionLiveness implements HoldOwner {
     if (this.hasEnded) return;
     if (this.lease.isExpired(nowMs)) return this.#expire();
     this.#setState(this.lease.isInJeopardy(nowMs) ? 'jeopardy' : 'active', null);
+    if (nowMs < this.#checkHoldsAtMs) return;
     for (const hold of this.#holds) hold.checkDeadline(nowMs);
+    this.#checkHoldsAtMs = Number.POSITIVE_INFINITY;
+    for (const hold of this.#holds) this.watchDeadline(hold);
   }
 
   /** Returns the time at which `checkDeadlines` must next run. */

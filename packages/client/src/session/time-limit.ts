@@ -23,6 +23,11 @@ export class TimeLimit {
     return Math.max(0, this.#maxHoldMs - (this.#environment.clock.nowMs() - this.#startMs));
   }
 
+  /** Slightly early, so that rounding cannot put it after the time at which `remainingMs` reaches 0. */
+  get earliestEndMs(): number {
+    return this.#startMs + this.#maxHoldMs - 1;
+  }
+
   /** Replaces the limit with one that starts now. The caller must have checked that its hold has not ended. */
   restart(maxHoldMs: number): void {
     check('maxHoldMs', maxHoldMs, maxHoldRule);
