@@ -42,6 +42,7 @@ export {
   returnsEntries,
 } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
+export { isHistoryBlock } from './mvcc/history-tables.ts';
 export { omitRemovedValues } from './mvcc/removed-values.ts';
 export { ValueCache } from './mvcc/value-cache.ts';
 export { Applications, type KeyResource } from './quotas/applications.ts';

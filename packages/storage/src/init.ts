@@ -159,7 +159,8 @@ async function createStores(
   await createStore(stateDatabase(layout, 0), checkpointKey, encodeCheckpoint(record), async (level) => {
     if (restored === undefined) return;
     const state = new LevelState(level, record);
-    await restored.writeInto(state);
+    // Closing waits for the state's work in the background.
+    await restored.writeInto(state).finally(async () => state.close());
     const { index, term } = state.checkpointed?.position ?? {};
     assertUse(
       index === base.index && term === base.term,

@@ -9,7 +9,13 @@ import {
   type LogPosition,
 } from '@conclave/core';
 import { decodeEntryPayload, encodeEntryPayload, supportedLevels } from '@conclave/protocol';
-import { assertLevelSupported, type FailedCommandError, StateLoader, type StateMachine } from '@conclave/state-machine';
+import {
+  assertLevelSupported,
+  type FailedCommandError,
+  isHistoryBlock,
+  StateLoader,
+  type StateMachine,
+} from '@conclave/state-machine';
 import type { SnapshotHead, StateChange, StateRecord, StateStore, Storage } from '@conclave/storage';
 import { loadState, logReadBytes, readLog } from './boot.ts';
 import { decodeDigest, encodeDigest } from './checkpointer.ts';
@@ -27,6 +33,9 @@ export async function verifySnapshot({ digest, meta }: SnapshotHead, records: Ba
 
 /** Maximum number of records that one checkpoint deletes. */
 const sweepBatchRecords = 10_000;
+
+/** A restore writes this much in one checkpoint, which takes three syncs. It fits into one blob file. */
+const restoreBatchBytes = 7_340_032;
 
 export interface RestoreOptions {
   readonly head: SnapshotHead;
@@ -49,16 +58,29 @@ export async function restoreState(
 ): Promise<StateMachine> {
   const { digest, meta } = head;
   const position: LogPosition = meta.position;
-  for await (const batch of records) {
-    const changes: readonly StateChange[] = batch;
+  for await (const changes of gatherChanges(records))
     await state.checkpoint({ position, configuration, digest, changes });
-  }
   const machine = await loadState({ state });
   machine.reincarnate(head.savedAtMs, incarnation, { revokeTokens });
   await writeState(state, machine, configuration);
   // Only extended history can be read after a restore, so the rest is deleted now.
   await writeSweptState(state, machine, configuration);
   return machine;
+}
+
+async function* gatherChanges(records: Batches): AsyncGenerator<readonly StateChange[], void, void> {
+  let changes: StateChange[] = [];
+  let bytes = 0;
+  for await (const batch of records) {
+    for (const { key, value } of batch) {
+      changes.push({ key, value, isBulk: isHistoryBlock(key) });
+      bytes += key.length + value.length;
+    }
+    if (bytes < restoreBatchBytes) continue;
+    yield changes;
+    [changes, bytes] = [[], 0];
+  }
+  if (changes.length > 0) yield changes;
 }
 
 /** Like `writeState`, but first removes all compacted history. */

@@ -11,3 +11,7 @@ export const historyTables = {
 export function blockKey(block: number): Uint8Array {
   return recordKey(historyTables.blocks, block);
 }
+
+export function isHistoryBlock(key: Uint8Array): boolean {
+  return key[0] === historyTables.blocks;
+}

@@ -145,18 +145,18 @@ class Reader implements SnapshotFile {
       if (payloadBytes > maxSnapshotChunkBytes - chunkHeaderBytes) {
         throw badChunk(this.#decoder.next, `its length of ${payloadBytes} bytes exceeds the limit`);
       }
-      return this.#decoder.take(Buffer.concat([header, await this.#read(payloadBytes)]));
+      return this.#decoder.take(await this.#read(payloadBytes, header));
     } catch (error) {
       throw toSnapshotError(error, this.#path);
     }
   }
 
-  /** Returns fewer than `length` bytes only at the end of the file. */
-  async #read(length: number): Promise<Buffer> {
-    const bytes = Buffer.alloc(length);
-    let filled = 0;
-    while (filled < length) {
-      const { bytesRead } = await this.#file.read(bytes, filled, length - filled, null);
+  /** Returns `header`, followed by the next `length` bytes, or by fewer at the end of the file. */
+  async #read(length: number, header?: Buffer): Promise<Buffer> {
+    const bytes = Buffer.allocUnsafeSlow((header?.length ?? 0) + length);
+    let filled = header?.copy(bytes) ?? 0;
+    while (filled < bytes.length) {
+      const { bytesRead } = await this.#file.read(bytes, filled, bytes.length - filled, null);
       if (bytesRead === 0) break;
       filled += bytesRead;
       this.#offset += bytesRead;
