@@ -159,8 +159,12 @@ async function createStores(
   await createStore(stateDatabase(layout, 0), checkpointKey, encodeCheckpoint(record), async (level) => {
     if (restored === undefined) return;
     const state = new LevelState(level, record);
-    // Closing waits for the state's work in the background.
-    await restored.writeInto(state).finally(async () => state.close());
+    try {
+      await restored.writeInto(state);
+    } finally {
+      // Closing waits for the state's work in the background.
+      await state.close();
+    }
     const { index, term } = state.checkpointed?.position ?? {};
     assertUse(
       index === base.index && term === base.term,

@@ -18,7 +18,7 @@ test('a restore writes many chunks in one checkpoint, and marks their history bl
   const store = new RecordStore();
   const bulkWrites: number[] = [];
   let checkpointed: StateStore['checkpointed'] = null;
-  const state: Pick<StateStore, 'checkpoint' | 'checkpointed' | 'get' | 'scan'> = {
+  const state: StateStore = {
     get checkpointed() {
       return checkpointed;
     },
@@ -34,7 +34,7 @@ test('a restore writes many chunks in one checkpoint, and marks their history bl
   };
   const head = { digest: encodeDigest(digest), meta: { position: applied }, savedAtMs: 0 } as SnapshotHead;
   const options = { head, records: records(), incarnation: 2, configuration: {} } as RestoreOptions;
-  const machine = await restoreState(state as StateStore, options);
+  const machine = await restoreState(state, options);
   assert.equal(machine.counts.keys, keys);
   const [first = 0, ...others] = bulkWrites.filter((count) => count > 0);
   assert.deepEqual(others, [keys - first]);

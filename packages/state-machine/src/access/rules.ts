@@ -88,7 +88,7 @@ export class AccessRules {
 
   /** Compares everything but the two log indexes. */
   equals({ lists, mode, tokens }: AccessRules): boolean {
-    const isSame = <Name extends ListName>(name: Name): boolean => this.lists[name].equals(lists[name]);
+    const isSame = (name: ListName): boolean => this.lists[name].equals(lists[name] as never);
     if (mode !== this.mode || !(Object.keys(lists) as ListName[]).every(isSame)) return false;
     return tokens === this.tokens || [...this.tokens].every(([hash, { id }]) => tokens.get(hash)?.id === id);
   }

@@ -107,7 +107,7 @@ export class PrefixQuotas implements StoredRecord {
 
   /** Adds a quota for a prefix that has none. */
   insert(quota: PrefixQuota): void {
-    const insertInto = (list: PrefixQuota[]): void => void insertSorted(list, [quota], ({ prefix }) => prefix);
+    const insertInto = (quotas: PrefixQuota[]): void => void insertSorted(quotas, [quota], ({ prefix }) => prefix);
     this.#byPrefix.set(quota.prefix, quota);
     if (quota.isNamespace) this.#namespaceCount++;
     if (quota.cursor !== null) insertInto(this.#uncounted);
