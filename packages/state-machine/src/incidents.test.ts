@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { initialRevision, limits } from '@conclave/protocol';
 import { MachineMember } from '../testing/member.ts';
+import { reincarnation } from './restore.ts';
 
 test('a flapping alarm pushes out neither an outage nor an open alarm, and takes no revision', () => {
   const member = new MachineMember();
@@ -22,7 +23,7 @@ test('a flapping alarm pushes out neither an outage nor an open alarm, and takes
 
 test('the first entry of a restored cluster records the restore', () => {
   const member = new MachineMember();
-  member.machine.reincarnate(1, 2);
+  member.machine.bypassLog(reincarnation(1, 2));
   const urls = { clientUrl: 'ws://a:1', peerUrl: 'ws://a:2' };
   for (let i = 0; i < 2; i++)
     member.do({ type: 'memberSeed', members: [{ member: 1, name: 'a', ...urls, role: 'voter', key: 'k' }] });

@@ -49,6 +49,7 @@ export { Applications, type KeyResource } from './quotas/applications.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export type { Repair } from './repair.ts';
+export { reincarnation } from './restore.ts';
 export {
   type AppliedPosition,
   type Checkpoint,

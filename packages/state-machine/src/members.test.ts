@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits, type Mutation, type SeedMember } from '@conclave/protocol';
 import { MachineMember } from '../testing/member.ts';
+import { reincarnation } from './restore.ts';
 
 const joinSecretHash = new Uint8Array(32).fill(7);
 
@@ -128,7 +129,7 @@ test('only the first seed counts, and membership changes before it are rejected'
 test('a restore clears the member table', () => {
   const member = seededMember(1, 2, 3);
   member.do(role(3, 'removed'));
-  member.machine.reincarnate(1, 2);
+  member.machine.bypassLog(reincarnation(1, 2));
   member.checkpoint();
   member.restart();
   assert.deepEqual(member.machine.membership(), {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Mutation } from '@conclave/protocol';
 import { MachineMember } from '../testing/member.ts';
+import { reincarnation } from './restore.ts';
 
 function cluster(...ids: readonly number[]): MachineMember {
   const member = new MachineMember();
@@ -66,7 +67,7 @@ test('a restore forgets the open repair', () => {
   const member = cluster(1, 2, 3);
   member.do(repair(2, 4));
   member.checkpoint();
-  member.machine.reincarnate(5, 2);
+  member.machine.bypassLog(reincarnation(5, 2));
   member.checkpoint();
   member.restart();
   assert.equal(member.machine.lastRepair, null);

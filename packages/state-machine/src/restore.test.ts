@@ -15,6 +15,7 @@ import {
   sessionOpen,
 } from '../testing/operations.ts';
 import { bytes, text } from '../testing/plain.ts';
+import { reincarnation } from './restore.ts';
 
 test('a restore ends all sessions and holds, advances fences, and compacts history', () => {
   const member = new MachineMember();
@@ -31,7 +32,7 @@ test('a restore ends all sessions and holds, advances fences, and compacts histo
   member.do(acquire(lock('delayed'), { lockDelayMs: 900 }), session(3, 1));
   member.do(expire(3, 1));
   const before = member.machine.revision;
-  member.machine.reincarnate(5, 2);
+  member.machine.bypassLog(reincarnation(5, 2));
   member.checkpoint();
   while (!member.machine.sweep(10).done);
   member.checkpoint();
@@ -72,7 +73,7 @@ test('restores keep the history of documents, and refuse the revisions that they
     return member.do(put(key, value), { author: 'ann', reason: `to ${value}` }).revision;
   };
   const restore = (incarnation: number): void => {
-    member.machine.reincarnate(5, incarnation);
+    member.machine.bypassLog(reincarnation(5, incarnation));
     member.checkpoint();
     while (!member.machine.sweep(10).done);
     member.checkpoint();

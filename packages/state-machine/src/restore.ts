@@ -11,6 +11,15 @@ import { evictExpired } from './sessions/idempotency-keys.ts';
 import { endLease } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
+/** Returns the change for `StateMachine.bypassLog` that turns a restored backup into the state of a new cluster. */
+export function reincarnation(
+  wallTimeMs: number,
+  incarnation: number,
+  { revokeTokens = false }: { revokeTokens?: boolean } = {},
+): (state: State) => void {
+  return (state) => reincarnate(state, wallTimeMs, incarnation, revokeTokens);
+}
+
 /**
  * Turns a restored backup into the state of a new cluster. All sessions and leases end. The revision, and therefore
  * every new fence, jumps past anything that an earlier incarnation can have issued. Old history becomes compacted, so
@@ -18,7 +27,7 @@ import type { State } from './state.ts';
  * level, the access rules, their mode, the namespaces, the quotas, the retention rules, the lost holds and the episodes
  * of contention are kept.
  */
-export function reincarnate(state: State, wallTimeMs: number, incarnation: number, revokeTokens: boolean): void {
+function reincarnate(state: State, wallTimeMs: number, incarnation: number, revokeTokens: boolean): void {
   const { counters } = state;
   invariant(incarnation > counters.incarnation, `incarnation ${incarnation} cannot follow ${counters.incarnation}`);
   const backupRevision = counters.revision;

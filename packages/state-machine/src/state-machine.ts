@@ -46,7 +46,6 @@ import type { QuotaGauge } from './quotas/gauge.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { describeRepair, type Repair } from './repair.ts';
 import { estimateDeletions, estimateResponseBytes } from './response-size.ts';
-import { reincarnate } from './restore.ts';
 import { isSession } from './sessions/lease.ts';
 import { queryLease } from './sessions/operations.ts';
 import { emptyState, type State } from './state.ts';
@@ -428,16 +427,9 @@ export class StateMachine {
     return describeRepair(this.#state);
   }
 
-  /**
-   * Turns a restored backup into the state of a new cluster (see `restore.ts`). This bypasses the log, so call it once,
-   * before the first entry, and then take a checkpoint.
-   */
-  reincarnate(
-    wallTimeMs: number,
-    incarnation: number,
-    { revokeTokens = false }: { revokeTokens?: boolean } = {},
-  ): void {
-    reincarnate(this.#state, wallTimeMs, incarnation, revokeTokens);
+  /** Changes the state outside the log. Call it once, before the first entry, and then take a checkpoint. */
+  bypassLog(change: (state: State) => void): void {
+    change(this.#state);
   }
 
   /** Removes a batch of compacted history, which the next checkpoint deletes from disk. Repeat until `done`. */

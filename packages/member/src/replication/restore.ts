@@ -13,6 +13,7 @@ import {
   assertLevelSupported,
   type FailedCommandError,
   isHistoryBlock,
+  reincarnation,
   StateLoader,
   type StateMachine,
 } from '@conclave/state-machine';
@@ -61,7 +62,7 @@ export async function restoreState(
   for await (const changes of gatherChanges(records))
     await state.checkpoint({ position, configuration, digest, changes });
   const machine = await loadState({ state });
-  machine.reincarnate(head.savedAtMs, incarnation, { revokeTokens });
+  machine.bypassLog(reincarnation(head.savedAtMs, incarnation, { revokeTokens }));
   await writeState(state, machine, configuration);
   // Only extended history can be read after a restore, so the rest is deleted now.
   await writeSweptState(state, machine, configuration);

@@ -14,6 +14,7 @@ import { put } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
 import { maxRulesBytes } from '../bounds.ts';
+import { reincarnation } from '../restore.ts';
 
 const readAll: Grant = { permission: 'keys read', range: null };
 const readOne: Grant = { permission: 'keys read', range: { key: bytes('a'), end: null } };
@@ -217,7 +218,7 @@ test('a restore keeps the rules and their enforcement, resets both indexes, and 
     change(member, { type: 'modeSet', mode: 'enforce' });
     const { listing } = member.machine.rules;
     member.checkpoint();
-    member.machine.reincarnate(0, 2, { revokeTokens });
+    member.machine.bypassLog(reincarnation(0, 2, { revokeTokens }));
     member.checkpoint();
     member.restart();
     const { rules } = member.machine;

@@ -4,6 +4,7 @@ import { limits, type NamespaceContent, type Operation, type RuleChange } from '
 import { MachineMember } from '../../testing/member.ts';
 import { between, compact, namespace, one, put, range, remove } from '../../testing/operations.ts';
 import { bytes, text } from '../../testing/plain.ts';
+import { reincarnation } from '../restore.ts';
 
 function list({ machine }: MachineMember): string[] {
   const result = machine.query({ type: 'namespaces' });
@@ -38,7 +39,7 @@ test('a namespace counts its old and new keys, with or without a quota, and surv
   member.do(limitKeys('shop/', 5));
   assert.deepEqual(list(member), ['shop/ 2 15 5']);
   member.do(limitKeys('shop/', null));
-  member.machine.reincarnate(5, 2);
+  member.machine.bypassLog(reincarnation(5, 2));
   member.checkpoint();
   member.restart();
   assert.deepEqual(list(member), ['shop/ 2 15 null']);

@@ -25,6 +25,7 @@ import {
 import { bytes } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
+import { reincarnation } from '../restore.ts';
 import { PrincipalCounter } from './principal-quotas.ts';
 
 const grant = { type: 'leaseGrant', ttlMs: 5_000 } as const;
@@ -99,7 +100,7 @@ test('expiry and a restore free the quota, and reserved keys do not count', () =
   assert.equal(outcome(member.do(acquire(election('e')), session(2, 1))), 'ok');
   member.do(expire(1, 1));
   assert.deepEqual(prefixUsage(member), [1, 3]);
-  member.machine.reincarnate(0, 2);
+  member.machine.bypassLog(reincarnation(0, 2));
   reload(member);
   assert.deepEqual(prefixUsage(member), [0, 0]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, Input, SnapshotMeta, Term } from '@conclave/core';
-import { type Checkpoint, StateMachine } from '@conclave/state-machine';
+import { type Checkpoint, reincarnation, StateMachine } from '@conclave/state-machine';
 import { stub, stubContext } from '../../../testing/stubs.ts';
 import type { Environment } from '../../environment.ts';
 import type { Applier } from '../applier.ts';
@@ -17,7 +17,7 @@ function snapshotAt(index: number): SnapshotMeta {
 /** Returns the checkpoint of a state after `index` no-op entries. */
 function stateAt(index: number): Checkpoint {
   const machine = new StateMachine({ values: { read: () => undefined } });
-  machine.reincarnate(1, 2);
+  machine.bypassLog(reincarnation(1, 2));
   for (let i = 1; i <= index; i++) machine.apply(i, 1, null);
   return machine.takeCheckpoint();
 }
