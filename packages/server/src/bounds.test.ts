@@ -15,6 +15,7 @@ import { heapShares } from '@conclave/member/src/replication/state-capacity.ts';
 import { limits, statsSpans, wireLimits } from '@conclave/protocol';
 import { bounds as server } from './bounds.ts';
 import { stateCapacity } from './config/memory-budget.ts';
+import { memberEnvironment } from './config/process-settings.ts';
 
 const levels = Object.values(memoryLevels);
 const mib = 2 ** 20;
@@ -54,6 +55,10 @@ const relations: Readonly<Record<string, readonly number[]>> = {
     server.maxPeerFrameBytes,
   ],
   'TLS pieces can grow': [server.minOutputPieceBytes, server.maxUnreservedBytes, server.maxOutputPieceBytes],
+  'a TLS piece with the overhead of its records does not get pages of its own from malloc': [
+    server.maxOutputPieceBytes * 1.01,
+    Number(memberEnvironment['MALLOC_MMAP_THRESHOLD_']),
+  ],
   'every level acts before V8 gives up': [...levels.map(({ heap }) => heap), heapShares.max],
   'every level acts within the reserve of a tenth': [...levels.map(({ resident }) => resident), 0.1],
   'the sizing table has room for its clients': [

@@ -33,7 +33,7 @@ test('a large response reaches the connection a piece at a time', async (context
   context.after(() => stream.destroy());
   const file = randomBytes(1_000_000);
   const written = new Promise((resolve) => stream.write(file, resolve));
-  assert.equal(transport.writableLength, 262_144);
+  assert.equal(transport.writableLength, bounds.maxOutputPieceBytes);
   await written;
   assert.deepEqual(Buffer.concat(pieces), file);
 });

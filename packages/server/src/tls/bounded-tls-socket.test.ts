@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect } from 'node:tls';
 import { clientAdmission } from '../../testing/admission.ts';
+import { bounds } from '../bounds.ts';
 import { BoundedTlsSocket } from './bounded-tls-socket.ts';
 import { createSelfSigned } from './certificates.ts';
 
@@ -41,14 +44,32 @@ test('large output is encrypted in large pieces if a pool has room for their buf
     await new Promise((resolve) => server.write(Buffer.alloc(bytes), resolve));
     return encrypt.calls.filter((call) => call.this === server).length;
   };
-  assert.deepEqual([await countPieces(50_000), pool.used], [4, 0]);
+  assert.deepEqual([await countPieces(50_000), pool.used], [2, 0]);
   const others = pool.open({ client: 'b', connection: 1 });
   others.add(pool.limits.total);
-  assert.equal(await countPieces(2 ** 20), 64);
+  assert.equal(await countPieces(2 ** 20), 33);
   others.close();
-  assert.deepEqual([await countPieces(2 ** 20), pool.used], [4, 2 ** 19]);
+  assert.deepEqual([await countPieces(2 ** 20), pool.used], [5, 2 * bounds.maxOutputPieceBytes]);
   await once(server.destroy(), 'close');
   assert.equal(pool.used, 0);
+});
+
+test('writes that end before, at and after the end of a piece arrive whole and in order', async () => {
+  const { client, server } = await connectPair();
+  const { maxOutputPieceBytes: max, minOutputPieceBytes: min } = bounds;
+  const batches = [[4, min - 5], [4, min - 4], [4, min - 3], [4, min, 7], [min + 1], [10, max], [2 * max, 1]];
+  const sent: Buffer[] = [];
+  const received = buffer(client.pause());
+  for (const lengths of batches) {
+    const chunks = lengths.map((length) => randomBytes(length));
+    sent.push(...chunks);
+    server.cork();
+    const writes = chunks.map(async (chunk) => new Promise((resolve) => server.write(chunk, resolve)));
+    server.uncork();
+    await Promise.all(writes);
+  }
+  server.end();
+  assert.ok((await received).equals(Buffer.concat(sent)), 'the client has received other bytes');
 });
 
 test('a bad record that arrives during an empty write fails only its connection', async () => {

@@ -20,7 +20,7 @@ const keptBuffers = 2;
  * Encrypts its output in pieces, one for each turn of the event loop.
  *
  * Node.js encrypts each write into a buffer outside V8, and keeps that buffer until the connection closes. A piece is
- * therefore a single record, until the connection has much to write and a pool has room for larger ones.
+ * therefore two records, until the connection has much to write and a pool has room for larger ones.
  *
  * It skips empty writes, such as the last one of an HTTP response. If a client provokes an alert during one, Node.js
  * starts a second write and fails an assertion, which ends the process (nodejs/node#35384).
@@ -74,5 +74,5 @@ function* inPieces(writes: readonly Write[], pieceBytes: number): Generator<Uint
       [parts, room] = [[], pieceBytes];
     }
   }
-  if (parts.length > 0) yield Buffer.concat(parts);
+  if (parts.length > 0) yield parts.length === 1 ? parts[0]! : Buffer.concat(parts);
 }
