@@ -20,6 +20,8 @@ const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 
 const maxMessageBytes = 2_048;
 /** With header compression, a client without credentials can repeat a header of 4 KiB for one byte. */
 const maxEchoedLength = 64;
+/** A larger event is not joined with its header, because that would copy it for each of its clients. */
+const maxJoinedBytes = 16_384;
 const truncatedRequest = new StatusError(codes.internal, 'the call ended in the middle of a request');
 
 /** A request with `Origin` is from a web page, and must pass the port's check of origins like any other. */
@@ -159,9 +161,13 @@ class GrpcCall implements Wire {
     const queue = pieces.toReversed();
     const next = (): void => {
       if (!this.#isOpen) return;
-      const bytes = takeBytes(queue, etcdLimits.maxPieceBytes);
+      const parts = takeBytes(queue, etcdLimits.maxPieceBytes);
       this.#hasUnwritten = queue.length > 0;
-      this.#stream.write(bytes, this.#hasUnwritten ? next : done);
+      this.#stream.cork();
+      if (parts.length > 1 && parts.at(-1)!.length > maxJoinedBytes)
+        this.#stream.write(Buffer.concat(parts.splice(0, parts.length - 1)));
+      this.#stream.write(parts.length === 1 ? parts[0] : Buffer.concat(parts), this.#hasUnwritten ? next : done);
+      this.#stream.uncork();
       if (this.#pendingEnd !== undefined) this.end(this.#pendingEnd);
     };
     next();
@@ -191,14 +197,14 @@ class GrpcCall implements Wire {
 }
 
 /** Removes up to `maxBytes` from `queue`, whose last element comes first, and returns them. */
-function takeBytes(queue: Uint8Array[], maxBytes: number): Uint8Array {
+function takeBytes(queue: Uint8Array[], maxBytes: number): Uint8Array[] {
   const parts: Uint8Array[] = [];
   for (let room = maxBytes; room > 0 && queue.length > 0; room -= parts.at(-1)!.length) {
     const piece = queue.pop()!;
     if (piece.length > room) queue.push(piece.subarray(room));
     parts.push(piece.length > room ? piece.subarray(0, room) : piece);
   }
-  return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+  return parts;
 }
 
 /** HTTP/2 limits this to `maxMetadataBytes` itself, but only after the client has acknowledged that setting. */

@@ -83,6 +83,21 @@ test('a stream passes large events to its transport in small writes', async (con
   assert.equal(Math.max(...writes.map((call) => (call.arguments[0] as Buffer).length)), etcdLimits.maxPieceBytes);
 });
 
+test('the streams that get a large event share its bytes', async (context) => {
+  using first = watch(create('shared'));
+  using second = watch(create('shared'));
+  await Promise.all([first.next(1), second.next(1)]);
+  const { mock } = context.mock.method(Duplex.prototype, 'write');
+  const value = 'x'.repeat(50_000);
+  await etcd.put('shared', value);
+  for (const stream of [first, second]) assert.equal((await stream.next(1))[0]?.['events'][0].kv.value, value);
+  const chunks = mock.calls.flatMap((call) =>
+    'respond' in (call.this as object) ? [call.arguments[0] as Buffer] : [],
+  );
+  const buffers = chunks.filter(({ length }) => length > value.length).map(({ buffer }) => buffer);
+  assert.deepEqual([buffers.length, new Set(buffers).size], [2, 1]);
+});
+
 test('a small response that waits for its client keeps no slab of the buffer pool', async (context) => {
   const { service } = cluster.member();
   using stream = watch(create('stalled'));
