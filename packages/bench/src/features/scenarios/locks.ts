@@ -48,7 +48,7 @@ const contending = (name: string, acquire: (client: Client, index: number) => Pr
   run: async ({ client, size }) => Promise.all(listOf(size, async (i) => (await acquire(client, i)).release())),
 });
 
-/** Runs `work` while four times as many requests as the stage's size wait for the lock `busy`. `cancel` withdraws them. */
+/** Runs `work` while four requests for each contender wait for the lock `busy`. `cancel` withdraws them. */
 async function withQueue(stage: Stage, work: (cancel: () => Promise<void>) => Promise<void>): Promise<void> {
   await using _holder = await stage.client.lock('busy');
   await using client = await stage.connect();
