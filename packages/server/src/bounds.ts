@@ -95,7 +95,7 @@ export const bounds = {
   maxPeerHandshakeBytes: 2_048,
   /** The rest of a handshake with a client's certificate. It fits an RSA-4096 certificate and one intermediate. */
   maxCertificateHandshakeBytes: 4_096,
-  /** Output that is encrypted at once. Node.js would keep a third record for one more byte (`set_allocate_tls_hint`). */
+  /** Output that is encrypted at once. One more byte makes Node.js keep a third record (`set_allocate_tls_hint`). */
   minOutputPieceBytes: 2 * tlsRecordBytes - 1,
   /** The same if the pool `tlsBuffers` has room. Its copies stay below the size at which malloc maps new pages. */
   maxOutputPieceBytes: 15 * tlsRecordBytes - 1,
