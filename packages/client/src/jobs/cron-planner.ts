@@ -9,6 +9,8 @@ import { handledUntil, offsetToRecord } from './zone-rules.ts';
 const minGraceMs = 1_000;
 /** How long a firing of another schedule is left to the instances that have that schedule. */
 const otherScheduleMs = 10_000;
+/** How long a missed firing may wait for the next run to record it. */
+const maxUnrecordedMs = 15_000;
 /** The default number of attempts at one run. */
 const maxSeenRuns = 5;
 
@@ -112,7 +114,13 @@ export class CronPlanner {
       return { ...this.#skipUntil(info, new Date(due.getTime() - 1)), run: { firing: due, isManual: false } };
     const ownNext = this.#schedule.next(later(handled, time));
     const skip = this.#skipUntil(info, time);
-    if (this.#follows(info)) return skip.missed === null ? { type: 'wait', until: ownNext } : skip;
+    if (this.#follows(info)) {
+      // A turn that only records a missed firing can outlast the next one, which then needs such a turn too.
+      const isSoon = ({ firstFiring }: Missed): boolean =>
+        ownNext !== null && ownNext.getTime() - firstFiring.getTime() <= maxUnrecordedMs;
+      const mayWait = skip.missed === null || (isSoon(skip.missed) && info.requestedAt === null);
+      return mayWait ? { type: 'wait', until: ownNext } : skip;
+    }
     const other = this.#storedSchedule(info);
     const otherNext = other?.next(handledUntil(other, info)) ?? null;
     const abandonedAt = otherNext === null ? time : new Date(otherNext.getTime() + otherScheduleMs);

@@ -31,6 +31,34 @@ for (const catchUp of ['none', 'latest', 'all'] as const) {
   });
 }
 
+for (const instances of [1, 3]) {
+  test(`${instances} instances do not miss each firing while they record the previous one as missed`, async (context) => {
+    const harness = await Harness.start(context, 1);
+    const schedule = '*/3 * * * * *';
+    const { client: near, network: nearNetwork } = await harness.client();
+    const distant = await Promise.all(Array.from({ length: instances }, async () => harness.client()));
+    await near.put('jobs/cron/job', JSON.stringify({ schedule, timezone: 'UTC', last: new Date(0) }));
+    await harness.sleep(4_000 - (nearNetwork.environment.clock.wallMs() % 3_000));
+    let runs = 0;
+    for (const { client, network } of distant) {
+      network.roundTripMs = 700;
+      cron(client, 'job', schedule, () => runs++, { catchUp: 'none', graceMs: 0 });
+    }
+    await harness.sleep(30_000);
+    assert.ok(runs >= 3, `the job ran ${runs} times`);
+  });
+}
+
+test('a job that is always too late still records that', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  network.roundTripMs = 1_500;
+  await using _job = cron(client, 'job', '*/20 * * * * *', () => {}, { catchUp: 'none', graceMs: 0 });
+  await harness.sleep(120_000);
+  const states = (await listCronRuns(client, 'job')).map(({ state }) => state);
+  assert.deepEqual([...new Set(states)], ['skipped']);
+});
+
 test('the time that an instance needs to take the lock does not make a firing late', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
