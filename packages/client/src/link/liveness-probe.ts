@@ -47,6 +47,7 @@ export class LivenessProbe implements LinkListener {
   #connectedMs = 0;
   /** Connections in a row that went silent right after their welcome. A large value on a slow link does that. */
   #silences = 0;
+  #hasGoneSilent = false;
   #respondedMs = 0;
   #progressMs = 0;
   #withoutQuorumSinceMs: number | null = null;
@@ -80,6 +81,8 @@ export class LivenessProbe implements LinkListener {
 
   connected(_welcome: Welcome | null, hasQuorum: boolean): void {
     this.#slowResumes = this.#isSlowToResume(this.#environment.clock.nowMs()) ? this.#slowResumes + 1 : 0;
+    if (!this.#hasGoneSilent) this.#silences = 0;
+    this.#hasGoneSilent = false;
     this.#setQuorum(hasQuorum);
     this.#probedMs = null;
     this.#respondedMs = this.#connectedMs = this.#excusedMs = this.#environment.clock.nowMs();
@@ -217,6 +220,7 @@ export class LivenessProbe implements LinkListener {
     const probeLimitMs = patienceMs * 2 ** doublings;
     if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= probeLimitMs) {
       this.#silences++;
+      this.#hasGoneSilent = true;
       return [`the member was silent for ${Math.round(silentMs)} ms`, 'member'];
     }
     // A member that sends events but never responds is unusable too.

@@ -59,3 +59,14 @@ test('a client leaves a silent member on time, even after a slow period and earl
     assert.ok(elapsedMs <= bounds.responseSilenceMs + 100, `failover ${i} took ${elapsedMs} ms`);
   }
 });
+
+test('connections that go silent now and then do not add up to the patience for a slow link', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  for (let i = 0; i < 6; i++) {
+    const elapsedMs = await failOver(client, network);
+    assert.ok(elapsedMs <= bounds.responseSilenceMs + 100, `failover ${i} took ${elapsedMs} ms`);
+    network.current?.cut();
+    await client.get('k');
+  }
+});
