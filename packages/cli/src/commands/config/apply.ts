@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
-import { ConclaveError, type TxnCompare } from '@conclave/client';
-import { limits, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { type DocumentChange, inspectRelease, type ReleaseStatus } from '@conclave/config';
 import {
   applyConfigs,
@@ -11,11 +10,12 @@ import {
   releaseKey,
   toRelease,
 } from '@conclave/config/internal';
-import { type Connection, reason, toExitCode, type WriteConnection } from '../../client.ts';
+import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
-import { exitCode, NegativeResult } from '../../exit.ts';
+import { exitCode } from '../../exit.ts';
 import { formatCount, printError, printJson, printLine } from '../../output.ts';
+import { outdated, type Step, writeInBatches } from './batches.ts';
 import { jsonDifference, printDifferences } from './differences.ts';
 import { type Folder, fileOf } from './directory.ts';
 import { type DocumentFlags, documentFlags, formatCommand, mayRead, withDocuments } from './document.ts';
@@ -89,18 +89,6 @@ interface Proposal {
   readonly revision: number;
 }
 
-/** The write of a new document, of a policy, or of both. */
-interface Step {
-  readonly name: string;
-  readonly if: readonly TxnCompare[];
-  readonly then: readonly { readonly put: string; readonly value: string }[];
-  /** What a member reads to review the step. */
-  readonly bytes: number;
-}
-
-/** A member validates this much in about a second, and a whole transaction must fit into --timeout. */
-const maxBatchBytes = 1_048_576;
-
 async function carryOut(connection: WriteConnection, source: string, changes: readonly Change[]): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
   const steps: Step[] = [];
@@ -119,47 +107,11 @@ async function carryOut(connection: WriteConnection, source: string, changes: re
     );
     steps.push({ name, if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then, bytes });
   }
-  for (const batch of toBatches(steps)) await writeSteps(connection, batch);
+  await writeInBatches(steps, async (request) => unwrap(connection.client).root.txn(request, connection.write));
   if (last.length === 0) return proposals;
   const result = await applyConfigs(connection.client, last, source, connection.write);
   if (!result.ok) throw outdated('a document');
   return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
-}
-
-function toBatches(steps: readonly Step[]): Step[][] {
-  const batches: Step[][] = [];
-  let bytes = 0;
-  for (const step of steps) {
-    const batch = batches.at(-1);
-    bytes += step.bytes;
-    if (batch !== undefined && batch.length < limits.maxManagedDocuments && bytes <= maxBatchBytes) batch.push(step);
-    else {
-      batches.push([step]);
-      ({ bytes } = step);
-    }
-  }
-  return batches;
-}
-
-/**
- * Writes the steps with one transaction. If the cluster refuses that, this writes them one by one, so that it stops at
- * the document that is to blame, with that document's error.
- */
-async function writeSteps(connection: WriteConnection, steps: readonly Step[]): Promise<void> {
-  const request = { if: steps.flatMap((step) => step.if), then: steps.flatMap((step) => step.then) };
-  try {
-    if ((await unwrap(connection.client).root.txn(request, connection.write)).ok) return;
-  } catch (error) {
-    const isRefusal =
-      ConclaveError.is(error) && error.outcome !== 'unknown' && toExitCode(error) !== exitCode.unavailable;
-    if (!isRefusal || steps.length === 1) throw error;
-  }
-  if (steps.length === 1) throw outdated(steps[0]!.name);
-  for (const step of steps) await writeSteps(connection, [step]);
-}
-
-function outdated(name: string): NegativeResult {
-  return new NegativeResult(`${name} has changed since the plan, so the rest was not applied: run the command again`);
 }
 
 /** Shows each release once, however many documents it has. */
