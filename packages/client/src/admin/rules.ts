@@ -7,7 +7,9 @@ import {
   deriveRoles,
   type Issuer,
   limits,
+  type NamespaceRecord,
   type Principal,
+  type Role,
   type RuleChange,
 } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -170,22 +172,37 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
   checkOptions(options, callRules);
   const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
   const { blocked, index, issuers, mode, principals } = result;
-  const stored = new Set(result.roles);
-  // The level decides which roles a namespace has, and a stored role hides a derived one with its name.
+  // The level decides which roles a namespace has.
   const level = result.namespaces.length === 0 ? 1 : (await client.status(options)).level;
-  const taken = new Set(result.roles.map(({ name }) => name));
-  const derived = result.namespaces.flatMap((each) => deriveRoles(each, level)).filter(({ name }) => !taken.has(name));
-  const roles = [...builtInRoles, ...stored, ...derived].map((role) => ({
-    name: role.name,
-    grants: formatGrants(role.grants),
-    builtIn: !stored.has(role),
-  }));
+  let roles: readonly RoleInfo[] | undefined;
   const tokens = result.tokens.map(({ createdAtMs, expiresAtMs, ...token }) => ({
     ...token,
     createdAt: new Date(createdAtMs),
     expiresAt: toExpiry(expiresAtMs),
   }));
-  return { index, mode, roles, principals, blocked, tokens, issuers };
+  return {
+    index,
+    mode,
+    principals,
+    blocked,
+    tokens,
+    issuers,
+    // A thousand namespaces have tens of thousands of grants, which most callers do not need.
+    get roles() {
+      return (roles ??= describeRoles(result.roles, result.namespaces, level));
+    },
+  };
+}
+
+/** A stored role hides a derived one with its name. */
+function describeRoles(own: readonly Role[], namespaces: readonly NamespaceRecord[], level: number): RoleInfo[] {
+  const [stored, taken] = [new Set(own), new Set(own.map(({ name }) => name))];
+  const derived = namespaces.flatMap((each) => deriveRoles(each, level)).filter(({ name }) => !taken.has(name));
+  return [...builtInRoles, ...stored, ...derived].map((role) => ({
+    name: role.name,
+    grants: formatGrants(role.grants),
+    builtIn: !stored.has(role),
+  }));
 }
 
 /** Returns all roles, including the built-in ones and those of namespaces. */

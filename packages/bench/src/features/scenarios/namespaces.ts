@@ -24,6 +24,7 @@ const emptyNamespaces: Scenario = {
     command('jobs check', 1),
     command('timeline', 1),
     command('role list', 10),
+    command('token list', 1),
     {
       name: 'sdk create a namespace',
       work: 1,
