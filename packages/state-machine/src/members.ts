@@ -261,7 +261,8 @@ function hasSuccessor(state: MemberState, leaving: MemberRecord): boolean {
 function checkSuccessor(state: MemberState, leaving: MemberRecord): void {
   if (hasSuccessor(state, leaving)) return;
   const which = countRole(state, 'voter') === 1 ? 'the last voter' : 'the last voter that has joined';
-  throw new ProtocolError('INVALID_ARGUMENT', `member ${leaving.member} is ${which} and cannot be removed or demoted`);
+  const advice = 'add or promote another voter, and start it first';
+  throw new ProtocolError('INVALID_ARGUMENT', `member ${leaving.member} is ${which}: ${advice}`);
 }
 
 function checkRoleLimit(state: MemberState, role: 'voter' | 'learner'): void {

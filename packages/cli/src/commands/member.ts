@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterStatus } from '@conclave/client';
+import type { CallOptions, Client, ClusterStatus } from '@conclave/client';
 import {
   addMember,
   demoteMember,
@@ -8,6 +8,7 @@ import {
   removeMember,
   updateMember,
 } from '@conclave/client/admin';
+import { clusterHealth } from '@conclave/client/internal';
 import type { Progress } from '@conclave/server';
 import { formatDuration } from '@conclave/server/units';
 import {
@@ -262,7 +263,7 @@ async function isRunning({ call, client }: Connection, memberId: number): Promis
 /** Polls until the member has the role. The error after a timeout ends with `advice`. */
 async function waitForRole(
   flags: ClientFlags,
-  { client }: Connection,
+  { call, client }: Connection,
   memberId: number,
   role: Role,
   { advice = '', mustRun = false } = {},
@@ -270,25 +271,33 @@ async function waitForRole(
   const { timeoutMs = waitTimeoutMs } = flags;
   const deadlineMs = performance.now() + timeoutMs;
   await withProgress(flags, async (onProgress) => {
+    let stuck: string | undefined;
     for (let remainingMs = timeoutMs; remainingMs > 0; remainingMs = deadlineMs - performance.now()) {
       const { leader, members } = await client.status({ timeoutMs: remainingMs });
       const target = members.find(({ id }) => id === memberId);
       // A learner has its role before its server has started.
       const isMissing = mustRun && target?.role === 'unreachable';
       if (role === 'removed' ? target === undefined : target?.membership === role && !isMissing) return;
+      stuck = target?.membership === 'leaving' ? await findObstacle(client, call) : undefined;
       const total = members.find(({ id }) => id === leader)?.commit ?? null;
-      onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, target, total));
+      const phase = stuck ?? (role === 'removed' ? `removing member ${memberId}` : null);
+      onProgress?.(
+        phase === null ? catchUpProgress(memberId, target, total) : { phase, done: 0, total: null, unit: 'entries' },
+      );
       await sleep(Math.min(pollMs, remainingMs));
     }
     throw new Error(
       `timed out after ${formatDuration(timeoutMs)} waiting for member ${memberId}. ` +
+        (stuck === undefined ? '' : `The change is stuck: ${stuck}. `) +
         `The change continues in the background. Follow it with \`conclave member list\`.${advice}`,
     );
   });
 }
 
-function removalProgress(memberId: number): Progress {
-  return { phase: `removing member ${memberId}`, done: 0, total: null, unit: 'entries' };
+/** Returns why the leaving voters cannot go, if they are stuck. */
+async function findObstacle(client: Client, call: CallOptions): Promise<string | undefined> {
+  const { alarms } = await clusterHealth(client, call);
+  return alarms.find(({ kind }) => kind === 'membershipStuck')?.detail;
 }
 
 function catchUpProgress(

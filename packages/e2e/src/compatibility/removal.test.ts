@@ -36,6 +36,10 @@ test('a cluster is upgraded in the middle of a removal, raises an alarm, and com
   await client.put('during', 'kept', call);
   await until(isStuck, 'no alarm was raised');
   assert.deepEqual(countVoters((await client.status(call)).members), { voters: 3, reachable: 2, needed: 2 });
+  assert.match(
+    await deployment.fail(newer, 'member', 'remove', '2', '--wait', '--timeout', '5s'),
+    /The change is stuck: without member 2, .*start or replace member 3/,
+  );
 
   deployment.use(newer).run(3);
   await cluster.member(2).line(/this member was removed from the cluster/, waitTimeoutMs);

@@ -316,7 +316,7 @@ test('member commands explain invalid arguments and use the right exit code', {
   await assertRejected(1, /no member has the host x/, 'remove', 'x');
   await assertRejected(2, /CLIENT_URL,PEER_URL/, 'add', 'ws://127.0.0.1:1');
   await assertRejected(2, /clientUrl must be a URL with a valid host and a port/, 'add', 'http://h:1,ws://h:2');
-  await assertRejected(2, /member 1 is the last voter/, 'remove', '127.0.0.1');
+  await assertRejected(2, /member 1 is the last voter.*: add or promote another voter/, 'remove', '127.0.0.1');
   await assertRejected(1, /there is no member 9/, 'promote', '9');
   await assertRejected(2, /is the address of member 1/, 'add', cluster.urlsOf(1).join(','));
   const server = await runConclave(['server', '--data', `${cluster.directory.path}/none`, '--join', 'nonsense']);
