@@ -31,7 +31,7 @@ interface Filters {
   /** Returning an error sends it to the client and keeps the message from the member. */
   reject?: (message: ClientMessage) => ErrorBody | null;
   /** Rewrites messages to the client. */
-  replace?: (message: MemberMessage, connection: TestConnection) => MemberMessage;
+  replace?: (message: MemberMessage, connection: TestConnection) => MemberMessage | MemberMessage[];
   /** Returns the milliseconds by which a message's frame is late. Later frames overtake it. */
   delay?: (message: MemberMessage) => number;
 }
@@ -170,7 +170,7 @@ export class TestNetwork {
       const frame =
         replace === undefined
           ? sent
-          : encodeMemberFrame(decodeMemberFrame(sent).map((message) => replace(message, connection)));
+          : encodeMemberFrame(decodeMemberFrame(sent).flatMap((message) => replace(message, connection)));
       if (passes !== undefined && !decodeMemberFrame(frame).every((message) => passes(message, connection))) {
         return connection.cut();
       }

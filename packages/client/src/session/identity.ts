@@ -79,7 +79,8 @@ export class SessionIdentity implements MutationSession {
   #isExtending = false;
   /** Set from when an acknowledgement is scheduled until it has been applied. */
   #cancelAcknowledgement: Cancel | null = null;
-  #disconnects = 0;
+  /** Whether the connection that carried the last open or resume is still in use. */
+  #isClaimCurrent = false;
   #pendingMutations = 0;
   /** Why the session passed its local deadline, if the cluster may have had holds for it then. */
   #loss: SessionLoss | null = null;
@@ -154,9 +155,8 @@ export class SessionIdentity implements MutationSession {
     const options = this.#controlOptions({ ...noDeadline, signal: this.#opening.signal });
     this.#secret = random.bytes(wireLimits.sessionSecretBytes);
     const fields = { ttlMs: this.ttl.requestedMs, secret: this.#secret, metadata: encodeMetadata(this.metadata) };
-    const opened = await this.#exchange.control('sessionOpen', fields, options);
+    const opened = await this.#exchange.control('sessionOpen', () => this.#claim(fields), options);
     const { session: id, ttlMs } = opened.result;
-    const disconnects = this.#disconnects;
     this.queue.lastError = null;
     // Any attempt may have opened the session, so the TTL counts from the first. If that was long ago, renew it.
     let confirmedMs = opened.firstSentMs;
@@ -171,10 +171,16 @@ export class SessionIdentity implements MutationSession {
     this.ttl.opened(ttlMs);
     this.liveness.start(id, confirmedMs);
     // If the client reconnected in the meantime, nothing has claimed this session yet.
-    this.#isAttached = disconnects === this.#disconnects;
+    this.#isAttached = this.#isClaimCurrent;
     if (!this.#isAttached) void this.resume();
     else if (this.liveness.lease.isOverdue(clock.nowMs())) void this.#renewNow();
     this.#closeIfDrained();
+  }
+
+  /** Call this as the request is sent. The frame with its response may also end the connection. */
+  #claim<Fields>(fields: Fields): Fields {
+    this.#isClaimCurrent = true;
+    return fields;
   }
 
   async #renewNow(): Promise<void> {
@@ -309,7 +315,7 @@ export class SessionIdentity implements MutationSession {
   }
 
   disconnected(): void {
-    this.#disconnects++;
+    this.#isClaimCurrent = false;
     this.#isAttached = false;
   }
 
@@ -318,21 +324,17 @@ export class SessionIdentity implements MutationSession {
     if (this.#isResuming || !this.#mayExistInCluster) return;
     this.#isResuming = true;
     this.#isAttached = false;
-    let disconnects = 0;
     // Each attempt starts a new epoch.
-    const fields = (): { sessions: SessionClaim[] } => {
-      disconnects = this.#disconnects;
-      return {
+    const fields = (): { sessions: SessionClaim[] } =>
+      this.#claim({
         sessions: this.#mayExistInCluster ? [{ session: this.#id, secret: this.#secret, epoch: ++this.#epoch }] : [],
-      };
-    };
+      });
     const options = this.#controlOptions(noDeadline);
     try {
       while (!this.#isAttached && this.#mayExistInCluster) {
         const { result, sentMs } = await this.#exchange.control('sessionResume', fields, options);
         this.queue.lastError = null;
-        // The frame with the response may also have ended the connection.
-        if (disconnects === this.#disconnects) this.#resumed(result.sessions[0]?.ttlMs ?? null, sentMs);
+        if (this.#isClaimCurrent) this.#resumed(result.sessions[0]?.ttlMs ?? null, sentMs);
       }
     } catch (error) {
       // The session expires at its deadline unless a later connection claims it.
