@@ -403,3 +403,15 @@ test('writes complete if the leader takes longer than the timeout for each, inst
   world.run(bounds.defaultDeadlineMs);
   assert.deepEqual({ applied: world.applied, duplicates: world.duplicates }, { applied: 3, duplicates: 3 });
 });
+
+test('a follower learns to wait for as long as the leader keeps a write', () => {
+  const world = new World(100 * megabyte);
+  world.writes.leadershipChanged(leadership(leader));
+  world.turnMs = bounds.defaultDeadlineMs - 1_000;
+  const keepWriting = (): void => world.write(`${world.nowMs}`, newClient(), 100, keepWriting);
+  keepWriting();
+  world.run(10 * world.turnMs);
+  const { duplicates } = world;
+  world.run(5 * world.turnMs);
+  assert.equal(world.duplicates, duplicates);
+});

@@ -9,9 +9,6 @@ import type { Tuning } from '../../tuning.ts';
 import type { Mutation } from './mutation.ts';
 import { SendWindow, type Sent } from './send-window.ts';
 
-/** Bounds the backoff for a slow leader, to about the default deadline of a write. */
-const maxBackoff = 8;
-
 interface Forwarded {
   /** `null` once the write has been given up. */
   mutation: Mutation | null;
@@ -37,14 +34,15 @@ export class Forwarder {
   /** Time of the leader's last response, including responses to requests that counted as lost. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
-  /** Multiplies the timeout. Each late response doubles it, or else writes to a slow leader would be resent forever. */
-  #backoff = 1;
+  /** The tolerated silence. Each late response doubles it, or else writes to a slow leader would be resent forever. */
+  #patienceMs: number;
 
   constructor(context: MemberContext, messenger: PeerMessenger) {
     this.#messenger = messenger;
     this.#clock = context.clock;
     this.#tuning = context.tuning;
     this.#window = new SendWindow(context);
+    this.#patienceMs = context.tuning.forwardTimeoutMs;
   }
 
   /** Returns a function that gives the share of the free room that a write takes, or `null` if there is no room. */
@@ -75,14 +73,15 @@ export class Forwarder {
     this.#lastResponseMs = this.#clock.nowMs();
     const forwarded = this.#inFlight.get(request);
     if (forwarded === undefined) {
-      this.#backoff = Math.min(2 * this.#backoff, maxBackoff);
+      // The leader keeps a write no longer than this. With less patience, copies would pile up in its queue.
+      this.#patienceMs = Math.min(2 * this.#patienceMs, bounds.defaultDeadlineMs);
       return null;
     }
     // Only known requests count. A response to a previous process of this member may have a larger ID.
     this.#newestAcknowledged = Math.max(this.#newestAcknowledged, request);
     this.#window.measure(forwarded.sent);
     this.#forget(request, forwarded);
-    if (this.#inFlight.size === 0) this.#backoff = 1;
+    if (this.#inFlight.size === 0) this.#patienceMs = this.#tuning.forwardTimeoutMs;
     return forwarded.mutation;
   }
 
@@ -103,7 +102,7 @@ export class Forwarder {
 
   /** Empties the window and returns its writes, because no response will arrive. */
   clear(): Mutation[] {
-    this.#backoff = 1;
+    this.#patienceMs = this.#tuning.forwardTimeoutMs;
     return this.#removeWhere(() => true);
   }
 
@@ -115,7 +114,7 @@ export class Forwarder {
     const { forwardTimeoutMs, peerFrameBytes } = this.#tuning;
     // The leader cannot respond before a whole frame has arrived, so the timeout allows for the largest one.
     const inFlightBytes = Math.min(this.#window.bytes, peerFrameBytes + limits.maxOperationBytes);
-    const silenceMs = this.#backoff * forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
+    const silenceMs = this.#patienceMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
       if (forwarded.mutation?.isRetryable === false && forwarded.mutation.intent.ifLost !== 'fail') return false;
       if (request > this.#newestAcknowledged)
