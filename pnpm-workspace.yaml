@@ -5,59 +5,59 @@ packages:
 # theirs in its package.json.
 catalog:
   '@arethetypeswrong/core': 0.18.5
-  '@aws-sdk/client-s3': 3.1193.0
-  '@aws-sdk/lib-storage': 3.1193.0
-  '@cfworker/json-schema': 4.1.8
+  '@aws-sdk/client-s3': 3.1201.0
+  '@aws-sdk/lib-storage': 3.1200.0
+  '@cfworker/json-schema': 5.2.0
   '@codemirror/commands': 6.11.2
   '@codemirror/lang-json': 6.0.2
-  '@codemirror/language': 6.13.1
+  '@codemirror/language': 6.13.2
   '@codemirror/state': 6.7.6
-  '@codemirror/view': 6.44.3
-  '@hyperjump/browser': 1.5.0
-  '@hyperjump/json-schema': 1.18.0
+  '@codemirror/view': 6.45.0
+  '@hyperjump/browser': 1.6.0
+  '@hyperjump/json-schema': 1.18.2
   '@lezer/highlight': 1.2.5
-  '@noble/curves': 2.5.0
-  '@noble/hashes': 2.5.0
+  '@noble/curves': 2.5.2
+  '@noble/hashes': 2.5.1
   '@node-rs/crc32': 1.10.8
   '@openfeature/core': 1.12.0
   '@openfeature/flagd-core': 4.0.1
   '@openfeature/server-sdk': 1.23.0
   '@openfeature/web-sdk': 1.10.0
   '@opentelemetry/api': 1.10.0
-  '@opentelemetry/sdk-trace-base': 2.12.1
-  '@peculiar/x509': 3.1.0
-  '@preact/signals': 2.11.4
-  '@redis/client': 6.3.1
-  '@smithy/core': 3.43.3
-  '@types/node': 20.19.43
-  '@types/oidc-provider': 8.8.1
+  '@opentelemetry/sdk-trace-base': 2.12.2
+  '@peculiar/x509': 3.1.1
+  '@preact/signals': 2.12.0
+  '@redis/client': 6.4.0
+  '@smithy/core': 3.44.0
+  '@types/node': 26.6.13
+  '@types/oidc-provider': 9.16.1
   '@types/pg': 8.23.1
-  '@types/react': 19.3.4
+  '@types/react': 19.3.5
   '@types/react-dom': 19.3.0
   '@types/ws': 8.18.2
   age-encryption: 0.3.1
-  axe-core: 4.14.1
+  axe-core: 4.14.2
   classic-level: 3.0.0
-  commander: 14.0.3
-  croner: 11.2.0
-  diff: 9.0.0
+  commander: 15.1.0
+  croner: 11.2.3
+  diff: 10.0.1
   esbuild: 0.28.2
   etcd3: 1.1.2
-  fast-check: 4.10.2
+  fast-check: 5.0.1
   github-slugger: 2.0.0
-  ioredis: 5.11.1
-  jose: 6.3.0
+  ioredis: 6.2.0
+  jose: 6.3.3
   jsonc-parser: 3.3.1
   linkedom: 0.18.15
-  lru-cache: 11.5.3
-  marked: 18.4.1
-  msgpackr: 2.1.3
-  node-sqlite3-wasm: 0.8.60
-  oauth4webapi: 3.8.9
-  oidc-provider: 8.8.1
+  lru-cache: 11.6.10
+  marked: 18.4.6
+  msgpackr: 2.1.6
+  node-sqlite3-wasm: 0.8.62
+  oauth4webapi: 3.8.11
+  oidc-provider: 9.16.4
   pg: 8.23.1
   pino: 10.4.0
-  playwright-core: 1.65.1
+  playwright-core: 1.66.1
   preact: 11.3.0
   prom-client: 15.1.3
   protobufjs: 8.8.1
@@ -66,19 +66,19 @@ catalog:
   react-dom: 19.3.1
   redlock: 5.0.0-beta.2
   reflect-metadata: 0.2.2
-  rolldown: 1.4.0
+  rolldown: 1.6.0
   sorted-btree: 2.1.0
   standardwebhooks: 1.4.2
-  tsx: 4.23.15
+  tsx: 4.23.18
   typescript: 7.1.2
   uplot: 1.6.32
   unhomoglyph: 1.0.6
-  vega: 6.4.0
-  vega-lite: 6.4.3
-  vite: 8.4.3
-  ws: 8.23.0
+  vega: 6.5.0
+  vega-lite: 6.6.0
+  vite: 8.4.6
+  ws: 8.23.4
   yaml: 2.9.1
-  zod: 4.6.7
+  zod: 4.7.2
 
 # Supply chain protection: a release must be three days old to enter the lockfile, and install scripts are disabled.
 # The native packages ship prebuilt binaries, so they need no script.

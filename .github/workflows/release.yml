@@ -30,7 +30,7 @@ jobs:
       contents: read
       pages: read
     env:
-      BASE_IMAGE: node:24-bookworm-slim
+      BASE_IMAGE: node:26-bookworm-slim
       BUILDKIT_IMAGE: moby/buildkit:buildx-stable-1
       QEMU_IMAGE: tonistiigi/binfmt:latest
     outputs:

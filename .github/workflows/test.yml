@@ -32,7 +32,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: ['20.19.0', '22', '24', '26']
+        node: ['26']
     steps:
       - uses: actions/checkout@v5
         with:
@@ -79,7 +79,7 @@ jobs:
     timeout-minutes: 360
     # The tests install Debian packages, mount small disks and run containers.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       # An overlay cannot keep its changes on the container's own overlay.
       volumes: [/tmp]

@@ -1,6 +1,6 @@
 # From the root of the repository: docker build -f deploy/docker/Dockerfile -t conclave .
 # The Release workflow passes a digest.
-ARG BASE_IMAGE=node:24-bookworm-slim
+ARG BASE_IMAGE=node:26-bookworm-slim
 
 # The tarball is the same for every platform, so it is built once, without emulation.
 FROM --platform=$BUILDPLATFORM $BASE_IMAGE AS build

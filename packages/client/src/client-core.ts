@@ -1,14 +1,6 @@
 import { type ClientMutation, type Consistency, isEmergencyWrite, type Query, type Txn } from '@conclave/protocol';
 import { bounds } from './bounds.ts';
-import {
-  type CallOptions,
-  createDeferred,
-  type Deadline,
-  toDeadline,
-  type WriteOptions,
-  waitBriefly,
-  waitFor,
-} from './call/call.ts';
+import { type CallOptions, type Deadline, toDeadline, type WriteOptions, waitBriefly, waitFor } from './call/call.ts';
 import { Emitter } from './call/emitter.ts';
 import { ConclaveError, clientClosedError } from './call/error.ts';
 import {
@@ -77,7 +69,7 @@ export class ClientCore {
   readonly #hasCredentials: boolean;
   readonly #usesTls: boolean;
   /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
-  readonly #firstConnection = createDeferred<ConclaveError | null>();
+  readonly #firstConnection = Promise.withResolvers<ConclaveError | null>();
   #hasWarnedOfNamespace = false;
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;

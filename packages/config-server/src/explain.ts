@@ -22,7 +22,7 @@ export function explain(errors: readonly OutputUnit[], subschemas: Subschemas, j
     const missing = pointer(path, (constraint as string[]).find((name) => !Object.hasOwn(object, name)) as string);
     return { ...problem, path: missing, message: `lacks the required field ${missing}` };
   }
-  const quoted = JSON.stringify(constraint) ?? '';
+  const quoted = quote(constraint, subschemas);
   if (keyword === 'not' && quoted === '{}')
     return path === '' ? problem : { ...problem, message: `must not have the field ${path}` };
   const shown = quoted.length > maxQuotedCharacters ? `${quoted.slice(0, maxQuotedCharacters)}…` : quoted;
@@ -43,6 +43,16 @@ function causeOf(errors: readonly OutputUnit[], subschemas: Subschemas): OutputU
   });
   // `oneOf` also fails if several branches match, and those have no errors.
   return intended.length === 1 && intended[0]?.length ? causeOf(intended[0], subschemas) : error;
+}
+
+/** Shows a constraint with pointers in place of the anchors that `readSchema` has added. */
+function quote(constraint: unknown, subschemas: Subschemas): string {
+  const withPointers = (name: string, value: unknown): unknown => {
+    if (name === '$anchor') return undefined;
+    const target = name === '$ref' && typeof value === 'string' ? subschemas[value] : undefined;
+    return target === undefined ? value : Object.keys(subschemas).find((path) => subschemas[path] === target);
+  };
+  return JSON.stringify(constraint, withPointers) ?? '';
 }
 
 function constraintAt(location: string, subschemas: Subschemas): unknown {

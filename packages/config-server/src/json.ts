@@ -42,6 +42,7 @@ function parseText(text: string): unknown {
     // V8 gives either a position or an excerpt.
     const position = /^[^"]* at position (\d+)/.exec((error as Error).message)?.[1];
     const line = position === undefined ? '' : ` in line ${text.slice(0, Number(position)).split('\n').length}`;
+    // oxlint-disable-next-line preserve-caught-error -- the cause quotes the value, which may be secret
     throw new SyntaxError(`is not valid JSON${line}`);
   }
 }

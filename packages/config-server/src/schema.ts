@@ -1,11 +1,11 @@
 // Reads a JSON Schema. The standard tells a validator to ignore what it does not understand, so a typo would leave a
 // document unprotected. Here a keyword is enforced, is an annotation, or makes the whole schema invalid.
-import type { Schema } from '@cfworker/json-schema';
+import type { SchemaObject as Schema } from '@cfworker/json-schema';
 import { pointer } from '@conclave/config/internal';
 import { formats } from './formats.ts';
 import { isObject } from './json.ts';
 
-/** Every subschema by its JSON Pointer, without annotations. The root is `''`, and each `$ref` is such a pointer. */
+/** Every subschema by its JSON Pointer, without annotations. The root is `''`. Each `$ref` is a further key. */
 export type Subschemas = Record<string, Schema>;
 
 /** Its message completes a sentence whose subject is the schema. */
@@ -204,7 +204,15 @@ export function readSchema(root: unknown): Subschemas {
     return target;
   };
   const targets = references.map(resolve);
-  for (const [index, { from }] of references.entries()) from.$ref = targets[index] as string;
+  // The references are resolved, so the validator must not interpret the schema's own names and drafts.
+  for (const subschema of Object.values(subschemas))
+    for (const name of ['$schema', '$id', '$anchor']) delete subschema[name];
+  for (const [index, { from }] of references.entries()) {
+    const target = subschemas[targets[index] as string] as Schema;
+    target.$anchor ??= `target${index}`;
+    from.$ref = `#${target.$anchor}`;
+    subschemas[from.$ref] = target;
+  }
   return subschemas;
 }
 
@@ -240,13 +248,19 @@ function readKeywords(source: Readonly<Record<string, unknown>>, path: string, s
     throw new SchemaError(`${path}/additionalItems`, 'has no effect unless items is an array');
   if ('prefixItems' in result && Array.isArray(result.items))
     throw new SchemaError(`${path}/items`, 'must not be an array next to prefixItems');
-  const { contentEncoding, contentMediaType, format, ...checked } = result;
+  const { contentEncoding, contentMediaType, format, ...checked } = withModernTuple(result);
   if (contentEncoding !== undefined && contentMediaType !== undefined)
     throw new SchemaError(`${path}/contentMediaType`, 'cannot be checked together with contentEncoding');
   const implied: Schema[] = format === undefined ? [] : readFormat(format, checked, `${path}/format`);
   if (contentEncoding !== undefined) implied.push({ format: contentEncoding });
   if (contentMediaType !== undefined) implied.push({ format: 'json-string' });
   return implied.length === 0 ? checked : { ...checked, allOf: [...(checked.allOf ?? []), ...implied] };
+}
+
+/** The validator runs draft 2020-12, where it would ignore the `additionalItems` of draft 7. */
+function withModernTuple({ additionalItems, ...rest }: Schema): Schema {
+  if (additionalItems === undefined) return rest;
+  return { ...rest, prefixItems: rest.prefixItems ?? (rest.items as Schema[]), items: additionalItems };
 }
 
 /** Returns the schemas that enforce a format. */
@@ -261,7 +275,7 @@ function readFormat(format: string, parent: Schema, path: string): Schema[] {
   }
   if (Object.hasOwn(formats, format)) return [{ format }];
   // Zod names formats of its own, such as cidrv4, and defines each one by a pattern.
-  if ([parent, ...(parent.allOf ?? [])].some((part) => 'pattern' in part)) return [];
+  if ([parent, ...(parent.allOf ?? [])].some((part) => isObject(part) && 'pattern' in part)) return [];
   throw new SchemaError(
     path,
     `must be one of ${Object.keys(formats).toSorted().join(', ')}, or have a pattern next to it`,

@@ -6,8 +6,8 @@ import type { Subschemas } from './schema.ts';
  * that is longer than every array with duplicates needs no such check.
  */
 export function limitUniqueItems(subschemas: Subschemas, json: unknown): void {
-  const affected = Object.values(subschemas).filter(({ uniqueItems }) => uniqueItems);
-  if (affected.length === 0) return;
+  const affected = new Set(Object.values(subschemas).filter(({ uniqueItems }) => uniqueItems));
+  if (affected.size === 0) return;
   let maxItems = 0;
   const canonical = (value: unknown): string => {
     if (isObject(value)) {

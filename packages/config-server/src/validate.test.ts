@@ -71,6 +71,11 @@ test('an error names the field and the constraint', async () => {
   const cases: readonly (readonly [Schema, string, string])[] = [
     [false, '1', 'does not match its schema'],
     [{ enum: ['a', 'b'] }, '"SECRET"', 'does not match its schema: expected enum ["a","b"]'],
+    [
+      { $defs: { a: {} }, not: { $ref: '#/$defs/a' } },
+      '1',
+      'does not match its schema: expected not {"$ref":"/$defs/a"}',
+    ],
     [{ items: { maximum: 5 } }, '[1,9]', 'does not match its schema at /1: expected maximum 5'],
     [{ items: { required: ['a', 'b/c'] } }, '[{"a":1}]', 'lacks the required field /0/b~1c'],
     [{ properties: { required: false } }, '{"required":1}', 'must not have the field /required'],
@@ -152,6 +157,7 @@ test('the habits of other generators protect as their authors expect', async () 
       0,
     ],
     'TypeBox writes a tuple of draft 7 without $schema': [{ items: [named], additionalItems: false }, [1], [1, 2]],
+    'a tuple mixes both drafts': [{ prefixItems: [named], additionalItems: false }, [1], [1, 2]],
     'TypeBox repeats an $id': [{ prefixItems: [named, named, { $ref: 'Port' }] }, [1, 2, 3], [1, 2, '3']],
     'TypeBox recurses by $id': [{ items: { $id: 'T0', type: 'array', items: { $ref: 'T0' } } }, [[[]]], [[[1]]]],
     'Zod 3 escapes punctuation': [{ pattern: '^https\\:\\/\\/a\\-b\\\\-' }, 'https://a-b\\-', 'https://ab'],
@@ -159,6 +165,7 @@ test('the habits of other generators protect as their authors expect', async () 
     'Valibot has only a format for an email': [{ format: 'email' }, 'a@example.com', 'a@example'],
     'Pydantic has only a format for a duration': [{ format: 'duration' }, 'P1Y2DT0.5S', 'P1DT'],
     'Zod 3, Valibot and Pydantic have times without an offset': [{ format: 'time' }, '23:00:00', '24:00:00'],
+    'a host name has a double hyphen': [{ format: 'hostname' }, 'r3---a.example.com.', 'a-.example.com'],
     'Valibot has only an encoding': [{ contentEncoding: 'base64' }, 'aGk=', 'a Gk'],
     'ArkType has only a media type': [{ contentMediaType: 'application/json' }, '{}', '{'],
     'Pydantic adds a discriminator': [{ oneOf: [named], discriminator: { propertyName: 'kind' } }, 1, ''],

@@ -2,6 +2,7 @@
 import { validate as evaluate, type Schema } from '@cfworker/json-schema';
 import { findShapeProblem } from '@conclave/client/internal';
 import { explain } from './explain.ts';
+import { formats } from './formats.ts';
 import { parseStrictJson } from './json.ts';
 import type { Problem, Validation } from './review.ts';
 import { readSchema, SchemaError } from './schema.ts';
@@ -29,7 +30,7 @@ export async function validate(validation: Validation): Promise<Problem | null> 
     const subschemas = readSchema(schema);
     if (secretProblem !== null || json === undefined) return secretProblem;
     limitUniqueItems(subschemas, json);
-    const { errors, valid } = evaluate(json, subschemas[''] as Schema, '2020-12', subschemas);
+    const { errors, valid } = evaluate(json, subschemas[''] as Schema, { formats });
     return valid ? null : explain(errors, subschemas, json);
   } catch (error) {
     if (error instanceof SchemaError) return { in: 'schema', rule: 'schema', path: error.path, message: error.message };

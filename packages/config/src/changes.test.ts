@@ -28,8 +28,8 @@ test('no value or name can pass for structure', () => {
   assert.equal(change?.after, '(not JSON) "1 2"');
 });
 
-test('a shown value parses as the value', () => {
-  fc.assert(
+test('a shown value parses as the value', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue({ stringUnit: 'binary' }), (value) => {
       const [, text = ''] = show({}, { a: value });
       assert.equal(JSON.stringify(JSON.parse(text)), JSON.stringify(value));

@@ -19,8 +19,8 @@ test('differences compares content and ignores notation', () => {
   assert.deepEqual(paths('{"a/b~":[true]}', '{"a/b~":[null]}'), ['/a~1b~0/0']);
 });
 
-test('applied in order, differences turn one document into the other', () => {
-  fc.assert(
+test('applied in order, differences turn one document into the other', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (one, other) => {
       const [before, after] = [JSON.stringify(one), JSON.stringify(other)];
       const found = differences(before, after);
@@ -39,20 +39,20 @@ test('a long name is not repeated in the path of each item below it', () => {
   assert.equal(differences(document(0), document(1)).length, 1);
 });
 
-test('the changes of a list are a valid patch, and no more than its insertions and removals need', () => {
+test('the changes of a list are a valid patch, and no more than its insertions and removals need', async () => {
   const item = fc.oneof(
     fc.nat(4),
     fc.record({ id: fc.nat(4), on: fc.boolean() }, { noNullPrototype: true }),
     fc.array(fc.nat(2), { maxLength: 3 }),
   );
   const list = fc.array(item, { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (before, after) => {
       assert.deepEqual(applyPatch(before, differences(JSON.stringify(before), JSON.stringify(after))), after);
     }),
     { numRuns: 2_000 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(list, fc.nat(), item, (before, position, added) => {
       const after = before.toSpliced(position % (before.length + 1), 0, added);
       const [old, current] = [JSON.stringify(before), JSON.stringify(after)];

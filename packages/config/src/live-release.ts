@@ -43,8 +43,7 @@ export async function findLiveRelease(client: Client, name: string, options: Cal
 }
 
 type UndoResult =
-  | { readonly ok: true; readonly revision: Revision; readonly ended: readonly string[] }
-  | { readonly ok: false };
+  { readonly ok: true; readonly revision: Revision; readonly ended: readonly string[] } | { readonly ok: false };
 
 /**
  * Undoes the release that completed at `completedAt`, if it is still live. It also ends the open releases of its

@@ -86,7 +86,7 @@ const lookAlikes = [
   ['日'],
 ];
 
-test('two texts that look alike differ in ASCII once they are shown together, and keep their values', () => {
+test('two texts that look alike differ in ASCII once they are shown together, and keep their values', async () => {
   const spellings = fc
     .constantFrom(...lookAlikes)
     .chain((group) => fc.tuple(fc.constantFrom(...group), fc.constantFrom(...group)));
@@ -95,7 +95,7 @@ test('two texts that look alike differ in ASCII once they are shown together, an
       (result, [first = '', ...others]) => others.reduce((each, other) => each.replaceAll(other, first), result),
       text,
     );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(spellings, { maxLength: 6 }), (parts) => {
       const texts = [0, 1].map((side) => parts.map((pair) => pair[side]).join(''));
       const [one = '', other = ''] = revealTogether(texts.map((text) => JSON.stringify(text)));
@@ -106,8 +106,8 @@ test('two texts that look alike differ in ASCII once they are shown together, an
   );
 });
 
-test('any text keeps its value, and shows no control character', () => {
-  fc.assert(
+test('any text keeps its value, and shows no control character', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = reveal(JSON.stringify(text));
       assert.equal(JSON.parse(shown), text);

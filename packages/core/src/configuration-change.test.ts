@@ -60,10 +60,10 @@ test('an invalid change is rejected with a specific reason', () => {
   assert.equal(errorOf({ remove: ids(2) }, joint), 'invalid-change: the previous change is still in progress');
 });
 
-test('the two halves of a joint configuration are always the old voters and the new voters', () => {
+test('the two halves of a joint configuration are always the old voters and the new voters', async () => {
   const some = fc.subarray(ids(1, 2, 3, 4, 5, 6, 7));
   const change = fc.record({ addLearners: some, promote: some, demote: some, remove: some });
-  fc.assert(
+  await fc.assert(
     fc.property(change, (request) => {
       const joint = applyChange(three, request);
       if ('reason' in joint) return;

@@ -13,8 +13,8 @@ const configurations: fc.Arbitrary<Configuration> = fc.record({
   leaseReads: fc.boolean(),
 });
 
-test('a configuration and its context round-trip at a nonzero buffer offset', () => {
-  fc.assert(
+test('a configuration and its context round-trip at a nonzero buffer offset', async () => {
+  await fc.assert(
     fc.property(configurations, fc.uint8Array({ maxLength: 50 }), (configuration, context) => {
       const data = encodeConfiguration({ configuration, context });
       const frame = new Uint8Array(data.byteLength + 7);

@@ -179,7 +179,7 @@ test('truncating durable entries lowers the durable index', () => {
   assert.equal(subject.durability.durableIndex, 1);
 });
 
-test('the disk matches the log up to the durable index under any interleaving', () => {
+test('the disk matches the log up to the durable index under any interleaving', async () => {
   const steps = fc.array(
     fc.oneof(
       fc.record({ append: fc.integer({ min: 1, max: 3 }) }),
@@ -189,7 +189,7 @@ test('the disk matches the log up to the durable index under any interleaving', 
     ),
     { maxLength: 60 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const subject = new Subject();
       const disk: number[] = [];

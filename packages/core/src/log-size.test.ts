@@ -7,9 +7,9 @@ import type { Index } from './types.ts';
 const i = (index: number): Index => index as Index;
 const span = 65_536;
 
-test('the suffix never exceeds the limit and falls short of it by at most two spans', () => {
+test('the suffix never exceeds the limit and falls short of it by at most two spans', async () => {
   const sizes = fc.array(fc.integer({ min: 32, max: 40_000 }), { minLength: 1, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 0, max: 2_000_000 }), fc.integer({ min: 0, max: 10 }), (bytes, max, cut) => {
       const subject = new LogSize();
       for (const [at, size] of bytes.entries()) subject.append(i(at + 1), size);

@@ -123,9 +123,9 @@ test('firstNew finds the first missing or conflicting entry (Raft §5.3)', () =>
   assert.equal(firstNew(3, 2, 2), 4);
 });
 
-test('logs are compared by last term, then by length (Raft §5.4.1)', () => {
+test('logs are compared by last term, then by length (Raft §5.4.1)', async () => {
   const position = fc.record({ index: fc.integer({ min: 0, max: 4 }), term: fc.integer({ min: 1, max: 4 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }), position, (steps, other) => {
       const terms = steps.toSorted((a, b) => a - b);
       const [mine, theirs] = [
@@ -138,7 +138,7 @@ test('logs are compared by last term, then by length (Raft §5.4.1)', () => {
   );
 });
 
-test('the entries and the unapplied byte count always match an array model (etcd #10199)', () => {
+test('the entries and the unapplied byte count always match an array model (etcd #10199)', async () => {
   const steps = fc.array(
     fc.oneof(
       { weight: 5, arbitrary: fc.record({ append: fc.integer({ min: 0, max: 40 }) }) },
@@ -149,7 +149,7 @@ test('the entries and the unapplied byte count always match an array model (etcd
     ),
     { maxLength: 120 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const log = logOf([]);
       const list: Entry[] = [];

@@ -30,8 +30,8 @@ function quorums(configuration: Configuration): MemberId[][] {
   );
 }
 
-test('reachedByQuorum returns the highest value that all members of some quorum have reached (Raft §5.3, §6)', () => {
-  fc.assert(
+test('reachedByQuorum returns the highest value that all members of some quorum have reached (Raft §5.3, §6)', async () => {
+  await fc.assert(
     fc.property(configurations, values, (configuration, reached) => {
       const valueOf = (member: MemberId): number => reached[member] ?? 0;
       const expected = Math.max(...quorums(configuration).map((quorum) => Math.min(...quorum.map(valueOf))));
@@ -41,9 +41,9 @@ test('reachedByQuorum returns the highest value that all members of some quorum 
   );
 });
 
-test('an election is won once a quorum grants, and lost once no quorum can (Raft §5.2, §6)', () => {
+test('an election is won once a quorum grants, and lost once no quorum can (Raft §5.2, §6)', async () => {
   const votes = fc.dictionary(fc.integer({ min: 1, max: 9 }).map(String), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(configurations, votes, (configuration, cast) => {
       const all = quorums(configuration);
       const won = all.some((quorum) => quorum.every((member) => cast[member] === true));
@@ -55,8 +55,8 @@ test('an election is won once a quorum grants, and lost once no quorum can (Raft
   );
 });
 
-test('any two quorums of one configuration have a member in common', () => {
-  fc.assert(
+test('any two quorums of one configuration have a member in common', async () => {
+  await fc.assert(
     fc.property(configurations, (configuration) => {
       const all = quorums(configuration);
       assert.ok(all.every((quorum) => all.every((other) => quorum.some((member) => other.includes(member)))));

@@ -36,8 +36,8 @@ const logs = fc
     return { base: position, terms: steps.map((step) => (term += step)) };
   });
 
-test('termAt matches an array model and returns null outside the log', () => {
-  fc.assert(
+test('termAt matches an array model and returns null outside the log', async () => {
+  await fc.assert(
     fc.property(logs, ({ base, terms }) => {
       const index = indexOf(terms, base);
       assert.equal(index.last, base.index + terms.length);
@@ -49,9 +49,9 @@ test('termAt matches an array model and returns null outside the log', () => {
   );
 });
 
-test('the conflict search matches a linear scan (Raft §5.3)', () => {
+test('the conflict search matches a linear scan (Raft §5.3)', async () => {
   const request = fc.record({ index: fc.integer({ min: 0, max: 30 }), term: fc.integer({ min: 0, max: 45 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(logs, request, ({ base, terms }, { index, term }) => {
       assert.deepEqual(
         indexOf(terms, base).lastAtMost(index as Index, term as Term),
@@ -62,7 +62,7 @@ test('the conflict search matches a linear scan (Raft §5.3)', () => {
   );
 });
 
-test('any sequence of appends and truncations matches an array model', () => {
+test('any sequence of appends and truncations matches an array model', async () => {
   const steps = fc.array(
     fc.oneof(
       fc.record({ append: fc.integer({ min: 0, max: 2 }) }),
@@ -70,7 +70,7 @@ test('any sequence of appends and truncations matches an array model', () => {
     ),
     { maxLength: 60 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(logs, steps, ({ base, terms }, all) => {
       const index = indexOf(terms, base);
       let list = [...terms];

@@ -168,7 +168,7 @@ class JsonCall implements Wire {
     for (const pieces of responses) {
       const chunks = this.#toChunks(pieces);
       const bytes = sizeOfEncoded(pieces);
-      for (let isLast = false; !isLast && !response.destroyed; ) {
+      for (let isLast = false; !isLast && !response.destroyed;) {
         const { done, value } = await scheduler.inTurn(this.#connection.peer.flow, bytes, () => chunks.next());
         isLast = done === true;
         if (!response.headersSent) writeHead(response, 200, isLast && this.#method.kind !== 'stream' ? value : null);

@@ -33,7 +33,7 @@ export interface Liveness {
 
 const unlimited = 0xffff_ffff;
 
-const serverOptions: ServerOptions & Record<'streamResetBurst' | 'streamResetRate', number> = {
+const serverOptions: ServerOptions = {
   settings: {
     maxConcurrentStreams: etcdLimits.maxCallsPerConnection,
     maxHeaderListSize: etcdLimits.maxMetadataBytes,
@@ -43,7 +43,6 @@ const serverOptions: ServerOptions & Record<'streamResetBurst' | 'streamResetRat
   // The pools bound the memory. Node.js would refuse all new calls while 10 MB of responses are unsent.
   maxSessionMemory: unlimited,
   // The scheduler bounds the time. The default closes a connection whose client cancels over 33 calls per second.
-  // Node.js 20 lacks these options.
   streamResetBurst: unlimited,
   streamResetRate: unlimited,
 };

@@ -73,7 +73,7 @@ export class EtcdReader implements Disposable {
 
   async *#read(range: { key: Buffer; range_end: Buffer }, revision: string): AsyncGenerator<EtcdEntry> {
     let { key } = range;
-    for (let limit: number = pages.firstKeys; ; ) {
+    for (let limit: number = pages.firstKeys; ;) {
       const { kvs, more } = await this.#call<RangeResponse>('KV/Range', { ...range, key, revision, limit });
       yield* kvs;
       if (!more) return;

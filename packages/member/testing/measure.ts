@@ -61,7 +61,7 @@ function onOneMember(operation: Operation, what: string): void {
     for (const leases of chunks()) lessor.renew(leases, (ttlsMs) => (renewed += ttlsMs?.length ?? 0));
   });
   measure('all are listed', count, () => {
-    for (let after = 0, more = true; more; ) {
+    for (let after = 0, more = true; more;) {
       const page = machine.query({ type: 'leases', after, limit: 0 });
       if (page.type !== 'leases') throw new Error('no list');
       after = page.leases.at(-1)?.lease ?? 0;

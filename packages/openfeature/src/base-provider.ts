@@ -150,7 +150,7 @@ export abstract class BaseProvider {
     } else {
       this.#flags = config.value;
     }
-    for (let wasStale = false; !config.signal.aborted; ) {
+    for (let wasStale = false; !config.signal.aborted;) {
       await sleep(this.#environment, staleCheckMs, signal, config.signal);
       if (signal.aborted) break;
       const isStale = config.signal.aborted || config.fromCache || config.stalenessMs > staleAfterMs;

@@ -10,7 +10,7 @@ export function mountPlayground(element: HTMLElement, { showsLogs }: { showsLogs
   const player = new Player();
   let isMounted = true;
   const drawFrames = async (): Promise<void> => {
-    for (let lastMs = performance.now(); ; ) {
+    for (let lastMs = performance.now(); ;) {
       const nowMs = await new Promise(requestAnimationFrame);
       const isDue = player.story === null || isInView(element);
       // The loop outlives an error in the cluster, so that the visitor can still reset it.

@@ -62,8 +62,8 @@ function assertRejected(operation: Operation, code: string, message: RegExp): vo
   );
 }
 
-test('operations survive a round trip', () => {
-  fc.assert(
+test('operations survive a round trip', async () => {
+  await fc.assert(
     fc.property(arbitrary.operation, (operation) => {
       assert.deepEqual(decodeOperation(encodeOperation(operation)), operation);
     }),
@@ -71,8 +71,8 @@ test('operations survive a round trip', () => {
   );
 });
 
-test('results survive a round trip', () => {
-  fc.assert(
+test('results survive a round trip', async () => {
+  await fc.assert(
     fc.property(arbitrary.result, (result) => {
       assert.deepEqual(decodeResult(encodeResult(result)), result);
     }),
@@ -80,8 +80,8 @@ test('results survive a round trip', () => {
   );
 });
 
-test('events survive a round trip', () => {
-  fc.assert(
+test('events survive a round trip', async () => {
+  await fc.assert(
     fc.property(arbitrary.events, (events) => {
       assert.deepEqual(decodeEvents(encodeEvents(events)), events);
     }),
@@ -89,8 +89,8 @@ test('events survive a round trip', () => {
   );
 });
 
-test('an entry preserves its commands and the exact bytes of their operations', () => {
-  fc.assert(
+test('an entry preserves its commands and the exact bytes of their operations', async () => {
+  await fc.assert(
     fc.property(arbitrary.entryPayload, (payload) => {
       assert.deepEqual(decodeEntryPayload(encodeEntryPayload(payload)), payload);
     }),
@@ -98,8 +98,8 @@ test('an entry preserves its commands and the exact bytes of their operations', 
   );
 });
 
-test('encoded bytes are not overwritten by later encodings', () => {
-  fc.assert(
+test('encoded bytes are not overwritten by later encodings', async () => {
+  await fc.assert(
     fc.property(fc.array(arbitrary.operation, { minLength: 1, maxLength: 20 }), (operations) => {
       const encoded = operations.map((operation) => encodeEntryPayload(entryOf(operation)));
       for (const [i, operation] of operations.entries()) {
@@ -142,9 +142,9 @@ test('a client cannot send internal operations', () => {
   assert.deepEqual(decodeClientOperation(encodeOperation(put)), put);
 });
 
-test('a corrupted operation either decodes or throws a ProtocolError', () => {
+test('a corrupted operation either decodes or throws a ProtocolError', async () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary.operation.map(encodeOperation), changes, (encoded, damage) => {
       for (const [at, byte] of damage) encoded[at % encoded.length] = byte;
       try {

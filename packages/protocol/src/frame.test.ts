@@ -28,8 +28,8 @@ function assertRejected(messages: unknown, message: RegExp): void {
   });
 }
 
-test('client messages survive a round trip', () => {
-  fc.assert(
+test('client messages survive a round trip', async () => {
+  await fc.assert(
     fc.property(fc.array(arbitrary.clientMessage, { maxLength: 6 }), (messages) => {
       assert.deepEqual(decodeClientFrame(encodeClientFrame(messages)), messages);
     }),
@@ -37,8 +37,8 @@ test('client messages survive a round trip', () => {
   );
 });
 
-test('member messages survive a round trip', () => {
-  fc.assert(
+test('member messages survive a round trip', async () => {
+  await fc.assert(
     fc.property(fc.array(arbitrary.memberMessage, { maxLength: 6 }), (messages) => {
       assert.deepEqual(decodeMemberFrame(encodeMemberFrame(messages)), messages);
     }),
@@ -46,9 +46,9 @@ test('member messages survive a round trip', () => {
   );
 });
 
-test('joining encoded messages gives the same frame as encoding them together', () => {
+test('joining encoded messages gives the same frame as encoding them together', async () => {
   const messages = fc.array(arbitrary.clientMessage, { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(messages, (sent) => {
       assert.deepEqual(joinFrames(sent.map(encodeClientMessage)), encodeClientFrame(sent));
     }),
@@ -76,11 +76,11 @@ test('encoding an invalid message reports the field and the limit', () => {
   });
 });
 
-test('a corrupted frame either decodes or throws a ProtocolError', () => {
+test('a corrupted frame either decodes or throws a ProtocolError', async () => {
   const frames = fc.array(arbitrary.clientMessage, { maxLength: 4 }).map(encodeClientFrame);
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 3 });
   let rejected = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(frames, changes, (frame, damage) => {
       for (const [at, byte] of damage) frame[at % frame.length] = byte;
       try {

@@ -7,8 +7,8 @@ import { IdMap } from './id-map.ts';
 // Narrow ranges make IDs repeat. The high range covers requests between members, whose IDs start anywhere.
 const id = fc.oneof(fc.integer({ min: 1, max: 64 }), fc.integer({ min: 2 ** 52, max: 2 ** 52 + 64 }));
 
-test('an IdMap behaves like a Map', () => {
-  fc.assert(
+test('an IdMap behaves like a Map', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(id, fc.boolean()), { maxLength: 300 }), (steps) => {
       const map = new IdMap<number>();
       const model = new Map<number, number>();

@@ -34,19 +34,19 @@ test('a URL that a parser would reject or reinterpret is refused', () => {
   }
 });
 
-test('URL reads every accepted name or IPv4 address as it was written', () => {
+test('URL reads every accepted name or IPv4 address as it was written', async () => {
   const labels = ['', '0', '1', '01', '09', '255', '256', '0x', '0Xf', 'a', 'A', '-', '_', 'xn--', 'XN--a', 'a--b'];
   const property = fc.property(joined(labels, '.', 5), (host) => {
     if (isAccepted(host)) assert.equal(new URL(`ws://${host}:7400`).hostname, host.toLowerCase());
   });
-  fc.assert(property, { numRuns: 10_000 });
+  await fc.assert(property, { numRuns: 10_000 });
 });
 
-test('an IPv6 address is accepted exactly if Node.js accepts it', () => {
+test('an IPv6 address is accepted exactly if Node.js accepts it', async () => {
   const groups = ['', '0', '1', 'fFf', 'ffff', '0', '1', 'abcd', '12345', '1.2.3.4', '1.2.3', '01.2.3.4'];
   const property = fc.property(fc.oneof(joined(groups, ':', 9), fc.ipV6()), (address) => {
     assert.equal(isAccepted(`[${address}]`), isIP(address) === 6);
     if (isAccepted(`[${address}]`)) assert.ok(URL.canParse(`ws://[${address}]:7400`), address);
   });
-  fc.assert(property, { numRuns: 10_000 });
+  await fc.assert(property, { numRuns: 10_000 });
 });

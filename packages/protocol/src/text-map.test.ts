@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { TextMap } from './text-map.ts';
 
-test('a TextMap behaves like a Map, also for keys that it escapes', () => {
+test('a TextMap behaves like a Map, also for keys that it escapes', async () => {
   const key = fc.string({ unit: fc.constantFrom('0', '1', 'a'), maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(key, fc.option(fc.nat()))), (changes) => {
       const [map, model] = [new TextMap<number>(), new Map<string, number>()];
       for (const [name, value] of changes) {

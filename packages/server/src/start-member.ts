@@ -51,7 +51,6 @@ import { ProcessMemory } from './telemetry/process-memory.ts';
 import { scavengeBuffers } from './telemetry/scavenger.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
 import { checkCertificateFiles } from './tls/certificate-files.ts';
-import { describeMissingTlsFixes } from './tls/node-version.ts';
 import { createNotifier } from './webhooks/create-notifier.ts';
 
 /** A member that runs in this process. */
@@ -136,8 +135,6 @@ async function checkClientPort(options: MemberOptions, identity: MemberIdentity)
 
 function warnAboutExposure({ insecure }: MemberOptions, log: Logger): void {
   if (insecure === true) log.warn('running with --insecure: TLS and credentials are not required by default');
-  const outdated = describeMissingTlsFixes(process.versions.node);
-  if (outdated !== null) log.warn(outdated);
 }
 
 /** The directory and the member table take precedence over options that describe the cluster's first start. */

@@ -33,7 +33,7 @@ export async function bundleWorker(directory: string, program: string): Promise<
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     conditions: ['conclave-source'],
     // Some dependencies are CommonJS modules that require Node's own.
     banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },

@@ -42,8 +42,8 @@ const maintenance = fc.record({
 });
 const maintenancePlan = fc.array(maintenance, { minLength: 1, maxLength: 10 });
 
-test('responses, events and notifications match the model', () => {
-  fc.assert(
+test('responses, events and notifications match the model', async () => {
+  await fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
       const member = new MachineMember();
@@ -56,11 +56,11 @@ test('responses, events and notifications match the model', () => {
   );
 });
 
-test('a request gets DEADLOCK exactly when the model finds a deadlock among locks', () => {
+test('a request gets DEADLOCK exactly when the model finds a deadlock among locks', async () => {
   // Fewer runs would not reliably reach the counts below.
   const numRuns = 300;
   const seen = { deadlocks: 0, upgradeDeadlocks: 0, waits: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(nestedLocking, (log) => {
       const model = new Model();
       const member = new MachineMember();
@@ -81,7 +81,8 @@ test('a request gets DEADLOCK exactly when the model finds a deadlock among lock
 
 test('a running member keeps no more objects of any class than one that has loaded the same state', async () => {
   const classes = await findClasses();
-  const members = fc.sample(fc.oneof(intents, contention, nestedLocking), 5 * runs).map((log) => {
+  const logs = await fc.sample(fc.oneof(intents, contention, nestedLocking), { numRuns: 5 * runs });
+  const members = logs.map((log) => {
     const member = new MachineMember();
     for (const { entry } of generateEntries(log, new Model())) member.apply(entry);
     member.checkpoint();
@@ -97,8 +98,8 @@ test('a running member keeps no more objects of any class than one that has load
   );
 });
 
-test('reads match the model at every readable revision', () => {
-  fc.assert(
+test('reads match the model at every readable revision', async () => {
+  await fc.assert(
     fc.property(
       intents,
       fc.array(rangeQuery, { minLength: 1, maxLength: 4 }),
@@ -125,8 +126,8 @@ test('reads match the model at every readable revision', () => {
   );
 });
 
-test('history matches the emitted events across checkpoints, sweeps and restarts', () => {
-  fc.assert(
+test('history matches the emitted events across checkpoints, sweeps and restarts', async () => {
+  await fc.assert(
     fc.property(intents, maintenancePlan, fc.nat({ max: 400 }), (log, between, maxBytes) => {
       const model = new Model();
       const member = new MachineMember();
@@ -146,8 +147,8 @@ test('history matches the emitted events across checkpoints, sweeps and restarts
   );
 });
 
-test('replaying the log and loading a checkpoint give the same state, digest and records', () => {
-  fc.assert(
+test('replaying the log and loading a checkpoint give the same state, digest and records', async () => {
+  await fc.assert(
     fc.property(fc.oneof(intents, contention, nestedLocking), maintenancePlan, (log, between) => {
       const model = new Model();
       const steady = new MachineMember();
@@ -175,8 +176,8 @@ test('replaying the log and loading a checkpoint give the same state, digest and
   );
 });
 
-test('a command takes effect at most once, however it is retried', () => {
-  fc.assert(
+test('a command takes effect at most once, however it is retried', async () => {
+  await fc.assert(
     fc.property(intents, fc.array(fc.nat({ max: 59 }), { minLength: 1, maxLength: 40 }), (log, again) => {
       const model = new Model();
       const member = new MachineMember();
@@ -206,8 +207,8 @@ test('a command takes effect at most once, however it is retried', () => {
   );
 });
 
-test('revisions and fences only grow, and a lock never has conflicting holders', () => {
-  fc.assert(
+test('revisions and fences only grow, and a lock never has conflicting holders', async () => {
+  await fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
       const member = new MachineMember();
@@ -295,7 +296,7 @@ function expectedHistory(model: Model, from: number): unknown {
 
 function readHistory(member: MachineMember, from: number, maxBytes: number): RevisionEvents[] {
   const revisions: RevisionEvents[] = [];
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const page = member.machine.history(next, maxBytes);
     revisions.push(...page.revisions);
     if (page.done) return revisions;

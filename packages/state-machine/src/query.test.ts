@@ -55,9 +55,9 @@ function runInSteps(
   }
 }
 
-test('an incremental query reads one revision despite concurrent writes', () => {
+test('an incremental query reads one revision despite concurrent writes', async () => {
   let most = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { minLength: 1, maxLength: 12 }), (events) => {
       const member = populatedMember();
       const { revision } = member.machine;

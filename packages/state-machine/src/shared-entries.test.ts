@@ -116,9 +116,9 @@ function effects({ deadlines, events, repeated, response, revision }: Applied): 
   return plain({ deadlines, repeated, response, revision, events: events && encodeEvents(events) });
 }
 
-test('shared entries produce the same responses, events and stored state as one entry per command', () => {
+test('shared entries produce the same responses, events and stored state as one entry per command', async () => {
   const entry = fc.array(randomCommand, { minLength: 1, maxLength: maxEntryCommands, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { minLength: 1, maxLength: 3 }), (entries) => {
       const [shared, single] = [start(), start()];
       for (const commands of entries) {

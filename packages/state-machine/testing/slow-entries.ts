@@ -70,6 +70,7 @@ function run({ endings, groups }: ValueOf<typeof scenario>): number {
 }
 
 const [numRuns = 100, seed = 1] = process.argv.slice(2).map(Number);
-const results = fc.sample(scenario, { numRuns, seed, unbiased: true }).map((each) => ({ ...each, ms: run(each) }));
+const scenarios = await fc.sample(fc.noBias(scenario), { numRuns, seed });
+const results = scenarios.map((each) => ({ ...each, ms: run(each) }));
 for (const { ms, ...each } of results.toSorted((a, b) => b.ms - a.ms).slice(0, reported))
   console.log(`${ms.toFixed(0).padStart(6)} ms  ${JSON.stringify(each)}`);

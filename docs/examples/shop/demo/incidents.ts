@@ -7,12 +7,7 @@ import type { Shop } from './shop.ts';
 import { until } from './until.ts';
 
 export type IncidentName =
-  | 'hot-order'
-  | 'stalled-instance'
-  | 'hung-job'
-  | 'bad-release'
-  | 'killed-leader'
-  | 'lost-quorum';
+  'hot-order' | 'stalled-instance' | 'hung-job' | 'bad-release' | 'killed-leader' | 'lost-quorum';
 
 interface Incident {
   readonly summary: string;

@@ -144,7 +144,7 @@ const maxSettleMs = 20_000;
 /** Waits until the set of files stops changing, which means that background compaction has finished. */
 async function waitForQuiet(stateDirectory: string): Promise<void> {
   const untilMs = performance.now() + maxSettleMs;
-  for (let previousFiles = ''; performance.now() < untilMs; ) {
+  for (let previousFiles = ''; performance.now() < untilMs;) {
     const files = readdirSync(stateDirectory).toSorted().join();
     if (files === previousFiles) return;
     previousFiles = files;

@@ -88,7 +88,7 @@ export async function measureLimits(options: LimitsOptions): Promise<LimitsRepor
   const incidents: Incidents = { closedConnections: [], lostLocks: [], failedRequests: [] };
   await using bulk = await connectBulkJob({ ...access, credentials }, incidents);
   let bursts = 0;
-  for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs;) {
     const change = admin.put(`config/${document}`, `${++bursts}`);
     await Promise.all([bulk.runBurst(), countFailure(change, incidents), sleep(burst.intervalMs)]);
     const { closeReasons, lostLocks } = await fleet.until(({ waiting }) => waiting === 0);

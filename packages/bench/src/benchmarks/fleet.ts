@@ -237,7 +237,7 @@ async function waitForCatchUp(admin: Client, id: number): Promise<void> {
 
 /** Waits until crowded members have stopped sending clients to a restarted one. */
 async function waitForMoves(admin: Client, id: number): Promise<void> {
-  for (let previous = -1, count = await countClients(admin, id); count > previous; ) {
+  for (let previous = -1, count = await countClients(admin, id); count > previous;) {
     await sleep(movesPollMs);
     [previous, count] = [count, await countClients(admin, id)];
   }

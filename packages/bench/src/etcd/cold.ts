@@ -78,7 +78,7 @@ export async function compareQuietPuts(context: Context): Promise<void> {
 async function quietPutMs(cluster: ConclaveCluster, { seconds, valueBytes }: RunSize): Promise<number> {
   await using client = await cluster.connectToLeader();
   const timesMs: number[] = [];
-  for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs;) {
     await sleep(pauseMs);
     const startedMs = performance.now();
     await client.put('quiet', new Uint8Array(valueBytes));

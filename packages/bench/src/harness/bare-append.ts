@@ -14,7 +14,7 @@ export async function measureBareAppend(directory: string, seconds: number): Pro
   const record = Buffer.alloc(recordBytes, 'r');
   const timesMs: number[] = [];
   try {
-    for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs;) {
       const startMs = performance.now();
       writeSync(file, record);
       // Sync on the thread pool, as a member does.

@@ -79,7 +79,6 @@ function configureConnections(profile: Profile, timeoutMs: number): NonNullable<
   // Only the SDK's own agent waits for `100 Continue`, which saves sending a large body to the wrong region.
   const needsAgent = trust !== null || Boolean(env['HTTPS_PROXY'] || env['https_proxy']);
   const proxy = env['http_proxy'] || env['HTTP_PROXY'];
-  // Node.js 22.21 and 24.5 added `proxyEnv`. Earlier versions ignore it.
   const proxyEnv = {
     HTTP_PROXY: proxy?.replace(/^(?!\w+:\/\/)/, 'http://'),
     NO_PROXY: env['no_proxy'] || env['NO_PROXY'],

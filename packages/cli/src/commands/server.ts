@@ -42,16 +42,8 @@ const heapGrowthFlag = '--heap-growing-percent=300';
 /** V8 takes half of a container's limit. Below 1 GiB, the container has no room for that much garbage. */
 const minGrowingHeapBytes = 512 * 2 ** 20;
 
-/**
- * Makes V8 optimize a function about three times sooner. A member runs most of its write path only once per batch, so
- * that code would otherwise stay unoptimized for thousands of writes. The flag is specific to the V8 version, and was
- * measured only on Node.js 20.
- */
-const earlyOptimizationFlag = '--interrupt-budget=20000';
-
 async function serve(configuration: MemberConfiguration): Promise<never> {
   if (getHeapStatistics().heap_size_limit >= minGrowingHeapBytes) setFlagsFromString(heapGrowthFlag);
-  if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
   const options = { ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) };
   const limits = describeMemberLimits(process.platform);
   const isUnderDev = process.send !== undefined && configuration.cluster === 'dev';

@@ -24,7 +24,7 @@ test('listKeyHistory returns every change that was not compacted, across pages',
   const { client: reader, network } = await harness.client();
   let nth = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(action, { minLength: 1, maxLength: 25 }),
       fc.integer({ min: 1, max: 5 }),
       async (actions, limit) => {

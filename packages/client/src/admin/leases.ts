@@ -98,7 +98,7 @@ export async function* listLeases(
   checkArgumentCount('listLeases', arguments, 2);
   checkOptions(options, listRules);
   const { after: start = 0, ...call } = options;
-  for (let after = start; ; ) {
+  for (let after = start; ;) {
     const page: LeaseListResult = await perform(client, { type: 'leases', after, limit: 0 }, call);
     for (const lease of page.leases) yield toLeaseInfo(lease);
     const last = page.leases.at(-1);

@@ -213,7 +213,7 @@ export async function sleep(
   second?: AbortSignal,
 ): Promise<void> {
   if (durationMs <= 0 || first.aborted || second?.aborted === true) return;
-  const { promise, resolve } = createDeferred();
+  const { promise, resolve } = Promise.withResolvers<void>();
   const cancels = [timers.after(durationMs, resolve), onAbort(first, resolve), onAbort(second, resolve)];
   await promise;
   for (const cancel of cancels) cancel();
@@ -227,15 +227,6 @@ export async function sleep(
  */
 export async function waitUntilSent({ timers }: Environment): Promise<void> {
   await new Promise<void>((resolve) => timers.soon(() => timers.soon(resolve)));
-}
-
-/** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */
-export function createDeferred<T = void>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
-  let resolve!: (value: T) => void;
-  const promise = new Promise<T>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
 }
 
 const abortListeners = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly notify: () => void }>();

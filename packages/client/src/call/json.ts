@@ -1,4 +1,4 @@
-// JSON whose whole numbers keep their digits. Node.js 20 has neither `JSON.rawJSON` nor source text in a reviver.
+// JSON whose whole numbers keep their digits. Not every browser has `JSON.rawJSON` and source text in a reviver.
 import { withoutByteOrderMark } from './text.ts';
 
 type Container = Record<string, unknown>;
@@ -43,7 +43,7 @@ function isContainer(value: unknown): value is Container {
 
 /** Looks for a long run of digits and points. It skips most characters, and so is far faster than a pattern. */
 function hasLongNumeral(text: string): boolean {
-  for (let end = maxSafeLength; end < text.length; ) {
+  for (let end = maxSafeLength; end < text.length;) {
     let at = end;
     // The range also has the slash, which does no harm.
     while (text.charCodeAt(at) >= 0x2e && text.charCodeAt(at) <= 0x39) if (end - at-- === maxSafeLength) return true;

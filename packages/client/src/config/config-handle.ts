@@ -1,15 +1,7 @@
 import type { Revision } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { checkArgumentCount, checkOptions } from '../call/argument.ts';
-import {
-  Condition,
-  createDeferred,
-  type Deadline,
-  noDeadline,
-  signalRules,
-  toCallOptions,
-  waitFor,
-} from '../call/call.ts';
+import { Condition, type Deadline, noDeadline, signalRules, toCallOptions, waitFor } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError, timeoutError } from '../call/error.ts';
 import type { Client } from '../client.ts';
@@ -157,7 +149,7 @@ export class ConfigHandle<T> implements Config<T> {
 
   /** Returns whether the last valid state, which running instances have, differs from the cache or is unknown. */
   async #hasMissedValue({ documents }: CacheContents, deadline: Deadline): Promise<boolean> {
-    for (let { revision } = this.#mirror; revision > revisionOf(documents); ) {
+    for (let { revision } = this.#mirror; revision > revisionOf(documents);) {
       const call = toCallOptions(this.#core.environment, deadline);
       const options = { ...call, revision };
       let isSame = true;
@@ -197,7 +189,7 @@ export class ConfigHandle<T> implements Config<T> {
   /** Waits until the mirror reaches the revision of a linearizable read, in case the connected member lags. */
   async #catchUp(deadline: Deadline): Promise<void> {
     const [first] = this.#documents as [TrackedDocument, ...TrackedDocument[]];
-    for (let isCaughtUp = false; !isCaughtUp; ) {
+    for (let isCaughtUp = false; !isCaughtUp;) {
       const { revision } = await list(
         this.#core,
         this.#space,
@@ -292,12 +284,12 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   async *#changes(from: ConfigChange<T>, signal: AbortSignal | undefined): AsyncGenerator<ConfigChange<T>, void, void> {
-    for (let latest = from; ; ) {
+    for (let latest = from; ;) {
       const delivered = latest;
       await this.#changed.until(() => this.#current !== delivered, { ...noDeadline, signal });
       latest = this.#current as ConfigChange<T>;
       const isSingleChange = latest.previous === delivered.value;
-      const handled = createDeferred();
+      const handled = Promise.withResolvers<void>();
       this.#iterations.add(handled.promise);
       try {
         yield isSingleChange ? { ...latest } : { ...latest, previous: delivered.value, author: null, reason: null };

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limitsSchema as schema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
-import { createDeferred } from '../call/call.ts';
 
 test('a document is typed and live, and an invalid one leaves the last valid value in place', async (context) => {
   const harness = await Harness.start(context);
@@ -78,7 +77,7 @@ test('the event loop runs between the validations of a backlog, so keepalives ar
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const seen: string[] = [];
-  const written = createDeferred();
+  const written = Promise.withResolvers<void>();
   const validate: (typeof schema)['~standard']['validate'] = async (value) => {
     await written.promise;
     seen.push('validation');

@@ -10,7 +10,7 @@ import {
   type Rules,
   shortText,
 } from '../call/argument.ts';
-import { createDeferred, onAbort, sleep, waitBriefly } from '../call/call.ts';
+import { onAbort, sleep, waitBriefly } from '../call/call.ts';
 import { callSafely, reportTo } from '../call/callback.ts';
 import { ConclaveError, clientClosedError } from '../call/error.ts';
 import { toText } from '../call/text.ts';
@@ -347,7 +347,7 @@ class CronInstance implements CronHandle {
   }
 
   async #execute(turn: Turn, recorder: CronRecorder, { firing, isManual, ...start }: RunStart & Firing): Promise<void> {
-    const ended = createDeferred();
+    const ended = Promise.withResolvers<void>();
     this.#jobEnded = ended.promise;
     const called = turn.call(start, (context) => this.#run({ ...context, firing }));
     const { outcome, value } = await turn.untilRevoked(called).finally(ended.resolve);

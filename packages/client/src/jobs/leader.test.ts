@@ -6,7 +6,6 @@ import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { blockPrincipal, inspectLock, revokeLock, setRole, unblockPrincipal } from '../admin.ts';
-import { createDeferred } from '../call/call.ts';
 import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { type LeaderContext, type LeaderOptions, runAsLeader } from '../jobs.ts';
@@ -87,7 +86,7 @@ test('the function publishes values and guards writes, and the options reach the
 // kubernetes/kubernetes#139991: client-go releases the lease while the callback is still running.
 test('a shutdown keeps the leadership until the function ends, and then hands it over', async (context) => {
   const harness = await Harness.start(context, 1);
-  const drained = createDeferred();
+  const drained = Promise.withResolvers<void>();
   const [leader, standby] = await startPair(harness, async () => drained.promise);
   const { assertHeld, signal } = await leader.term(1);
   leader.shutdown.abort('deploy');
@@ -171,7 +170,7 @@ test('a shutdown ends while the cluster is unreachable, without waiting for the 
 // microsoft/etcd3#158: after an outage, one process runs several workers.
 test('a function that outlives its term blocks only its own next call', async (context) => {
   const harness = await Harness.start(context, 1);
-  const stuck = createDeferred();
+  const stuck = Promise.withResolvers<void>();
   const [leader, standby] = await startPair(harness, async () => stuck.promise);
   leader.network.cutOff();
   await standby.term(1);
@@ -230,7 +229,7 @@ test('a standby whose session expires rejoins the queue', async (context) => {
 
 test('a function that returns gives the next candidate a turn, and its signal aborts first', async (context) => {
   const harness = await Harness.start(context, 1);
-  const finished = createDeferred();
+  const finished = Promise.withResolvers<void>();
   const [leader, standby] = await startPair(harness, async () => finished.promise);
   finished.resolve();
   await standby.term(1);

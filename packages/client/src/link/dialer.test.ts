@@ -60,7 +60,7 @@ class Scenario {
         bytes: (length) => new Uint8Array(length),
       },
       openSocket: (url, events) => this.#open(url, events),
-      report: assert.fail,
+      report: assert.ifError,
     };
     this.link = new Link(environment, {
       endpoints: configured,

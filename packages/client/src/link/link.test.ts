@@ -14,7 +14,7 @@ const frozen: Environment = {
   timers: { after: () => () => {}, soon: () => {} },
   random: { fraction: () => 0, bytes: () => new Uint8Array() },
   openSocket: () => ({ send: () => {}, close: () => {} }),
-  report: assert.fail,
+  report: assert.ifError,
 };
 
 const linkDefaults = {

@@ -1,5 +1,4 @@
 // Runs the application's function under a lock, within its `maxHoldMs`.
-import { createDeferred } from '../call/call.ts';
 import { ConclaveError, withUnknownOutcome } from '../call/error.ts';
 import type { Environment } from '../platform/environment.ts';
 import type { TimeLimit } from '../session/time-limit.ts';
@@ -25,7 +24,7 @@ export interface Limited {
 export async function runWithinLimit<T>(environment: Environment, held: Limited, work: () => Promise<T>): Promise<T> {
   const running = work();
   let isReached = false;
-  const { promise: ended, resolve: end } = createDeferred<unknown>();
+  const { promise: ended, resolve: end } = Promise.withResolvers<unknown>();
   const stopListening = held.limit.onReached((loss) => {
     isReached = true;
     end(loss);

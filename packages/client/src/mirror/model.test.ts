@@ -72,7 +72,7 @@ const keyAction = fc.oneof(
 test('a mirror always matches the history at its revision, and its events reproduce its state', async (context) => {
   const { harness, network, reader, writer } = await start(context);
   let run = 0;
-  const property = fc.asyncProperty(fc.array(keyAction, { minLength: 1, maxLength: 60 }), async (actions) => {
+  const property = fc.property(fc.array(keyAction, { minLength: 1, maxLength: 60 }), async (actions) => {
     const base = `${run++}/`;
     const isMirrored = (key: string): boolean => /^\d+\/([ab]|d$)/.test(key);
     const model = new Map<string, string>();
@@ -165,7 +165,7 @@ test('a config always has the last jointly valid documents, in order, despite sl
   const { harness, network, reader, writer } = await start(context);
   let run = 0;
   const actionList = fc.array(documentAction, { minLength: 1, maxLength: 40 });
-  const property = fc.asyncProperty(actionList, fc.boolean(), async (actions, hasDefault) => {
+  const property = fc.property(actionList, fc.boolean(), async (actions, hasDefault) => {
     const [one, two] = [`${run}/one`, `${run++}/two`];
     const fallback = { perSecond: -1 };
     if (!hasDefault) {

@@ -20,8 +20,8 @@ const key = fc.oneof(
 );
 const step = fc.record({ key, isPut: fc.boolean() });
 
-test('SortedEntries behaves like a map in byte order, and old versions never change', () => {
-  fc.assert(
+test('SortedEntries behaves like a map in byte order, and old versions never change', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.array(step, { minLength: 1, maxLength: 900 }), { maxLength: 8 }),
       key,

@@ -1,6 +1,5 @@
 // The connection below a WebSocket in Node.js: TCP, TLS or a Unix socket.
 
-import { getFips } from 'node:crypto';
 import { connect, isIP, type Socket } from 'node:net';
 import tls, { type SecureContext } from 'node:tls';
 import { checkServerIdentity, trustOptions } from '@conclave/trust';
@@ -53,20 +52,9 @@ let latestContext: { readonly ca: string | undefined; readonly context: SecureCo
 function secureContextFor(ca: string | undefined, source: string): SecureContext {
   if (latestContext === null || latestContext.ca !== ca) {
     const trusted = ca === undefined ? {} : parseAuthorities(source, ca);
-    latestContext = { ca, context: tls.createSecureContext({ ...trusted, ecdhCurve: keyExchangeGroups() }) };
+    latestContext = { ca, context: tls.createSecureContext(trusted) };
   }
   return latestContext.context;
-}
-
-/**
- * Offers X25519 first, even if the host's `openssl.cnf` prefers P-384, which triples the cost of a handshake. The
- * application's own choice and FIPS mode take precedence, and so does the post-quantum default of OpenSSL 3.5 and
- * later.
- */
-function keyExchangeGroups(): string {
-  const mayChoose =
-    tls.DEFAULT_ECDH_CURVE === 'auto' && getFips() === 0 && /^3\.[0-4]\./.test(process.versions.openssl);
-  return mayChoose ? 'X25519:P-256:P-384:P-521:X448' : tls.DEFAULT_ECDH_CURVE;
 }
 
 class CaError extends Error {}

@@ -7,7 +7,7 @@ import { isConfidential } from '../link/credentials.ts';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
 import { explainTlsError, openTransport, trustedCa, unixScheme } from './transport.node.ts';
 
-/** Uses `ws`, because Node.js 20 has no global WebSocket. */
+/** Uses `ws`, because the global WebSocket takes neither a certificate authority nor a Unix socket. */
 export const openSocket: OpenSocket = (url, events, trust = {}, metadata = {}) => {
   try {
     return open(url, events, trust, metadata);

@@ -9,7 +9,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { createDeferred, type Deadline, noDeadline, startTimeout } from '../call/call.ts';
+import { type Deadline, noDeadline, startTimeout } from '../call/call.ts';
 import { asConclaveError, ConclaveError } from '../call/error.ts';
 import {
   type ControlOptions,
@@ -68,7 +68,7 @@ export class SessionIdentity implements MutationSession {
   readonly #owner: SessionOwner;
   readonly #ledger = new SequenceLedger();
   readonly #opening = new AbortController();
-  readonly #closed = createDeferred();
+  readonly #closed = Promise.withResolvers<void>();
   #phase: 'opening' | 'open' | 'closing' | 'closed' = 'opening';
   #id = 0;
   #secret: Uint8Array = new Uint8Array(0);

@@ -17,7 +17,7 @@ test('every client is notified once of a suspend, and clock adjustments are igno
     },
     random: { fraction: () => 0, bytes: () => new Uint8Array() },
     openSocket: () => assert.fail('nothing is opened'),
-    report: assert.fail,
+    report: assert.ifError,
   };
   const advance = (nowMs: number, wallMs: number): void => {
     time.nowMs += nowMs;

@@ -10,7 +10,6 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import { createDeferred } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import { concatBytes } from '../call/text.ts';
 import type { Exchange } from '../exchange/exchange.ts';
@@ -65,7 +64,7 @@ export class WatchStream {
   /** Cancels the pending attempt to recreate the watch. */
   cancelRetry: (() => void) | null = null;
   #isRefused = false;
-  readonly #started = createDeferred<ConclaveError | null>();
+  readonly #started = Promise.withResolvers<ConclaveError | null>();
   /** The last delivered revision, or `null` if there is none yet. */
   #position: Revision | null = null;
   #wasCreated = false;

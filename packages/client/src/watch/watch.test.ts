@@ -278,7 +278,7 @@ test('a watch from a future revision delivers no earlier events or progress', as
   // Both watches have the same interval, so progress on one shows that it was due on the other.
   for (const value of ['2', '3']) {
     await client.put('k', value);
-    for (let reports = 0; reports < 2; ) if ((await now.next()).value?.type === 'progress') reports++;
+    for (let reports = 0; reports < 2;) if ((await now.next()).value?.type === 'progress') reports++;
   }
   await client.put('k', '4');
   const { value: first } = await later.next();

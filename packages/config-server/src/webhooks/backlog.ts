@@ -129,7 +129,7 @@ async function* listChanged(
   signal: AbortSignal,
 ): AsyncGenerator<string, void, void> {
   const prefix = new TextEncoder().encode(text);
-  for (let start: Uint8Array | null = prefix; start !== null; ) {
+  for (let start: Uint8Array | null = prefix; start !== null;) {
     signal.throwIfAborted();
     const { keys, next } = member.changedKeys({ prefix, start, since });
     for (const key of keys) yield new TextDecoder().decode(key);

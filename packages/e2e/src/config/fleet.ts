@@ -33,7 +33,7 @@ export class Fleet implements AsyncDisposable {
       bundle: true,
       platform: 'node',
       format: 'esm',
-      target: 'node20',
+      target: 'node26',
       conditions: ['conclave-source'],
       // ws is CommonJS.
       banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },

@@ -86,7 +86,7 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
 
     const links = await page.getByRole('navigation', { name: 'Pages' }).getByRole('link').all();
     assert.ok(links.length >= 8, `only ${links.length} pages are offered`);
-    for (const endMs = performance.now() + healthyMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + healthyMs; performance.now() < endMs;) {
       for (const next of links) {
         await next.click();
         await waitForPayments(paymentsPerPage);

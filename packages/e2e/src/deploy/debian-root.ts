@@ -1,4 +1,4 @@
-// Root file systems with Debian 12, Node.js 24 and npm. They need no container registry, and are made once per machine.
+// Root file systems with Debian 12, Node.js 26 and npm. They need no container registry, and are made once per machine.
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, realpathSync } from 'node:fs';
@@ -19,7 +19,7 @@ const maxOutputBytes = 16 * 1024 * 1024;
  * copy it or use it as the lower layer of an overlay. Node.js finds its libraries only if /proc is mounted.
  */
 export async function debianRoot(packages: readonly string[] = []): Promise<string> {
-  const nodePrefix = join(realpathSync(programPath('node24') ?? 'node24'), '../..');
+  const nodePrefix = join(realpathSync(programPath('node26') ?? 'node26'), '../..');
   const base = await create('bootstrap', nodePrefix);
   return packages.length === 0 ? base : create('extend', base, ...packages);
 }

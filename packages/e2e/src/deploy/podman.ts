@@ -31,7 +31,7 @@ export async function configurePodman(sandbox: Sandbox): Promise<void> {
 export async function importBaseImage(sandbox: Sandbox): Promise<void> {
   await sandbox.run(`
     tar --create --directory ${await debianRoot()} . | podman import --quiet - debian
-    podman build --quiet --network none --tag docker.io/library/node:24-bookworm-slim - <<END
+    podman build --quiet --network none --tag docker.io/library/node:26-bookworm-slim - <<END
 FROM localhost/debian
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 RUN useradd --uid 1000 --user-group --create-home node

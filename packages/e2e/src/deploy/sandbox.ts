@@ -19,7 +19,7 @@ export const sandboxFacilities: readonly Facility[] = [
   'catatonit',
   'slirp4netns',
   'debootstrap',
-  'node24',
+  'node26',
 ];
 
 /** The sandbox's own address. slirp4netns turns its outgoing connections into ordinary sockets of the host. */

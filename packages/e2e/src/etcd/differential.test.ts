@@ -40,13 +40,13 @@ describe('etcd and Conclave', { skip: requires('etcd'), timeout: 1_200_000 }, ()
   }
 
   test('agree on random KV requests', async (context) => {
-    const agree = fc.asyncProperty(scenarioOf(kvStep), async (scenario) => void (await pair.compare(scenario)));
+    const agree = fc.property(scenarioOf(kvStep), async (scenario) => void (await pair.compare(scenario)));
     await fc.assert(agree, { numRuns });
     context.diagnostic(JSON.stringify(pair.counts));
   });
 
   test('agree on random watches and leases', async () => {
-    const agree = fc.asyncProperty(streamScenario, async (scenario) => void (await pair.compare(scenario)));
+    const agree = fc.property(streamScenario, async (scenario) => void (await pair.compare(scenario)));
     await fc.assert(agree, { numRuns: numRuns / 2 });
   });
 });

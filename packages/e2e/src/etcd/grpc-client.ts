@@ -46,7 +46,7 @@ export class GrpcCall {
   /** Each response so far, without the header that all of etcd's responses start with. */
   get bodies(): Buffer[] {
     const bodies: Buffer[] = [];
-    for (let rest = this.received; rest.length >= prefixBytes; ) {
+    for (let rest = this.received; rest.length >= prefixBytes;) {
       const end = prefixBytes + rest.readUInt32BE(1);
       if (rest.length < end) break;
       const message = rest.subarray(prefixBytes, end);

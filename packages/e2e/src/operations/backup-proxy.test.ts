@@ -1,4 +1,3 @@
-// Node.js 20 has no proxy support, so the upload runs in a process of Node.js 24.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,7 +5,6 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { programPath, requires } from '@conclave/harness/processes/requires';
 
 const upload = `
   import { Readable } from 'node:stream';
@@ -14,7 +12,7 @@ const upload = `
   using store = await openBucket('acme', '', { timeoutMs: 60_000 });
   await store.write('a', Readable.from([Buffer.alloc(3_000_000)]));`;
 
-test('a large upload to an http:// store goes through HTTP_PROXY', { skip: requires('node24') }, async (context) => {
+test('a large upload to an http:// store goes through HTTP_PROXY', async (context) => {
   const targets: string[] = [];
   const server = createServer((request, response) => {
     targets.push(request.url ?? '');
@@ -26,7 +24,7 @@ test('a large upload to an http:// store goes through HTTP_PROXY', { skip: requi
   const keys = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret', AWS_EC2_METADATA_DISABLED: 'true' };
   const env = { ...keys, AWS_REGION: 'us-east-1', AWS_ENDPOINT_URL: url, HTTP_PROXY: url };
   const flags = ['--conditions=conclave-source', '--import=tsx', '--input-type=module', '--eval', upload];
-  await promisify(execFile)(programPath('node24') ?? 'node24', flags, { cwd: import.meta.dirname, env });
+  await promisify(execFile)(process.execPath, flags, { cwd: import.meta.dirname, env });
   // The store is its own proxy. Only a request to a proxy has a whole URL as its target.
   assert.deepEqual(
     targets.map((target) => target.replace(/\?.*/, '')),

@@ -9,7 +9,7 @@ import { attackDuring, hostileAddress, listPorts } from '@conclave/harness/attac
 import { Child } from '@conclave/harness/processes/child';
 import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
-import { programPath, requires } from '@conclave/harness/processes/requires';
+import { requires } from '@conclave/harness/processes/requires';
 import { scriptArguments } from '@conclave/harness/processes/script';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 
@@ -22,9 +22,8 @@ test('with an estimate that is twenty times too low, no member dies, and a small
 }, async () => {
   // V8 chooses 256 MiB in the smallest container. Half of that fills sooner.
   let heapMib = process.env['CONCLAVE_TEST_SOAK'] ? 256 : 128;
-  let node = process.execPath;
   const launch = (args: readonly string[]): Child =>
-    new Child([`--max-old-space-size=${heapMib}`, ...program, ...args, '--memory-budget=512MiB'], { program: node });
+    new Child([`--max-old-space-size=${heapMib}`, ...program, ...args, '--memory-budget=512MiB']);
   await using cluster = await ProcessCluster.start({ electionMs: 3_000, launch });
   using attacker = await Attacker.start();
   await using bystander = await connect({ endpoints: cluster.endpoints });
@@ -44,8 +43,7 @@ test('with an estimate that is twenty times too low, no member dies, and a small
   const follower = cluster.ids.find((id) => id !== leader)!;
   await cluster.kill(follower);
   heapMib = 64;
-  // The young generation of Node.js 24 can hold this whole heap, until one collection moves it all.
-  node = programPath('node24') ?? node;
+  // The young generation can hold this whole heap, until one collection moves it all.
   const small = cluster.run(follower);
   assert.equal((await small.waitForExit(timeoutMs)).code, 2, small.output());
   const advice = await small.line(/does not fit into this member's 512 MiB of memory, with a heap of 64 MiB/, 0);

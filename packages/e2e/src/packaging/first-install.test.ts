@@ -69,69 +69,65 @@ const useAllPackages = `
     await cluster.close();
   });`;
 
-for (const node of ['node20', 'node24'] as const) {
-  const skip = requires('linux', 'git', 'setpriv', node);
+describe('a new user', { skip: requires('linux', 'git', 'setpriv', 'node26') }, () => {
+  let user: NewUser;
+  let gitProject: string;
 
-  describe(`a new user of Node.js ${node.slice('node'.length)}`, { skip }, () => {
-    let user: NewUser;
-    let gitProject: string;
-
-    before(() => {
-      user = new NewUser(programPath(node) ?? node);
-    });
-    after(() => user?.[Symbol.dispose]());
-
-    test("installs the tarballs, starts a cluster and runs the README's first program", async (context) => {
-      const project = await user.createFolder('packed');
-      assert.match(await user.run('id -u; node --version', project), new RegExp(`^[1-9]\\d*\nv${node.slice(-2)}\\.`));
-      await install(context, user, `npm install ${user.tarballs.get('client')} ${user.tarballs.get('cli')}`, project);
-      await runFirstProgram(user, project);
-    });
-
-    test("installs from Git, starts a cluster and runs the README's first program", async (context) => {
-      gitProject = await user.createFolder('git');
-      await install(context, user, documented(readme, 'npm install @conclave/client@git+', user), gitProject);
-      await runFirstProgram(user, gitProject);
-    });
-
-    test('adds the other packages, which share the SDK from Git in ES modules and CommonJS, with types', async () => {
-      const others = publicPackages.filter((name) => name !== 'client' && name !== 'cli');
-      const libraries = '@openfeature/server-sdk@1 @types/react@19 @types/node@20';
-      await user.run(`npm install ${others.map((name) => user.tarballs.get(name)).join(' ')} ${libraries}`, gitProject);
-      assert.match(await user.run('npm ls @conclave/client', gitProject), /\(git\+file:\S+#[\da-f]{40}\)/);
-
-      for (const file of ['all.mts', 'all.cts']) writeFileSync(join(gitProject, file), useAllPackages);
-      const tsc = `npx --yes --package typescript@5 tsc --strict --target es2022 --lib es2023,esnext.disposable,dom`;
-      await user.run(`${tsc} --module nodenext all.mts all.cts`, gitProject);
-      for (const file of ['all.mjs', 'all.cjs']) assert.equal(await user.run(`node ${file}`, gitProject), '1');
-    });
-
-    test('installs the bare URL, which gives the command', async () => {
-      const project = await user.createFolder('bare');
-      await user.run(`npm install git+file://${user.repository}`, project);
-      assert.equal(await user.run('npx --no conclave version', project), version);
-    });
-
-    test('installs the command globally, and is told if --install-links is missing', async () => {
-      const line = documented(guide, 'npm install --global', user);
-      await assert.rejects(user.run(line.replace(' --install-links', ''), user.home), /needs --install-links/);
-      await user.run(line, user.home);
-      await useCluster(user, await user.createFolder('global'), 'conclave dev --members 1');
-    });
-
-    test('runs npm install in a clone, before and after npm start, and the clone stays clean', async () => {
-      const clone = join(user.home, 'clone');
-      const example = 'npx --no tsx docs/examples/ten-lines.ts';
-      await user.run(`git clone ${user.repository} ${clone}`, user.home);
-      await user.run('npm install', clone);
-      await useCluster(user, clone, 'npm start -- --members 1', example);
-      await user.run('npm install', clone);
-      assert.equal(await user.run('npx --no conclave version', clone), version);
-      await user.run('npm run test:only -- workspace/tidy', clone);
-      // Without the `prepare` script, the next npm script has to bring back pnpm's links.
-      await user.run('npm install --ignore-scripts', clone);
-      await useCluster(user, clone, 'npm start -- --members 1', example);
-      assert.equal(await user.run('git status --porcelain', clone), '');
-    });
+  before(() => {
+    user = new NewUser(programPath('node26') ?? 'node26');
   });
-}
+  after(() => user?.[Symbol.dispose]());
+
+  test("installs the tarballs, starts a cluster and runs the README's first program", async (context) => {
+    const project = await user.createFolder('packed');
+    assert.match(await user.run('id -u; node --version', project), /^[1-9]\d*\nv26\./);
+    await install(context, user, `npm install ${user.tarballs.get('client')} ${user.tarballs.get('cli')}`, project);
+    await runFirstProgram(user, project);
+  });
+
+  test("installs from Git, starts a cluster and runs the README's first program", async (context) => {
+    gitProject = await user.createFolder('git');
+    await install(context, user, documented(readme, 'npm install @conclave/client@git+', user), gitProject);
+    await runFirstProgram(user, gitProject);
+  });
+
+  test('adds the other packages, which share the SDK from Git in ES modules and CommonJS, with types', async () => {
+    const others = publicPackages.filter((name) => name !== 'client' && name !== 'cli');
+    const libraries = '@openfeature/server-sdk@1 @types/react@19 @types/node@26';
+    await user.run(`npm install ${others.map((name) => user.tarballs.get(name)).join(' ')} ${libraries}`, gitProject);
+    assert.match(await user.run('npm ls @conclave/client', gitProject), /\(git\+file:\S+#[\da-f]{40}\)/);
+
+    for (const file of ['all.mts', 'all.cts']) writeFileSync(join(gitProject, file), useAllPackages);
+    const tsc = `npx --yes --package typescript@5 tsc --strict --target es2022 --lib es2023,esnext.disposable,dom`;
+    await user.run(`${tsc} --module nodenext all.mts all.cts`, gitProject);
+    for (const file of ['all.mjs', 'all.cjs']) assert.equal(await user.run(`node ${file}`, gitProject), '1');
+  });
+
+  test('installs the bare URL, which gives the command', async () => {
+    const project = await user.createFolder('bare');
+    await user.run(`npm install git+file://${user.repository}`, project);
+    assert.equal(await user.run('npx --no conclave version', project), version);
+  });
+
+  test('installs the command globally, and is told if --install-links is missing', async () => {
+    const line = documented(guide, 'npm install --global', user);
+    await assert.rejects(user.run(line.replace(' --install-links', ''), user.home), /needs --install-links/);
+    await user.run(line, user.home);
+    await useCluster(user, await user.createFolder('global'), 'conclave dev --members 1');
+  });
+
+  test('runs npm install in a clone, before and after npm start, and the clone stays clean', async () => {
+    const clone = join(user.home, 'clone');
+    const example = 'npx --no tsx docs/examples/ten-lines.ts';
+    await user.run(`git clone ${user.repository} ${clone}`, user.home);
+    await user.run('npm install', clone);
+    await useCluster(user, clone, 'npm start -- --members 1', example);
+    await user.run('npm install', clone);
+    assert.equal(await user.run('npx --no conclave version', clone), version);
+    await user.run('npm run test:only -- workspace/tidy', clone);
+    // Without the `prepare` script, the next npm script has to bring back pnpm's links.
+    await user.run('npm install --ignore-scripts', clone);
+    await useCluster(user, clone, 'npm start -- --members 1', example);
+    assert.equal(await user.run('git status --porcelain', clone), '');
+  });
+});

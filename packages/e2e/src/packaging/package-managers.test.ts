@@ -36,15 +36,15 @@ interface PackageManager {
 }
 
 const npx = (name: string, program: string): string[] => ['npx', '--yes', '--prefer-offline', '-p', name, program];
-const pnpm = npx('pnpm@10.34.8', 'pnpm');
+const pnpm = npx('pnpm@12.31.0', 'pnpm');
 const yarn = npx('@yarnpkg/cli-dist@4.19.0', 'yarn');
 // Yarn 1 caches a tarball by its version, so a shared cache would install the packages of an earlier run.
 const yarnClassic = [...npx('yarn@1.22.22', 'yarn'), '--cache-folder', join(directory.path, 'yarn-cache')];
 const { bun } = installRuntimes(join(directory.path, 'runtimes'));
 
 const managers: Readonly<Record<string, PackageManager>> = {
-  // From version 11 on, pnpm fails by default if a dependency has an install script.
-  pnpm: { add: [...pnpm, 'add', '--prefer-offline', '--config.strict-dep-builds=true'], exec: [...pnpm, 'exec'] },
+  // pnpm fails if a dependency has an install script.
+  pnpm: { add: [...pnpm, 'add', '--prefer-offline'], exec: [...pnpm, 'exec'] },
   Yarn: { add: [...yarn, 'add'], exec: [...yarn, 'run'], node: [...yarn, 'node'] },
   'Yarn 1': { add: [...yarnClassic, 'add'], exec: [...yarnClassic, '--silent', 'run'] },
   Bun: { add: [bun, 'add'], exec: [bun, 'run', '--silent'] },

@@ -290,7 +290,7 @@ for (const [format, file] of [
       outfile: join(empty.path, file),
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       format,
     });
     assert.deepEqual(warnings, []);
@@ -332,18 +332,17 @@ test('the docs name the oldest TypeScript and runtimes that are tested', () => {
   }
 });
 
-test('the CLI, the npm scripts and the SDK name the Node.js versions that they need', () => {
+test('the CLI, the npm scripts and the SDK name the Node.js version that they need', () => {
   const runAs = (version: string, ...args: string[]): string => {
     const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`;
     return run(process.execPath, ['--import', preload, ...args], project);
   };
-  const message = /needs Node\.js 20\.19\+ or 22\.12\+/;
+  const message = /needs Node\.js 26 or later/;
   const cli = [join(installed('cli'), 'bin/conclave.js'), 'version'];
-  for (const version of ['18.20.5', '20.18.3', '21.7.3', '22.11.0'])
-    assert.throws(() => runAs(version, ...cli), message);
-  for (const version of ['20.19.0', '22.12.0', '24.0.0']) runAs(version, ...cli);
-  assert.throws(() => runAs('22.11.0', join(root, 'packages/tooling/bin/prepare.mjs')), message);
-  assert.throws(() => runAs('18.20.5', '--input-type=module', '--eval', 'import "@conclave/client"'), message);
+  for (const version of ['20.20.2', '24.17.0', '25.9.0']) assert.throws(() => runAs(version, ...cli), message);
+  for (const version of ['26.0.0', '27.0.0']) runAs(version, ...cli);
+  assert.throws(() => runAs('24.17.0', join(root, 'packages/tooling/bin/prepare.mjs')), message);
+  assert.throws(() => runAs('20.20.2', '--input-type=module', '--eval', 'import "@conclave/client"'), message);
 });
 
 async function waitUntilGone(child: Child): Promise<void> {

@@ -89,7 +89,7 @@ test('the tests of the hooks also pass with React 18', async () => {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     conditions: ['conclave-source'],
     alias: { react: 'react-18', 'react-dom': 'react-dom-18' },
     absWorkingDir: directory.path,

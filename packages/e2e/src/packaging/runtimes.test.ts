@@ -6,7 +6,6 @@ import { after, before, describe, test } from 'node:test';
 import { Child } from '@conclave/harness/processes/child';
 import { readOutput } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
-import { programPath, requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -18,7 +17,6 @@ import { readNamedSamples } from './samples.ts';
 
 const directory = temporaryDirectory();
 const project = join(directory.path, 'project');
-const node26 = programPath('node26') ?? 'node26';
 let programs: ReturnType<typeof installRuntimes>;
 let plain: ProcessCluster;
 let secure: SecureCluster;
@@ -87,14 +85,13 @@ function commonTests(tour: Tour): void {
 }
 
 const commands: Readonly<Record<string, () => readonly string[]>> = {
-  'Node.js 26': () => [node26],
+  'Node.js': () => [process.execPath],
   Deno: () => [programs.deno, 'run', '--allow-net', '--allow-env', '--allow-read'],
   Bun: () => [programs.bun],
   'the oldest Bun': () => [programs.oldestBun],
 };
 
 const skips: Readonly<Record<string, string | false>> = {
-  'Node.js 26': requires('node26'),
   'the oldest Bun': `${process.platform} ${process.arch}` !== 'linux x64' && 'it is pinned for Linux on x64',
 };
 
@@ -137,7 +134,7 @@ for (const [name, command] of Object.entries(commands)) {
 
 // The old date has neither `setImmediate` nor `MessageChannel`.
 for (const flags of [['--compatibility-flags=nodejs_compat'], ['--compatibility-date=2024-01-01']]) {
-  describe(`workerd with ${flags.join(' ')}`, { skip: requires('node26') }, () => {
+  describe(`workerd with ${flags.join(' ')}`, () => {
     let wrangler: Child;
     let url: string;
     const post = async (path: string, body: object = {}): Promise<unknown> => {
@@ -156,7 +153,7 @@ for (const flags of [['--compatibility-flags=nodejs_compat'], ['--compatibility-
         CLOUDFLARE_CF_FETCH_ENABLED: 'false',
       };
       const args = [programs.wrangler, 'dev', 'routes.ts', '--port=0', '--inspector-port=0', variable, ...flags];
-      wrangler = new Child(args, { program: node26, cwd: project, env });
+      wrangler = new Child(args, { cwd: project, env });
       url = /http:[\w/.:]+/.exec(await wrangler.line(/Ready on http/, 2 * waitTimeoutMs))?.[0] ?? '';
     });
 

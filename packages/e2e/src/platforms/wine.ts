@@ -41,6 +41,8 @@ export class WindowsMachine implements AsyncDisposable {
     WINEPATH: String.raw`C:\nodejs`,
     // Wine would offer to download .NET and a browser.
     WINEDLLOVERRIDES: 'mscoree,mshtml=',
+    // Node.js 26 does not start under Wine 8, so Node.js 22 stands in for it.
+    NODE_OPTIONS: "--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'26.0.0'})",
   };
   #session: Child | null = null;
 

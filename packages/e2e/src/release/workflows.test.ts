@@ -1,10 +1,10 @@
 // Checks the GitHub workflows, and runs the steps of a release that work on the repository.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { programPath, requires } from '@conclave/harness/processes/requires';
+import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root, workspacePackages } from '@conclave/tooling/workspace';
 import { parse } from 'yaml';
@@ -90,9 +90,7 @@ class Repository implements Disposable {
 
   /** Runs the version step, and packs the SDK's manifest in place of a build. Returns the version. */
   async build(): Promise<string> {
-    // Changesets 3 does not run on Node.js 20.
-    const env = { PATH: `${dirname(realpathSync(programPath('node26') ?? ''))}:${process.env['PATH']}` };
-    const version = await runStep(['version', this.#release], { cwd: this.#clone, env });
+    const version = await runStep(['version', this.#release], { cwd: this.#clone });
     this.#pack();
     return version;
   }
@@ -122,7 +120,7 @@ class Repository implements Disposable {
   }
 }
 
-const skip = requires('git', 'linux', 'node26');
+const skip = requires('git', 'linux');
 
 test('the workflow releases 1.0.0-rc.3, then rc.4 for a changeset, then 1.0.0', { skip }, async () => {
   using repository = new Repository();

@@ -55,7 +55,7 @@ async function start(id: number): Promise<RunningMember> {
 
 function identityOf(member: number, pem: string): Identity {
   const { pubkey = Buffer.of() } = new X509Certificate(pem).toLegacyObject();
-  return { member, pem, key: ECDH.convertKey(pubkey, 'prime256v1', undefined, 'base64url', 'compressed').toString() };
+  return { member, pem, key: ECDH.convertKey(pubkey, 'prime256v1', undefined, 'base64url', 'compressed') };
 }
 
 async function stranger(member = unusedId++): Promise<Identity> {

@@ -205,14 +205,7 @@ const operations: Cases<ClientOperation> = {
 
 /** These carry an operation or have no response. */
 type CoveredSeparately =
-  | 'hello'
-  | 'mutate'
-  | 'query'
-  | 'traced'
-  | 'watchCredit'
-  | 'watchCancel'
-  | 'progressRequest'
-  | 'statsSubscribe';
+  'hello' | 'mutate' | 'query' | 'traced' | 'watchCredit' | 'watchCancel' | 'progressRequest' | 'statsSubscribe';
 
 const issuer = {
   name: 'i',

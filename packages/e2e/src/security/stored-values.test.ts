@@ -87,7 +87,7 @@ test('the cluster accepts or refuses each extreme value', async (context) => {
   const issuer = { name: 'idp', issuer: 'idp', audience: 'a', ...keySource, rules: [] };
   await perform(admin, { type: 'rulesSet', changes: [{ type: 'issuerSet', issuer }], ifIndex: null });
   for (const [kind, arbitrary] of extremeOperations()) {
-    const operations = fc.sample(arbitrary, { seed, numRuns: 1 }).flat();
+    const operations = (await fc.sample(arbitrary, { seed, numRuns: 1 })).flat();
     // One at a time, because the member shares this thread, and a batch of large changes would look like an outage.
     let accepted = 0;
     for (const operation of operations) if (await isAccepted(perform(admin, operation, call))) accepted++;

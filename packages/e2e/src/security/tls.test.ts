@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createServer } from 'node:tls';
@@ -65,28 +65,6 @@ test('the SDK resumes its TLS session when it connects again', async (context) =
     () => resumed.join(),
   );
 });
-
-// Later versions of OpenSSL keep their own order.
-if (/^3\.[0-4]\./.test(process.versions.openssl)) {
-  test('the SDK offers X25519 first, even on a host that prefers P-384', async (context) => {
-    const config = inDirectory('openssl.cnf');
-    const sections = ['nodejs_conf = init', '[init]', 'ssl_conf = ssl', '[ssl]', 'system_default = tls', '[tls]'];
-    writeFileSync(config, [...sections, 'Groups = P-384:X25519', ''].join('\n'));
-    const server = createTcpServer().listen(0, host);
-    await once(server, 'listening');
-    context.after(() => server.close());
-    const url = `wss://${host}:${(server.address() as AddressInfo).port}`;
-    const exited = runConclave(['status', '--endpoints', url, '--timeout', '1s'], {
-      env: { OPENSSL_CONF: config },
-    });
-    const [socket] = (await once(server, 'connection')) as [Socket];
-    const [hello] = (await once(socket, 'data')) as [Buffer];
-    socket.destroy();
-    // A key_share extension whose only entry is a 32-byte key of group 0x001d (RFC 8446 §4.2.8).
-    assert.ok(hello.includes(Buffer.from('003300260024001d0020', 'hex')), hello.toString('hex'));
-    await exited;
-  });
-}
 
 test('a bad certificate stops only a first start: later it raises an alarm until the files are repaired', async () => {
   cluster.writeCertificate(await issueCertificate(authority, ['other.example'], 365));

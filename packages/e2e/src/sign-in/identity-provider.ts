@@ -132,7 +132,7 @@ export class IdentityProvider implements AsyncDisposable {
   /** Acts as a new browser in which `name` opens the URL and signs in. Returns the text of the last page. */
   async visit(start: string, name: string): Promise<string> {
     const cookies = new Map<string, string>();
-    for (let url = new URL(start); ; ) {
+    for (let url = new URL(start); ;) {
       if (url.pathname.startsWith('/interaction/')) url.search = `name=${name}`;
       const headers = { cookie: [...cookies.values()].join('; ') };
       const get = url.protocol === 'https:' ? getSecure : getPlain;

@@ -41,9 +41,9 @@ const step = fc.oneof(
   { weight: 2, arbitrary: fc.tuple(fc.constant('advance' as const), anyKey, fc.integer({ min: 1, max: 300 })) },
 );
 
-test('watches deliver every event once, in order and in whole revisions, with correct progress and previous values', () => {
+test('watches deliver every event once, in order and in whole revisions, with correct progress and previous values', async () => {
   let [events, compactions, progress] = [0, 0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 30, maxLength: 150, size: 'max' }), (steps) => {
       const world = new RecordedWorld();
       const clients = [world.client(), world.client()];

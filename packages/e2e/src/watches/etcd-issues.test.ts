@@ -203,7 +203,7 @@ test('etcd #19179: a watch that starts during a compaction sweep misses no delet
   world.state.checkpoint();
   world.do(compact(6));
   const clients = [];
-  for (let done = false; !done; ) {
+  for (let done = false; !done;) {
     const client = world.client();
     client.watch(1, from(6));
     client.watch(2, { ...from(6), selectors: [{ key: key('b'), end: key('d') }] });

@@ -88,7 +88,7 @@ export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, obj
 async function encodeKeys(call: Call, lease: LeaseId): Promise<Encoded> {
   const pieces: Uint8Array[] = [];
   let after: Uint8Array | null = null;
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const page: LeaseKeysResult = await call.query(
       { type: 'leaseKeys', lease, after, limit: 0 },
       { consistency: 'local' },
@@ -105,7 +105,7 @@ async function encodeKeys(call: Call, lease: LeaseId): Promise<Encoded> {
 
 export const leaseLeases: UnaryHandler<object, object> = async (call) => {
   const pieces: Uint8Array[] = [];
-  for (let after = 0, more = true; more; ) {
+  for (let after = 0, more = true; more;) {
     const consistency = after === 0 ? 'linearizable' : 'local';
     // This function never sees the metadata of sessions, because it would keep it while it waits.
     const page = await call.query({ type: 'leases', after, limit: 0 }, { consistency }, (result) => ({

@@ -150,7 +150,7 @@ async function joinPages(
   first: EncodedPage,
 ): Promise<Encoded> {
   const pieces: Uint8Array[] = [];
-  for (let page = first, left = limitOf(request); ; ) {
+  for (let page = first, left = limitOf(request); ;) {
     const { entryCount, lastKey, more, piece, revision } = page;
     call.reserve(piece.length);
     pieces.push(piece);
@@ -181,7 +181,7 @@ export async function* readPages(
   limit: number = Infinity,
 ): AsyncGenerator<RangeResult> {
   let page = first ?? (await call.query(query, { consistency: 'local' }));
-  for (let left = limit; ; ) {
+  for (let left = limit; ;) {
     left -= page.entries.length;
     const last = page.entries.at(-1)?.key;
     yield page;
@@ -232,7 +232,7 @@ export async function encodeSorted(
   }
   const pieces = [responseType.encode({ ...summary, more: matches > limit })];
   for (let start = 0, end = 0; start < kept.length; start = end) {
-    for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes; ) bytes += sizeOfEntry(kept[end++]!);
+    for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes;) bytes += sizeOfEntry(kept[end++]!);
     const entries = kept.slice(start, end);
     const piece = await call.inTurn(sizeOfEntries(entries), () => encodeEntries(call, request, entries));
     call.reserve(piece.length);

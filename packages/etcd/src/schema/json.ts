@@ -113,9 +113,9 @@ export function* toJson(type: MessageType, pieces: readonly Uint8Array[]): Gener
   // No response has more than one list or one oneof. That field comes first, and the others follow.
   let first: protobuf.Field | null = null;
   const others: Uint8Array[] = [];
-  for (let next = 0; next < pieces.length; ) {
+  for (let next = 0; next < pieces.length;) {
     const bytes = pieces[next++]!;
-    for (const reader = protobuf.Reader.create(bytes); reader.pos < reader.len; ) {
+    for (const reader = protobuf.Reader.create(bytes); reader.pos < reader.len;) {
       const start = reader.pos;
       const tag = reader.tag();
       const field = type.definition.fieldsById[tag >>> 3]!;

@@ -184,7 +184,7 @@ export class Attacker implements Disposable {
     }
     if (!reads) socket.pause();
     // On a busy machine, only a later request shows that the member has had time to respond.
-    for (let before = -1; before < socket.bytesRead && !socket.destroyed; ) {
+    for (let before = -1; before < socket.bytesRead && !socket.destroyed;) {
       before = socket.bytesRead;
       await delay(patienceMs);
       await this.#member.sync();
@@ -237,7 +237,7 @@ export class Attacker implements Disposable {
         settled++;
       }),
     );
-    for (let before = -1; before < settled && settled < responses.length; ) {
+    for (let before = -1; before < settled && settled < responses.length;) {
       before = settled;
       await Promise.race([all, delay(patienceMs)]);
       // On a busy machine, the member may not have run at all.

@@ -120,7 +120,7 @@ export async function visitRawHttp2(visit: Visit, api: Api): Promise<void> {
   let onPong = (): void => {};
   socket.on('close', () => onPong());
   socket.on('data', (chunk: Buffer) => {
-    for (input = Buffer.concat([input, chunk]); input.length >= 9 && input.length >= 9 + input.readUIntBE(0, 3); ) {
+    for (input = Buffer.concat([input, chunk]); input.length >= 9 && input.length >= 9 + input.readUIntBE(0, 3);) {
       const [type, flags, payload] = [input[3], input[4], input.subarray(9, 9 + input.readUIntBE(0, 3))];
       if (type === frameTypes.reset) lastReset = Math.max(lastReset, input.readUInt32BE(5));
       if (type === frameTypes.ping && flags === frameFlags.ack) onPong();

@@ -272,9 +272,9 @@ function tinyRecords(plan: typeof tinyHistory extends fc.Arbitrary<infer T> ? T 
 }
 
 for (const unique of [false, true]) {
-  test(`the search agrees with the definition on every tiny history (${unique ? 'unique' : 'repeated'} values)`, () => {
+  test(`the search agrees with the definition on every tiny history (${unique ? 'unique' : 'repeated'} values)`, async () => {
     const found = { yes: 0, no: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(tinyHistory, smallOrNull, (plan, drawn) => {
         const init = unique && drawn !== null ? 100 : drawn;
         const records = tinyRecords(plan, unique);

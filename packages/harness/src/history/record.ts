@@ -166,21 +166,10 @@ export interface WatchEndRecord {
 }
 
 export type WatchStreamRecord =
-  | WatchRecord
-  | WatchEventRecord
-  | WatchProgressRecord
-  | WatchResumeRecord
-  | WatchCompactedRecord
-  | WatchEndRecord;
+  WatchRecord | WatchEventRecord | WatchProgressRecord | WatchResumeRecord | WatchCompactedRecord | WatchEndRecord;
 
 export type HistoryRecord =
-  | OperationRecord
-  | InitRecord
-  | LapseRecord
-  | LostRecord
-  | CrashRecord
-  | EventRecord
-  | WatchStreamRecord;
+  OperationRecord | InitRecord | LapseRecord | LostRecord | CrashRecord | EventRecord | WatchStreamRecord;
 
 /** Returns JSON with sorted object keys, for comparing values. */
 export function canonical(value: Json): string {

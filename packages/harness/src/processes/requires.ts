@@ -35,8 +35,6 @@ export type Facility =
   | 'linux'
   | 'namespaces'
   | 'nginx'
-  | 'node20'
-  | 'node24'
   | 'node26'
   | 'npm'
   | 'openssl'
@@ -91,8 +89,6 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   kubectl: ['kubectl'],
   kubelet: ['kubelet'],
   nginx: ['nginx'],
-  node20: ['node20'],
-  node24: ['node24'],
   node26: ['node26'],
   npm: ['npm'],
   openssl: ['openssl'],

@@ -45,7 +45,7 @@ export function oddCertificate(random: HistoryRandom, { cert, key }: KeyedCertif
 /** Lists the primitive elements of a DER encoding, including those inside extensions. */
 function listElements(der: Buffer, from: number, to: number): Element[] {
   const elements: Element[] = [];
-  for (let tagAt = from; tagAt < to; ) {
+  for (let tagAt = from; tagAt < to;) {
     const [tag = 0, first = 0] = der.subarray(tagAt);
     const lengthBytes = Math.max(0, first - longForm);
     const start = tagAt + 2 + lengthBytes;

@@ -36,7 +36,7 @@ test('a flow that missed a batch goes first in the next, and an oversized item i
   assert.deepEqual(queue.take(10, 2), ['aaaaaaaa']);
 });
 
-test('flows keep their order, no item is lost or duplicated, and no flow misses its turn', () => {
+test('flows keep their order, no item is lost or duplicated, and no flow misses its turn', async () => {
   const flows = [a, b, c];
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 0, max: 2 }) }),
@@ -44,7 +44,7 @@ test('flows keep their order, no item is lost or duplicated, and no flow misses 
     fc.record({ drop: fc.integer({ min: 0, max: 2 }) }),
     fc.record({ remove: fc.integer({ min: 2, max: 4 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const bytesOf = (item: number): number => (item * 7) % 5;
       const queue = new FairQueue<number>(bytesOf);

@@ -127,7 +127,7 @@ test('in a strict pool, a large amount gets no more than many small ones', () =>
   assert.deepEqual([take('b', 191), take('b', 190)], [false, true]);
 });
 
-test('a pool never loses an amount or a waiter', () => {
+test('a pool never loses an amount or a waiter', async () => {
   const action = fc.record({
     type: fc.constantFrom('request', 'request', 'overdraw', 'release', 'cancel', 'close', 'turn'),
     connection: fc.nat(5),
@@ -158,7 +158,7 @@ test('a pool never loses an amount or a waiter', () => {
     }
     assert.deepEqual([pool.used, sum(holders.map(({ waiting }) => waiting.size))], [0, 0]);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 function sum(amounts: readonly number[]): number {

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { DeadlineHeap } from './deadline-heap.ts';
 
-test('due keys are returned once, earliest first, by their latest deadline', () => {
+test('due keys are returned once, earliest first, by their latest deadline', async () => {
   const step = fc.oneof(
     fc.record({ set: fc.integer({ min: 0, max: 9 }), atMs: fc.integer({ min: 0, max: 100 }) }),
     fc.record({ drop: fc.integer({ min: 0, max: 9 }) }),
     fc.record({ untilMs: fc.integer({ min: 0, max: 100 }), max: fc.integer({ min: 0, max: 4 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const heap = new DeadlineHeap<number>();
       const model = new Map<number, number>();

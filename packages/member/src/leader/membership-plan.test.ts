@@ -85,8 +85,8 @@ test('the last voter stays until its replacement has caught up', () => {
 
 const subset = fc.subarray(ids);
 
-test('every step keeps a reachable majority, and the steps converge when all members are reachable', () => {
-  fc.assert(
+test('every step keeps a reachable majority, and the steps converge when all members are reachable', async () => {
+  await fc.assert(
     fc.property(
       fc.subarray(ids, { minLength: 1, maxLength: maxVoters }),
       subset,

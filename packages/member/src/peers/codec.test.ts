@@ -205,8 +205,8 @@ function inOneFrame(messages: readonly PeerMessage[]): Uint8Array {
   return frame;
 }
 
-test('messages round-trip in order, and only the last one of a frame exceeds the target size', () => {
-  fc.assert(
+test('messages round-trip in order, and only the last one of a frame exceeds the target size', async () => {
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 8 }), fc.integer({ min: 1, max: 500 }), (messages, targetBytes) => {
       const frames = encodePeerFrames(messages, targetBytes);
       const read = frames.map((frame) => decodePeerFrame(frame, from, to));
@@ -226,8 +226,8 @@ test('a leading byte order mark in a string is preserved', () => {
   assert.deepEqual(decodePeerFrame(inOneFrame([progress]), from, to), [progress]);
 });
 
-test('a truncated or corrupt frame either decodes or throws PeerProtocolError', () => {
-  fc.assert(
+test('a truncated or corrupt frame either decodes or throws PeerProtocolError', async () => {
+  await fc.assert(
     fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), fc.nat(), fc.nat(), (messages, at, bit) => {
       const frame = inOneFrame(messages);
       const cut = frame.subarray(0, at % frame.length);
@@ -237,7 +237,7 @@ test('a truncated or corrupt frame either decodes or throws PeerProtocolError', 
     }),
     { numRuns: 500 },
   );
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), decodeOrReject), { numRuns: 1_000 });
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), decodeOrReject), { numRuns: 1_000 });
 });
 
 function decodeOrReject(frame: Uint8Array): void {

@@ -103,7 +103,7 @@ export async function loadState(
 
 /** Yields the entries `from` to `to` inclusive, in batches. */
 export async function* readLog(log: LogStore, from: Index, to: Index): AsyncGenerator<readonly Entry[]> {
-  for (let next = from; next <= to; ) {
+  for (let next = from; next <= to;) {
     const batch = await log.read(next, to, logReadBytes);
     if (batch.length === 0) throw new Error(`log entry ${next} is missing, expected entries up to ${to}`);
     yield batch;

@@ -21,10 +21,10 @@ function insertAndRemove(order: readonly number[]): void {
   assert.equal(index.isEmpty, true);
 }
 
-test('matches equal those of a linear scan after random inserts and removals', () => {
+test('matches equal those of a linear scan after random inserts and removals', async () => {
   const text = fc.stringMatching(/^[a-d]{0,3}$/);
   const change = fc.record({ start: text, end: text, isRemoval: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 60 }), text, (changes, key) => {
       const index = new RangeIndex<string>();
       const present = new Map<string, { readonly start: string; readonly end: string }>();

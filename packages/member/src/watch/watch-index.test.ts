@@ -9,8 +9,8 @@ const key = fc.uint8Array({ min: 97, max: 99, maxLength: 3 });
 const distinctKeys = fc.uniqueArray(key, { selector: toLatin1 });
 const range: fc.Arbitrary<KeyRange> = fc.record({ key, end: fc.option(key) });
 
-test('keys match exactly the watches that select them, once each, even after removals', () => {
-  fc.assert(
+test('keys match exactly the watches that select them, once each, even after removals', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), distinctKeys, (ranges, changed) => {
       const index = new WatchIndex<number>();
       for (const [i, [item]] of ranges.entries()) index.add(item, i);
@@ -28,8 +28,8 @@ test('keys match exactly the watches that select them, once each, even after rem
   );
 });
 
-test('merged ranges are sorted, disjoint, and select the same keys', () => {
-  fc.assert(
+test('merged ranges are sorted, disjoint, and select the same keys', async () => {
+  await fc.assert(
     fc.property(fc.array(range, { maxLength: 8 }), fc.array(key, { maxLength: 20 }), (ranges, keys) => {
       const result = mergeRanges(ranges);
       for (const item of keys) {

@@ -121,7 +121,7 @@ export class Properties {
     let key = encode(cluster);
     if (this.#completes(key)) return null;
     const lines: string[] = [];
-    for (const seen = new Set<StateKey>(); !seen.has(key) && hasMajority(decode(key)); ) {
+    for (const seen = new Set<StateKey>(); !seen.has(key) && hasMajority(decode(key));) {
       seen.add(key);
       const step = listSteps(this.#planner, decode(key)).find(({ next }) => !this.#completes(encode(next)));
       if (step === undefined) break;

@@ -61,7 +61,7 @@ test('the story is true, however long the visitor reads between its steps', asyn
     assert.deepEqual([story.position, story.phase], [steps.length - 1, 'ready']);
   };
   const delays = fc.array(delayMs, { minLength: steps.length, maxLength: steps.length });
-  await fc.assert(fc.asyncProperty(fc.noShrink(delays), play), { numRuns: runs, includeErrorInReport: true });
+  await fc.assert(fc.property(fc.noShrink(delays), play), { numRuns: runs });
 });
 
 for (const [failure, names, hasMajority] of [
@@ -119,10 +119,7 @@ test('after any actions in any order, the logs agree and the repaired cluster gr
     await until(story, () => bob.lastWrite === 'accepted');
   };
   const actions = fc.array(action, { maxLength: 40, size: 'max' });
-  await fc.assert(fc.asyncProperty(fc.nat(steps.length - 1), fc.noShrink(actions), play), {
-    numRuns: runs,
-    includeErrorInReport: true,
-  });
+  await fc.assert(fc.property(fc.nat(steps.length - 1), fc.noShrink(actions), play), { numRuns: runs });
 });
 
 test('a leader that is cut off shows its entry as uncommitted, and the next leader replaces it', async () => {

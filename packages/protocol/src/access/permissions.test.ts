@@ -15,7 +15,7 @@ function contains({ end, key: from }: KeyRange, key: Uint8Array): boolean {
   return compareBytes(from, key) <= 0 && (end.length === 0 || compareBytes(key, end) < 0);
 }
 
-test('a range is allowed exactly if each of its keys is in some grant', () => {
+test('a range is allowed exactly if each of its keys is in some grant', async () => {
   const universe = keysUpTo(3).map((key) => Uint8Array.from(key));
   const bound = fc.constantFrom(...universe.filter(({ length }) => length <= 2));
   const ranges = fc.record({ key: bound, end: fc.option(bound) }).filter((range) => contains(range, range.key));
@@ -26,7 +26,7 @@ test('a range is allowed exactly if each of its keys is in some grant', () => {
     assert.equal(permissions.allows('locks read', wanted), expected);
     assert.equal(permissions.allows('locks revoke', wanted), false);
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
 test('a described grant cannot inject lines or quotes into a log', () => {

@@ -18,8 +18,8 @@ function isEmpty({ key, end }: KeyRange): boolean {
   return end !== null && end.length > 0 && compareBytes(key, end) >= 0;
 }
 
-test('a branch is rejected if and only if two of its writes overlap', () => {
-  fc.assert(
+test('a branch is rejected if and only if two of its writes overlap', async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         range.filter((keyRange) => !isEmpty(keyRange)),
@@ -38,8 +38,8 @@ test('a branch is rejected if and only if two of its writes overlap', () => {
   );
 });
 
-test('compareBytes orders keys like memcmp', () => {
-  fc.assert(
+test('compareBytes orders keys like memcmp', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (a, b) => {
       assert.equal(Math.sign(compareBytes(a, b)), Buffer.compare(a, b));
     }),

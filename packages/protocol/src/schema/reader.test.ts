@@ -73,13 +73,13 @@ function checkDecoders(input: Uint8Array): boolean {
   return accepted;
 }
 
-test('random bytes are rejected or decode to a value of proportional size', () => {
+test('random bytes are rejected or decode to a value of proportional size', async () => {
   // Purely random bytes are almost never valid, so mix in short arrays of small integers.
   const shaped = fc
     .array(fc.nat({ max: 127 }), { maxLength: 5 })
     .map((fields) => Uint8Array.of(0x90 + fields.length, ...fields));
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 64 }), shaped), (input) => {
       if (checkDecoders(input)) accepted += 1;
     }),
@@ -88,7 +88,7 @@ test('random bytes are rejected or decode to a value of proportional size', () =
   assert.ok(accepted > 0);
 });
 
-test('corrupted encodings are rejected or decode to a value of proportional size', () => {
+test('corrupted encodings are rejected or decode to a value of proportional size', async () => {
   const valid = fc.oneof(
     arbitrary.operation.map(encodeOperation),
     arbitrary.result.map(encodeResult),
@@ -96,7 +96,7 @@ test('corrupted encodings are rejected or decode to a value of proportional size
   );
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 });
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(valid, damage, fc.nat({ max: 3 }), (input, changes, cut) => {
       const damaged = new Uint8Array(input.subarray(0, input.length - cut));
       for (const [at, byte] of changes) if (damaged.length > 0) damaged[at % damaged.length] = byte;
@@ -107,8 +107,8 @@ test('corrupted encodings are rejected or decode to a value of proportional size
   assert.ok(accepted > 0);
 });
 
-test('a truncated encoding is rejected', () => {
-  fc.assert(
+test('a truncated encoding is rejected', async () => {
+  await fc.assert(
     fc.property(arbitrary.operation.map(encodeOperation), (input) => {
       for (let end = 0; end < Math.min(input.length, 64); end++) {
         assert.throws(() => decodeOperation(input.subarray(0, end)), ProtocolError);
@@ -118,12 +118,12 @@ test('a truncated encoding is rejected', () => {
   );
 });
 
-test('the reader accepts what msgpackr writes', () => {
+test('the reader accepts what msgpackr writes', async () => {
   const unpackr = new Unpackr({ useRecords: false, int64AsType: 'bigint', copyBuffers: true });
   const packr = new Packr({ useRecords: false });
   /** msgpackr writes int 64 only for a BigInt, so numbers above 32 bits must be BigInts. */
   const reencode = (input: Uint8Array): Uint8Array => new Uint8Array(packr.pack(unpackr.unpack(input)));
-  fc.assert(
+  await fc.assert(
     fc.property(
       arbitrary.operation,
       arbitrary.result,

@@ -58,11 +58,11 @@ const leaf: fc.Arbitrary<Tree> = fc.oneof<fc.Arbitrary<Tree>[]>(
   bin(0, 300),
 );
 
-test('the writer produces the same bytes as msgpackr', () => {
+test('the writer produces the same bytes as msgpackr', async () => {
   const tree: fc.Arbitrary<Tree> = fc.array(fc.oneof<fc.Arbitrary<Tree>[]>(leaf, fc.array(leaf, { maxLength: 20 })), {
     maxLength: 20,
   });
-  fc.assert(fc.property(tree, assertMatchesOracle), { numRuns: 2_000 });
+  await fc.assert(fc.property(tree, assertMatchesOracle), { numRuns: 2_000 });
 });
 
 test('the writer agrees with msgpackr at every width boundary', () => {

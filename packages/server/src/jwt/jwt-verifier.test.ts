@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { Issuer } from '@conclave/protocol';
@@ -7,6 +7,8 @@ import { SignJWT, UnsecuredJWT } from 'jose';
 import { clientAdmission } from '../../testing/admission.ts';
 import { JwtVerifier } from './jwt-verifier.ts';
 import { parseKeySet } from './key-set.ts';
+
+type KeyPair = Record<'publicKey' | 'privateKey', KeyObject>;
 
 const first = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const second = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -25,12 +27,12 @@ const issuer: Issuer = {
 };
 const untrusted = { code: 'UNAUTHENTICATED', message: /not signed by a trusted issuer/ };
 
-function keySet(pairs: Record<string, KeyPairKeyObjectResult>): string {
+function keySet(pairs: Record<string, KeyPair>): string {
   const keys = Object.entries(pairs).map(([kid, { publicKey }]) => ({ ...publicKey.export({ format: 'jwk' }), kid }));
   return JSON.stringify({ keys });
 }
 
-async function sign(changes: object = {}, pair = first, header: object = {}): Promise<string> {
+async function sign(changes: object = {}, pair: KeyPair = first, header: object = {}): Promise<string> {
   return new SignJWT({ ...claims, ...changes }).setProtectedHeader({ alg: 'ES256', ...header }).sign(pair.privateKey);
 }
 

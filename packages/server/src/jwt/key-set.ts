@@ -1,5 +1,5 @@
 // Parses a JSON Web Key Set (RFC 7517) and selects the keys for a JWT.
-import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto';
+import { createPublicKey, type KeyObject, type webcrypto } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 
 const rsaAlgorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'];
@@ -20,6 +20,8 @@ const maxCandidates = 16;
 const maxKeys = 256;
 /** Base64 characters of a key's numbers: 8,192 bits, or 64 for an exponent. Longer ones can take minutes to import. */
 const maxNumberLengths = { n: 1_368, e: 12, x: 90, y: 90 } as const;
+
+type JsonWebKey = webcrypto.JsonWebKey & Readonly<Record<string, unknown>>;
 
 export interface SigningKey {
   readonly id: unknown;
@@ -68,7 +70,7 @@ function parseKey(jwk: JsonWebKey): SigningKey | string {
   }
   const type = jwk.kty === 'RSA' ? jwk.kty : jwk.crv;
   const supported = algorithmsByKeyType.get(type ?? '') ?? [];
-  if (supported.length === 0 || (alg !== undefined && !supported.includes(alg as string))) {
+  if (supported.length === 0 || (alg !== undefined && !supported.includes(alg))) {
     return 'a key has an unsupported type or algorithm';
   }
   for (const [name, maxLength] of Object.entries(maxNumberLengths)) {
@@ -81,7 +83,7 @@ function parseKey(jwk: JsonWebKey): SigningKey | string {
     if (type !== 'RSA') return { id, algorithms: supported, key };
     const bits = key.asymmetricKeyDetails?.modulusLength ?? 0;
     if (bits < minRsaBits) return `an RSA key has fewer than ${minRsaBits} bits`;
-    return { id, algorithms: alg === undefined ? supported : [alg as string], key };
+    return { id, algorithms: alg === undefined ? supported : [alg], key };
   } catch {
     return 'a key is malformed';
   }

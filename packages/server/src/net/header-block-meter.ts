@@ -31,7 +31,7 @@ export class HeaderBlockMeter {
 
   /** Takes the next piece of the connection's input. */
   read(piece: Uint8Array): void {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       const payloadBytes = Math.min(this.#missingBytes, piece.length - at);
       if (payloadBytes === 0) this.#readFrameHeader(piece[at++] as number);
       at += payloadBytes;

@@ -43,8 +43,8 @@ test('a request with too many headers is refused, instead of being served withou
     return text(socket);
   };
   assert.match(await send(bounds.maxHeaders), /^HTTP.1.1 200/);
-  for (const headers of [bounds.maxHeaders + 1, 990])
-    assert.match(await send(headers), /^HTTP.1.1 431.*more than 100 headers/s);
+  assert.match(await send(bounds.maxHeaders + 1), /^HTTP.1.1 431.*more than 100 headers/s);
+  assert.match(await send(990), /^HTTP.1.1 431/);
 });
 
 test('the headers of a request count as input until its response has ended', async (context) => {

@@ -67,7 +67,7 @@ export class HttpPort {
     this.#listener = createNetServer({ ...options, ...keepAlive }, (socket) => this.#accept(socket));
     const maxHeaderSize = bounds.maxHeaderBytes + wireLimits.maxCredentialsBytes;
     this.#http = createServer({ maxHeaderSize, IncomingMessage: HttpRequest, keepAliveTimeout: bounds.idleTimeoutMs });
-    // Node.js drops further headers silently. One more than the limit shows that it was exceeded.
+    // Node.js keeps no more than this. One more than the limit lets `#handle` see that it was exceeded.
     this.#http.maxHeadersCount = bounds.maxHeaders + 1;
     this.#http.on('request', (request, response) => void this.#request(request, response));
     this.#http.on('upgrade', (request, stream, head) => {

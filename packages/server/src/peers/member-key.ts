@@ -86,7 +86,7 @@ export function encodePublicKey(certificate: X509Certificate | null): string | n
     // `asymmetricKeyDetails` would abort Node.js if the point is at infinity.
     const der = certificate?.publicKey.export({ type: 'spki', format: 'der' });
     if (der?.subarray(0, keyPrefix.length).equals(keyPrefix) !== true) return null;
-    return ECDH.convertKey(der.subarray(keyPrefix.length), curve, undefined, 'base64url', 'compressed').toString();
+    return ECDH.convertKey(der.subarray(keyPrefix.length), curve, undefined, 'base64url', 'compressed');
   } catch {
     return null;
   }

@@ -64,7 +64,7 @@ function* inPieces(writes: readonly Write[], pieceBytes: number): Generator<Uint
   let parts: Uint8Array[] = [];
   let room = pieceBytes;
   for (const { chunk, encoding } of writes) {
-    for (let rest = typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk; rest.length > 0; ) {
+    for (let rest = typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk; rest.length > 0;) {
       const part = rest.subarray(0, room);
       parts.push(part);
       rest = rest.subarray(part.length);

@@ -46,7 +46,7 @@ export class CertificateChain {
       next = findIssuer(next, [...unused.values()]);
     }
     this.leaf = leaf;
-    this.key = key.export({ type: 'pkcs8', format: 'pem' }).toString();
+    this.key = key.export({ type: 'pkcs8', format: 'pem' });
     this.path = path;
     this.#others = [...unused.values()];
   }

@@ -30,7 +30,7 @@ const maxNameLength = 64;
 /** Returns a new private key as PEM text. */
 export function generateKey(): string {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  return privateKey.export({ type: 'pkcs8', format: 'pem' });
 }
 
 /** Creates a certificate that only carries a key, for a peer that pins this key. */
@@ -82,7 +82,7 @@ async function sign({ authority, days, extensions, key, name }: SigningRequest):
     authority === null ? [] : parsePemCertificates(authority.cert, (pem) => new x509.X509Certificate(pem));
   const [issuer] = issuers;
   const subject = [{ CN: [name.slice(0, maxNameLength)] }];
-  const publicKey = new x509.PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString());
+  const publicKey = new x509.PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }));
   const signingKey = createPrivateKey(authority?.key ?? key);
   const algorithm = algorithmOf(signingKey);
   const pkcs8 = signingKey.export({ type: 'pkcs8', format: 'der' });

@@ -77,7 +77,9 @@ test("a port refuses a client's certificate with its own curve, however the hand
   for (const variant of variants) {
     const acceptWith = async (certificate: typeof ordinary): Promise<string> =>
       accept(context, (port) => {
-        const socket = connect({ host, port, ca: authority.cert, ...variant, ...certificate }).on('error', () => {});
+        // A post-quantum key would make the ClientHello span several records too, and use up the handshake's bytes.
+        const options = { ecdhCurve: 'X25519:P-256', ...variant, ...certificate };
+        const socket = connect({ host, port, ca: authority.cert, ...options }).on('error', () => {});
         // The smallest size makes the certificates span several records.
         socket.setMaxSendFragment(512);
         return socket;

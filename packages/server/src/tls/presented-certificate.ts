@@ -18,7 +18,7 @@ interface WithHandle {
 export function presentedCertificate(socket: TLSSocket): X509Certificate | null {
   const session = (socket as unknown as WithHandle).ssl?.getSession();
   if (!session) return null;
-  for (let at = contentsAt(session, 0).start; at < session.length; ) {
+  for (let at = contentsAt(session, 0).start; at < session.length;) {
     const { end, start } = contentsAt(session, at);
     if (session[at] === peerTag) return new X509Certificate(session.subarray(start, end));
     at = end;

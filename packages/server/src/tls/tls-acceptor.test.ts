@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createCipheriv, createHmac, randomBytes, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
-import { Duplex } from 'node:stream';
+import { compose, Duplex, PassThrough } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { type ConnectionOptions, connect, TLSSocket } from 'node:tls';
@@ -157,7 +157,7 @@ async function connectRaw(context: TestContext) {
   );
   await once(server.listen(0, host), 'listening');
   const raw = connectTcp((server.address() as AddressInfo).port, host).on('error', () => {});
-  const socket = Duplex.from({ readable: raw, writable: raw });
+  const socket = compose(raw, new PassThrough());
   let secret = '';
   connect({ socket, host, ca: authority.cert, ciphers: 'TLS_AES_128_GCM_SHA256' })
     .on('keylog', (line) => (secret ||= /^CLIENT_TRAFFIC_SECRET_0 \w+ (\w+)/.exec(String(line))?.[1] ?? ''))

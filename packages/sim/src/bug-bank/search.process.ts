@@ -60,7 +60,7 @@ process.once('disconnect', onOrphaned);
 if ('seed' in task) await replay(task);
 else await search(task);
 process.off('disconnect', onOrphaned);
-process.disconnect();
+process.disconnect?.();
 
 async function search(plan: SearchPlan): Promise<void> {
   // Runs create many expected errors, and stack traces are expensive. Replay a seed to get them.

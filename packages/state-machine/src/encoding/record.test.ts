@@ -13,7 +13,7 @@ const writer = new BinaryWriter();
 const key = recordKey(1);
 const fields = struct({ n: uint, mask: int32, name: nullable(text), prefix: latin1, values: list(bytes) });
 
-test('a row survives a round trip and shares no memory with its record', () => {
+test('a row survives a round trip and shares no memory with its record', async () => {
   const rows = fc.record(
     {
       n: fc.maxSafeNat(),
@@ -24,7 +24,7 @@ test('a row survives a round trip and shares no memory with its record', () => {
     },
     { noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (row) => {
       const value = Buffer.from(encodeRecord(key, fields, row).value);
       const decoded = decodeRecord(key, fields, value).row;

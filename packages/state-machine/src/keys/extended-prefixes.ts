@@ -33,7 +33,7 @@ export function findExtendedPrefix(prefixes: ExtendedPrefixes, key: string): Ext
 }
 
 function findListed(prefixes: ExtendedPrefixes, key: string): ExtendedPrefix | null {
-  for (let start = key; start !== ''; ) {
+  for (let start = key; start !== '';) {
     const position = partitionPoint(0, prefixes.length, (index) => prefixes[index]!.text <= start);
     if (position === 0) return null;
     const before = prefixes[position - 1]!;
@@ -122,7 +122,7 @@ export function reassignPrefixes(
 /** Returns the owners that gain or lose keys between two lists. */
 export function findChangedOwners(a: ExtendedPrefixes, b: ExtendedPrefixes): Set<string> {
   const owners = new Set<string>();
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length || j < b.length;) {
     const text = j === b.length || (i < a.length && a[i]!.text <= b[j]!.text) ? a[i]!.text : b[j]!.text;
     const old = a[i]?.text === text ? a[i++] : undefined;
     const next = b[j]?.text === text ? b[j++] : undefined;

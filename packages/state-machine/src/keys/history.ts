@@ -88,7 +88,7 @@ export function* historyPageInSteps(
   const start = byRevision.find(first);
   const needs = new Map<Version, Need>();
   let bytes = 0;
-  for (let position = start; position < byRevision.end; ) {
+  for (let position = start; position < byRevision.end;) {
     const revision = keys.revision(byRevision.at(position));
     const isFull = position > start && (demand.isExhausted || position - start >= maxVersionsPerPage);
     if (isFull) return { revisions, next: revision, done: false };

@@ -302,7 +302,7 @@ function* visitPuts(
   revision: Revision,
   onPut: (version: Version) => void,
 ): Steps<void> {
-  for (let from = low; ; ) {
+  for (let from = low; ;) {
     let visits = 0;
     let lastKey = from;
     const visit = (latest: Version): boolean => {

@@ -266,8 +266,8 @@ const step = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('checkpoint', 'sweep', 'restart') }) },
 );
 
-test('historical reads are correct on members that sweep and restart at different times', () => {
-  fc.assert(
+test('historical reads are correct on members that sweep and restart at different times', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
       const [idle, busy] = [new MachineMember(), new MachineMember()];
       const members = [idle, busy];

@@ -105,7 +105,7 @@ export function verifyBlock(recordKey: Uint8Array, record: Uint8Array): readonly
   const bytes = withoutChecksum(record);
   const checksums: Hash64[] = [];
   const actual = { high: 0, low: 0 };
-  for (const versions = new BlockReader(recordKey, bytes); versions.next(); ) {
+  for (const versions = new BlockReader(recordKey, bytes); versions.next();) {
     const checksum = versions.checksum();
     checksums[versions.slot] = checksum;
     combineInto(actual, versions.slot, checksum);

@@ -64,10 +64,10 @@ class IndexWithModel {
   }
 }
 
-test('ranges and counts match a full scan, after inserts and after a bulk load', () => {
+test('ranges and counts match a full scan, after inserts and after a bulk load', async () => {
   const key = fc.string({ maxLength: 3, unit: fc.constantFrom('a', 'aaa', 'b', '\u0000', '\u00ff') });
   const step = fc.tuple(fc.constantFrom('put', 'delete', 'compact'), key);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: 'max' }), fc.array(fc.tuple(key, key)), (steps, spans) => {
       const subject = new IndexWithModel();
       for (const [what, one] of steps) subject[what](one);

@@ -15,9 +15,9 @@ function assertSorts(names: readonly string[]): number {
   return pauses;
 }
 
-test('keys sort in byte order, including zero bytes and keys that are prefixes of others', () => {
+test('keys sort in byte order, including zero bytes and keys that are prefixes of others', async () => {
   const key = fc.string({ unit: fc.constantFrom('\u0000', '\u00ff', 'a', 'shared/') });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(key, { maxLength: 600, size: 'max' }), (names) => void assertSorts(names)),
     { numRuns: 20 },
   );

@@ -4,9 +4,9 @@ import * as fc from 'fast-check';
 import type { Version } from './version.ts';
 import { VersionQueue } from './version-queue.ts';
 
-test('versions keep their positions while the byRevision grows and shrinks across pages', () => {
+test('versions keep their positions while the byRevision grows and shrinks across pages', async () => {
   const many = fc.oneof(fc.nat(10), fc.integer({ min: 4_090, max: 4_100 }), fc.nat(12_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(many, many), { maxLength: 6 }), (steps) => {
       // Each version equals its position, and each revision has three versions.
       const byRevision = new VersionQueue((version) => Math.floor(version / 3));

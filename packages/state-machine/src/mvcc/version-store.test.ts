@@ -20,8 +20,8 @@ import { VersionStore } from './version-store.ts';
 /** Returns an integer in [0, bound). */
 type Random = (bound: number) => number;
 
-test('long random logs match a model that copies all keys at every revision', () => {
-  fc.assert(fc.property(fc.noShrink(fc.integer()), runAgainstModel), { numRuns: 5 });
+test('long random logs match a model that copies all keys at every revision', async () => {
+  await fc.assert(fc.property(fc.noShrink(fc.integer()), runAgainstModel), { numRuns: 5 });
 });
 
 function runAgainstModel(seed: number): void {

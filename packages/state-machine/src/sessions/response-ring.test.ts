@@ -5,10 +5,10 @@ import * as fc from 'fast-check';
 import type { ResponseRecord } from './cached-response.ts';
 import { ResponseRing, type RingEntry } from './response-ring.ts';
 
-test('the ring matches a map while it wraps, grows and skips ahead', () => {
+test('the ring matches a map while it wraps, grows and skips ahead', async () => {
   const offset = fc.oneof(fc.nat(9), fc.nat(limits.maxSessionWindow - 1));
   const steps = fc.array(fc.tuple(fc.constantFrom('put', 'record', 'advance'), offset), { maxLength: 60, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(1, 2 ** 32 - 5, 2 ** 52), steps, (first, plan) => {
       const ring = new ResponseRing(1);
       ring.advance(first, () => {});

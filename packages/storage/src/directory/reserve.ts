@@ -26,7 +26,7 @@ export async function fillReserve(path: string, bytes: number): Promise<boolean>
   const chunk = randomFillSync(Buffer.alloc(Math.min(chunkBytes, bytes)));
   const file = await open(path, 'w', fileMode);
   try {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const count = Math.ceil(left / chunk.length);
       const chunks = Array.from({ length: count }, (_, i) => chunk.subarray(0, left - i * chunk.length));
       left -= (await file.writev(chunks)).bytesWritten;

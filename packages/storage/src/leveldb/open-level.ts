@@ -49,7 +49,7 @@ const putTag = 1;
 async function repeatBatches(level: Level, batches: readonly Buffer[]): Promise<void> {
   await using all = level.batch();
   for (const batch of batches) {
-    for (const cursor = new VarintCursor(batch.subarray(batchHeaderBytes)); !cursor.atEnd; ) {
+    for (const cursor = new VarintCursor(batch.subarray(batchHeaderBytes)); !cursor.atEnd;) {
       const isPut = cursor.varint() === putTag;
       const key = cursor.takePrefixed();
       if (isPut) all.put(key, cursor.takePrefixed());

@@ -27,7 +27,7 @@ async function* recordsBetween(
   to: Index,
   snapshot?: Snapshot,
 ): AsyncGenerator<StoredRecord, void, void> {
-  for (let next = from; next <= to; ) {
+  for (let next = from; next <= to;) {
     const range = { gte: recordKey(next), lte: recordKey(to), highWaterMarkBytes: scanBatchBytes, snapshot };
     const batch = await readRange(level, range, recordsPerFetch);
     if (batch.length === 0) return;

@@ -38,7 +38,7 @@ export function packEntries(
 ): { readonly records: readonly PackedRecord[]; readonly chain: number } {
   const records: PackedRecord[] = [];
   let chain = chainBefore;
-  for (let from = 0; from < entries.length; ) {
+  for (let from = 0; from < entries.length;) {
     let to = from;
     let bytes = recordHeaderBytes;
     do {

@@ -11,8 +11,8 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
   by: fc.nat(40),
 });
 
-test('the record index matches a sorted list under appends and removals at both ends', () => {
-  fc.assert(
+test('the record index matches a sorted list under appends and removals at both ends', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
       const records = new RecordIndex([]);
       let model: number[] = [];

@@ -31,7 +31,7 @@ async function saved(context: TestContext): Promise<{ path: string; summary: Sna
 
 function chunksOf(file: Buffer): Uint8Array[] {
   const chunks: Uint8Array[] = [];
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const end = at + 18 + file.readUInt32BE(at + 10);
     chunks.push(file.subarray(at, end));
     at = end;

@@ -247,7 +247,7 @@ export class BlobFiles {
  */
 async function createFile(path: string, contents: Uint8Array): Promise<void> {
   await using handle = await open(path, 'wx', fileMode);
-  for (let offset = 0; offset < contents.length; ) offset += (await handle.write(contents, offset)).bytesWritten;
+  for (let offset = 0; offset < contents.length;) offset += (await handle.write(contents, offset)).bytesWritten;
   await handle.datasync();
 }
 

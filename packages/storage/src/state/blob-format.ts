@@ -66,7 +66,7 @@ export function encodeFile(
 
 /** Yields the entries of a verified file. Keys and values are views. */
 export function* decodeFile(contents: Uint8Array): Generator<StateRecord & { readonly offset: number }, void, void> {
-  for (const reader = new FieldReader(contents); reader.left > 0; )
+  for (const reader = new FieldReader(contents); reader.left > 0;)
     yield { offset: reader.offset, ...readEntry(reader) };
 }
 

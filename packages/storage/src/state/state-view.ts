@@ -45,7 +45,7 @@ export class StateView implements RecordSource {
    */
   async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
     await using iterator = this.#level.iterator(this.#rangeFrom(new Uint8Array(0), scanBatchBytes));
-    for (let next = iterator.nextv(scanBatchRecords); ; ) {
+    for (let next = iterator.nextv(scanBatchRecords); ;) {
       const batch = await next.catch(throwReadError);
       if (batch.length === 0) return;
       next = iterator.nextv(scanBatchRecords);

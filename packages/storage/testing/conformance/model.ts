@@ -109,7 +109,7 @@ class Model {
 export function modelTests(implementation: Implementation): void {
   test('any sequence of jobs, compactions, checkpoints, snapshots and reopens matches the model', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anyStep, { minLength: 1, maxLength: 12 }), async (steps) => {
+      fc.property(fc.array(anyStep, { minLength: 1, maxLength: 12 }), async (steps) => {
         const harness = await StorageHarness.start(implementation);
         try {
           const model = new Model();

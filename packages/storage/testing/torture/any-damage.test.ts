@@ -113,7 +113,7 @@ async function assertDetectedOrHarmless(written: Written): Promise<void> {
   );
   const emptiedFiles = written.files.map((name): [[string, string, number, number]] => [[name, 'cut', 0, 1]]);
   await fc.assert(
-    fc.asyncProperty(damage, async ([name, kind, where, length]) => {
+    fc.property(damage, async ([name, kind, where, length]) => {
       await rm(broken, { recursive: true, force: true });
       await cp(written.directory, broken, { recursive: true });
       const file = await readFile(join(broken, name));

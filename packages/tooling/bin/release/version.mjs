@@ -4,10 +4,6 @@ import { isStable } from './channel.mjs';
 import { run } from './command.mjs';
 import { filesOf, readJson } from './files.mjs';
 
-/**
- * `npm run changeset` uses version 2, which runs on Node.js 20. That version would turn every minor release into a
- * major one, because some packages are peer dependencies of others.
- */
 const changesets = '@changesets/cli@3.2.0';
 /** The pages and files that name the repository, or a version to install. */
 const instructions = ['README.md', 'SECURITY.md', 'docs', 'deploy', 'packages/*/README.md', 'packages/cli/systemd'];

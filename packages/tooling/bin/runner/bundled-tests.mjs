@@ -28,7 +28,7 @@ export async function bundleTests(runs, { programs, root, folder }) {
     splitting: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20.19',
+    target: 'node26',
     conditions: ['conclave-source'],
     // Stack traces and the locations of tests refer to the sources.
     sourcemap: true,

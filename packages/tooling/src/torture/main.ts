@@ -1,9 +1,11 @@
 // `npm run torture` runs the storage fault tests and prints the two tables of docs/internals/durability.md with the
 // results. It fails if a row's test fails or does not run. Tests that this machine cannot run are skipped, which is
 // also a failure with CONCLAVE_TEST_REQUIRE=all.
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from 'node:test';
+import { inspect } from 'node:util';
 import { guard } from '@conclave/harness/processes/guardian';
 import { root } from '../workspace/packages.ts';
 import { type Fault, type Outcome, outcomeOf, parseFaults } from './fault-table.ts';
@@ -27,7 +29,7 @@ const stream = run({ files, concurrency: 2, timeout: fileTimeoutMs, forceExit: t
 stream.on('test:pass', ({ name, skip }) => outcomes.set(name, skip === undefined ? 'passed' : `skipped: ${skip}`));
 stream.on('test:fail', ({ details, name }) => {
   outcomes.set(name, 'FAILED');
-  console.log(`FAILED ${name}\n${String(details.error.cause ?? details.error)}\n`);
+  console.log(`FAILED ${name}\n${inspect(details.error.cause ?? details.error)}\n`);
 });
 stream.on('test:stdout', ({ message }) => {
   table += message;

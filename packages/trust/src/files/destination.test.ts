@@ -67,7 +67,7 @@ test("root's links are followed in a user namespace, where root has no user ID",
   if (!hasNamespaces) return context.skip('needs user namespaces');
   // The other user may not be able to read the repository.
   const source = await readFile(join(import.meta.dirname, 'destination.ts'), 'utf8');
-  const module = transformSync(source, { loader: 'ts', target: 'node20' }).code;
+  const module = transformSync(source, { loader: 'ts', target: 'node26' }).code;
   const input = `${module}\nconsole.log((await resolveDestination('/dev/stdout')).descriptor);`;
   const node = [process.execPath, '--input-type=module'];
   assert.equal(execFileSync('setpriv', [...namespace, ...node], { input, cwd: '/', encoding: 'utf8' }), '1\n');

@@ -15,7 +15,7 @@ async function addKeys(stage: Stage, parent = ''): Promise<string> {
 }
 
 async function listOverHttp(stage: Stage): Promise<void> {
-  for (let cursor = ''; ; ) {
+  for (let cursor = ''; ;) {
     const { next } = await stage.http<{ next: string | null }>('GET', `keys?prefix=many/&limit=1000${cursor}`);
     if (next === null) return;
     cursor = `&cursor=${encodeURIComponent(next)}`;

@@ -49,7 +49,7 @@ export async function overwrite(path: string, content: Buffer): Promise<void> {
   await using file = await open(path, constants.O_WRONLY | constants.O_NOFOLLOW);
   const { size } = await file.stat();
   const write = async (start: number, end: number): Promise<void> => {
-    for (let at = start; at < end; ) at += (await file.write(content, at, end - at, at)).bytesWritten;
+    for (let at = start; at < end;) at += (await file.write(content, at, end - at, at)).bytesWritten;
   };
   await write(size, content.length).catch(async (error: unknown) => {
     await file.truncate(size);

@@ -66,7 +66,7 @@ export class FolderListing {
     const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
     const end = this.#items[last + 1]?.start ?? this.#next;
     const reloaded: Item[] = [];
-    for (let next: Uint8Array | null = from; next !== null; ) {
+    for (let next: Uint8Array | null = from; next !== null;) {
       const page = await this.#page(next, refreshPageSize, end, signal);
       for (const item of page.items) reloaded.push(item);
       next = page.next;

@@ -37,7 +37,7 @@ export function buildPlot(
 
 /** Extends each gap over adjacent `undefined` values, so that no line is drawn across it. */
 function extendGaps(row: (number | null | undefined)[]): readonly (number | null | undefined)[] {
-  for (let start = 0; start < row.length; ) {
+  for (let start = 0; start < row.length;) {
     let end = start;
     while (end < row.length && typeof row[end] !== 'number') end++;
     if (row.slice(start, end).includes(null)) row.fill(null, start, end);

@@ -33,8 +33,7 @@ export type Origin =
   | { readonly from: 'leader'; readonly build: () => Operation | null };
 
 export type MutationResult =
-  | { readonly response: Response; readonly repeated: boolean }
-  | { readonly error: ProtocolError };
+  { readonly response: Response; readonly repeated: boolean } | { readonly error: ProtocolError };
 
 /** A command that is not in the log yet. */
 export type Intent = Command & {

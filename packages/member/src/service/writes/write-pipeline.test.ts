@@ -76,7 +76,7 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
   for (let i = 0; i < count; i++) forward(writes, 2 + (i % 2), operationOf(bytesOfEach));
   const turns: number[] = [];
-  for (let proposed = 0; proposed < count; ) {
+  for (let proposed = 0; proposed < count;) {
     wakes = 0;
     const taken = writes.takeProposals(defaultTuning.maxProposalsPerTurn);
     const bytes = taken.reduce((sum, { data }) => sum + data.length, 0);
