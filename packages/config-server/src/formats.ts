@@ -27,7 +27,7 @@ const library = Object.fromEntries(
 /** RFC 3986 allows a port of 99999, for which `new URL` throws, and forbids `?ids[]=1`, `/{id}` and `/Köln`. */
 const isUrl: Check = (text) => parses(() => new URL(text)) && !/[\s\p{Cc}"<>\\]|%(?![\dA-Fa-f]{2})/u.test(text);
 const isoDuration = /^P(\d+W|(?!$)(\d+Y)?(\d+M)?(\d+D)?(T(?!$)(\d+H)?(\d+M)?(\d+([.,]\d+)?S)?)?)$/;
-/** Follows RFC 1123. The library also applies the rules for international names, and so refuses `r3---a.example.com`. */
+/** Follows RFC 1123. The library also applies the rules for international names, and so refuses `r3---a.com`. */
 const isHostname: Check = (text) =>
   text.length <= 253 && text.split('.').every((label) => /^(?!-)[a-z\d-]{1,63}(?<!-)$/i.test(label));
 /** For formats that only say how to show or use a string. */

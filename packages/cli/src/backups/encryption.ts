@@ -67,6 +67,5 @@ export async function readHeaderMac(bytes: AsyncIterable<Uint8Array>): Promise<s
 }
 
 function readStream(path: string): ReadableStream<Uint8Array> {
-  // The default strategy of Node.js 20 counts chunks against a limit that is meant as bytes, and buffers a gigabyte.
-  return Readable.toWeb(createReadStream(path), { strategy: { highWaterMark: 1 } }) as ReadableStream<Uint8Array>;
+  return Readable.toWeb(createReadStream(path)) as ReadableStream<Uint8Array>;
 }

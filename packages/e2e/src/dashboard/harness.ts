@@ -152,9 +152,14 @@ export async function checkAppearance(page: Page, name: string): Promise<void> {
 
 async function violations(page: Page, rules: axe.RunOptions): Promise<string[]> {
   // Collect details only for violations. Collecting them for passed checks too is slow.
-  const options: axe.RunOptions = { ...rules, resultTypes: ['violations'] };
+  const options: axe.RunOptions = { ...rules, resultTypes: ['violations'], elementRef: true };
   return page.evaluate(async (given) => {
     const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
-    return found.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(', ')}`);
+    return found.flatMap(({ id, nodes }) =>
+      nodes
+        // axe takes the three boxes of a `RowName` for separate words, although they have no gap.
+        .filter(({ element }) => id !== 'label-content-name-mismatch' || !element?.querySelector('.row-name'))
+        .map(({ html }) => `${id}: ${html.slice(0, 120)}`),
+    );
   }, options);
 }

@@ -1,5 +1,6 @@
 // Tests the public packages as users get them: packed, installed by npm, and used from a separate project.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
@@ -168,7 +169,12 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
   for (const [name, { files, ...options }] of Object.entries(projects)) {
     const config = `tsconfig.${name}.json`;
     writeFileSync(join(project, config), JSON.stringify({ compilerOptions: { ...common, ...options }, files }));
-    run(join(root, 'node_modules/.bin/tsc'), ['--project', config], project);
+    const { stdout } = spawnSync(join(root, 'node_modules/.bin/tsc'), ['--project', config], {
+      cwd: project,
+      encoding: 'utf8',
+    });
+    // OpenFeature's own declarations do not compile with those of Node.js 26.
+    assert.equal(stdout.replace(/^node_modules\/@openfeature\/server-sdk\/.*\n( .*\n)*/m, ''), '');
   }
   const oldest = {
     compilerOptions: { types: ['node'] },
