@@ -1,8 +1,8 @@
-import { openFreezableBrowser } from '@conclave/harness/processes/browser';
+import { openBrowser } from '@conclave/harness/processes/browser';
 import { sum } from '../harness/statistics.ts';
 
-type Chromium = Awaited<ReturnType<typeof openFreezableBrowser>>;
-type Tab = Awaited<ReturnType<Chromium['context']['newPage']>>;
+type Chromium = Awaited<ReturnType<typeof openBrowser>>;
+type Tab = Awaited<ReturnType<Chromium['newPage']>>;
 
 /** A Chromium that starts when it is first needed. */
 export class Browser implements AsyncDisposable {
@@ -26,10 +26,10 @@ export class Browser implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#chromium?.[Symbol.asyncDispose]();
+    await this.#chromium?.close();
   }
 
-  async #context(): Promise<Chromium['context']> {
-    return (this.#chromium ??= await openFreezableBrowser(this.#profile)).context;
+  async #context(): Promise<Chromium> {
+    return (this.#chromium ??= await openBrowser(this.#profile));
   }
 }

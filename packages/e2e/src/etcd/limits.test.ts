@@ -104,6 +104,13 @@ function holdRequests(): Disposable & { count(): number } {
   return { count: () => held.length, [Symbol.dispose]: release };
 }
 
+/** Starts the calls in steps, because Node.js ends its own session if that has over 5,000 frames to send. */
+async function startCalls(client: GrpcClient, count: number, start: () => GrpcCall): Promise<GrpcCall[]> {
+  const calls: GrpcCall[] = [];
+  while (calls.length < count) if (calls.push(start()) % 1_000 === 0) await client.ping();
+  return calls;
+}
+
 const ended = (calls: readonly GrpcCall[]): string[] => calls.flatMap(({ outcome }) => outcome ?? []);
 
 test('an idle connection stays open if it answers pings, and is closed if it does not', async () => {
@@ -145,7 +152,7 @@ test('a connection has 5,120 calls, and a canceled one counts until the member h
   await client.ping();
   assert.equal(client.session.remoteSettings.maxConcurrentStreams, 5_120);
   using held = holdRequests();
-  const calls = Array.from({ length: 5_120 }, () => client.start(paths.range).send(key));
+  const calls = await startCalls(client, 5_120, () => client.start(paths.range).send(key));
   await until(() => held.count() === calls.length);
   for (const { stream } of calls.slice(0, 100)) stream.close(constants.NGHTTP2_CANCEL);
   await client.ping();
@@ -157,7 +164,7 @@ test('a connection has 5,120 calls, and a canceled one counts until the member h
 
 test('calls that last cannot fill a connection, so its client never queues the others forever (etcd #8238)', async () => {
   using client = dial();
-  const lasting = Array.from({ length: 5_200 }, () => client.start(paths.keepAlive));
+  const lasting = await startCalls(client, 5_200, () => client.start(paths.keepAlive));
   await until(() => ended(lasting).length === 5_200 - 4_096);
   assert.deepEqual(new Set(ended(lasting)), new Set([tooManyRequests]));
   assert.equal(await client.call(paths.lock, key), tooManyRequests);
@@ -412,7 +419,7 @@ test('a body in chunks of one byte takes no more memory than one in large chunks
     const spy = (event: unknown): void => {
       const { request: body } = event as { request: IncomingMessage };
       const push = body.push.bind(body);
-      body.push = (chunk) => (received++, push(chunk));
+      body.push = (chunk: Buffer | null) => ((received += chunk?.length ?? 0), push(chunk));
     };
     subscribe('http.server.request.start', spy);
     socket.write(`${start} HTTP/1.1\r\n${headers.join('\r\n')}\r\ntransfer-encoding: chunked\r\n\r\n1\r\n \r\n`);

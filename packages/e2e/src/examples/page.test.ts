@@ -1,7 +1,7 @@
 // A browser as a client: Debian's Chromium against a real cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { collectPageErrors, openBrowser, openFreezableBrowser } from '@conclave/harness/processes/browser';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -22,8 +22,8 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
   await client.put('other', 'unseen');
 
   using profile = temporaryDirectory();
-  await using browser = await openFreezableBrowser(profile.path);
-  const page = await browser.context.newPage();
+  await using browser = await openBrowser(profile.path);
+  const page = await browser.newPage();
   const pageErrors = await collectPageErrors(page);
   let socketUrl = '';
   page.on('websocket', (socket) => socket.on('framereceived', () => (socketUrl = socket.url())));
@@ -68,15 +68,17 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
   await waitForText(page, 'changes', changes.join(' '));
   assert.equal(pageErrors.join('\n'), '');
 
-  // Open another tab first, because Chromium freezes only hidden pages.
-  await browser.context.newPage();
-  const developer = await browser.context.newCDPSession(page);
-  await developer.send('Page.setWebLifecycleState', { state: 'frozen' });
+  // The debugger freezes the page, because Playwright keeps it visible, and Chromium freezes only hidden pages.
+  const developer = await browser.newCDPSession(page);
+  await developer.send('Debugger.enable');
+  await developer.send('Debugger.pause');
   const before = changes.join(' ');
   for (let i = 1; i <= 20; i++) await put('flags/dark', `while it is frozen ${i}`);
-  assert.equal(await textOf(page, 'changes'), before, 'it is not frozen');
-  await developer.send('Page.setWebLifecycleState', { state: 'active' });
-  await page.bringToFront();
+  const { result } = await developer.send('Runtime.evaluate', {
+    expression: "document.querySelector('#changes').innerText",
+  });
+  assert.equal(String(result.value).replaceAll(/\s+/g, ' ').trim(), before, 'it is not frozen');
+  await developer.send('Debugger.disable');
   await waitForText(page, 'changes', changes.join(' '));
   await edit('2');
 

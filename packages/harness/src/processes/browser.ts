@@ -1,6 +1,5 @@
 // Launches the system's Chromium for browser tests.
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
-import { Child } from './child.ts';
 import { programPath } from './requires.ts';
 import { startThirdParty } from './third-party.ts';
 
@@ -49,32 +48,6 @@ export async function openBrowser(profile: string, extraFlags: readonly string[]
     timeout: startTimeoutMs,
   });
   return startThirdParty('chromium', launching);
-}
-
-/**
- * Opens a browser whose pages can be frozen. Playwright keeps the pages of a browser that it launches visible, and
- * Chromium silently ignores `Page.setWebLifecycleState` for a visible page. So this attaches over CDP instead.
- */
-export async function openFreezableBrowser(profile: string): Promise<AsyncDisposable & { context: BrowserContext }> {
-  const extraFlags = ['--remote-debugging-port=0', `--user-data-dir=${profile}`, '--disable-dev-shm-usage'];
-  const child = new Child([...flags, ...extraFlags], { program: programPath('chromium') as string });
-  try {
-    const line = await startThirdParty('chromium', child.line(/^DevTools listening on ws:/, startTimeoutMs));
-    const endpoint = line.slice(line.indexOf('ws:'));
-    const browser = await chromium.connectOverCDP(endpoint, { noDefaults: true, timeout: startTimeoutMs });
-    const [context] = browser.contexts();
-    if (context === undefined) throw new Error('the browser has no window');
-    return {
-      context,
-      [Symbol.asyncDispose]: async () => {
-        await browser.close();
-        await child[Symbol.asyncDispose]();
-      },
-    };
-  } catch (error) {
-    await child[Symbol.asyncDispose]();
-    throw error;
-  }
 }
 
 /**
