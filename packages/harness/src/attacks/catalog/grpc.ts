@@ -141,9 +141,14 @@ export const grpcRefusedStreams: Attack = {
   run: async (target) => {
     const body = Buffer.alloc(1_000_000);
     const refused = [headerBlock('/', { ':method': 'HEAD' }), headerBlock('/')];
+    // Until the member's settings are acknowledged, a stream's window is 64 KiB, and more data ends the connection.
+    const acknowledgement = frame(frameTypes.settings, frameFlags.ack, 0);
+    const start = (stream: number): Buffer[] => (stream === 1 ? [acknowledgement] : []);
     await send(
       target,
-      refused.map((headers) => calls(1, (stream) => callFrames(stream, headers, body))),
+      refused.map((headers) =>
+        calls(1, (stream) => Buffer.concat([...start(stream), callFrames(stream, headers, body)])),
+      ),
     );
   },
 };
