@@ -43,7 +43,7 @@ function parses(parse: () => unknown): boolean {
   }
 }
 
-/** The library would accept every string if a format is unknown to it. */
+/** The supported formats. `readSchema` must check for others, because the library lets any string match them. */
 export const formats: Readonly<Record<string, Check>> = {
   ...library,
   uri: isUrl,

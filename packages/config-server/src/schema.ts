@@ -5,7 +5,10 @@ import { pointer } from '@conclave/config/internal';
 import { formats } from './formats.ts';
 import { isObject } from './json.ts';
 
-/** Every subschema by its JSON Pointer, without annotations. The root is `''`. Each `$ref` is a further key. */
+/**
+ * Every subschema by its JSON Pointer, without annotations. The root is `''`. The target of a `$ref` is also listed
+ * under the value of that `$ref`.
+ */
 export type Subschemas = Record<string, Schema>;
 
 /** Its message completes a sentence whose subject is the schema. */
@@ -204,7 +207,7 @@ export function readSchema(root: unknown): Subschemas {
     return target;
   };
   const targets = references.map(resolve);
-  // The references are resolved, so the validator must not interpret the schema's own names and drafts.
+  // The validator would refuse a repeated `$id` and ignore the keywords of another draft, so it gets our own anchors.
   for (const subschema of Object.values(subschemas))
     for (const name of ['$schema', '$id', '$anchor']) delete subschema[name];
   for (const [index, { from }] of references.entries()) {

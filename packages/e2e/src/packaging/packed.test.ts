@@ -169,10 +169,11 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
   for (const [name, { files, ...options }] of Object.entries(projects)) {
     const config = `tsconfig.${name}.json`;
     writeFileSync(join(project, config), JSON.stringify({ compilerOptions: { ...common, ...options }, files }));
-    const { stdout } = spawnSync(join(root, 'node_modules/.bin/tsc'), ['--project', config], {
+    const { signal, stderr, stdout } = spawnSync(join(root, 'node_modules/.bin/tsc'), ['--project', config], {
       cwd: project,
       encoding: 'utf8',
     });
+    assert.deepEqual({ signal, stderr }, { signal: null, stderr: '' });
     // OpenFeature's own declarations do not compile with those of Node.js 26.
     assert.equal(stdout.replace(/^node_modules\/@openfeature\/server-sdk\/.*\n( .*\n)*/m, ''), '');
   }
