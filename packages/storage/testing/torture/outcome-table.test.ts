@@ -30,12 +30,13 @@ test('damage to each file has the outcome listed in docs/internals/durability.md
   assert.equal(tableIn(readDocument()), table);
 });
 
-test('every fault listed in docs/internals/durability.md names an existing test', () => {
+test('every fault listed in README.md names an existing test', () => {
   const elsewhere = '../../../e2e/src/failures/copied-directory.test.ts';
   const tests = [...readdirSync(import.meta.dirname).filter((name) => name.endsWith('.test.ts')), elsewhere]
     .map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))
     .join('\n');
-  const events = [...readDocument().matchAll(/^\| .* \| \*(.+)\* \|$/gm)].map(([, name]) => name!);
+  const readme = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
+  const events = [...readme.matchAll(/^\| .* \| \*(.+)\* \|$/gm)].map(([, name]) => name!);
   assert.ok(events.length >= 10, `${events.length} events`);
   assert.deepEqual(
     events.filter((name) => !tests.includes(name)),

@@ -1,4 +1,4 @@
-// Parses the table of faults in docs/internals/durability.md, in which each row names its test.
+// Parses the table of faults in packages/storage/testing/torture/README.md, in which each row names its test.
 
 export type Outcome = 'passed' | 'FAILED' | 'not run' | `skipped: ${string}`;
 

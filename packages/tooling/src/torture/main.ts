@@ -1,6 +1,6 @@
-// `npm run torture` runs the storage fault tests and prints the two tables of docs/internals/durability.md with the
-// results. It fails if a row's test fails or does not run. Tests that this machine cannot run are skipped, which is
-// also a failure with CONCLAVE_TEST_REQUIRE=all.
+// `npm run torture` runs the storage fault tests, and prints their results for the damaged files of
+// docs/internals/durability.md and for the faults in their own README. It fails if a row's test fails or does not run.
+// Tests that this machine cannot run are skipped, which is also a failure with CONCLAVE_TEST_REQUIRE=all.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ for await (const _ of stream);
 
 console.log(`Result of opening a directory with one damaged file:\n\n${table}`);
 console.log('Other faults:\n');
-const faults = parseFaults(readFileSync(join(root, 'docs/internals/durability.md'), 'utf8'));
+const faults = parseFaults(readFileSync(join(root, testDirectory, 'README.md'), 'utf8'));
 const rows = faults.map((fault): readonly [Fault, Outcome] => [fault, outcomeOf(fault, outcomes)]);
 for (const [{ fault, result }, outcome] of rows) console.log(`| ${fault} | ${result} | ${outcome} |`);
 
