@@ -2,6 +2,7 @@ import { type CallOptions, type Client, ConclaveError } from '@conclave/client';
 import { type Environment, sleep, unwrap } from '@conclave/client/internal';
 import type { Release, StoredDocument } from '@conclave/config';
 import {
+  awaitsApproval,
   configKeys,
   deleteReports,
   type Fleet,
@@ -270,7 +271,7 @@ async function readWithoutSchema(...read: Parameters<typeof readStored>): Promis
 }
 
 function canAdvance({ policy, release }: StoredDocument): boolean {
-  return isOpen(release) && (policy?.approval === undefined || release?.approver !== undefined);
+  return isOpen(release) && !awaitsApproval(policy, release);
 }
 
 /** Returns the reason that the history shows. A completion is written by the leader, so it names the people. */

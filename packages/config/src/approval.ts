@@ -1,7 +1,7 @@
 // The rules for proposing and approving a release. Members enforce them, and tools use them to explain a refusal early.
 import type { AccessInfo } from '@conclave/client/admin';
 import type { Permission } from '@conclave/protocol';
-import { type Policy, type Release, releaseKey } from './records.ts';
+import { isOpen, type Policy, type Release, releaseKey } from './records.ts';
 
 type User = Pick<AccessInfo, 'principal' | 'roles' | 'sub'>;
 
@@ -19,6 +19,11 @@ export function whyNotAuthor(policy: Policy, user: User): string | null {
   if (policy.people === undefined || personOf(policy, user) !== undefined) return null;
   if (policy.allowedAuthors?.includes(principal) === true) return null;
   return `its author must sign in with ${policy.people}, which ${principal} has not done`;
+}
+
+/** Returns whether an open release lacks the approval that its policy requires. */
+export function awaitsApproval(policy: Policy | null, release: Release | null): boolean {
+  return isOpen(release) && policy?.approval !== undefined && release?.approver === undefined;
 }
 
 /** Returns why the user may not approve a proposed release, or `null` if the policy allows it. */

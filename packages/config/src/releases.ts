@@ -12,7 +12,7 @@ import {
   unwrap,
   writeRules,
 } from '@conclave/client/internal';
-import { describeApprover } from './approval.ts';
+import { awaitsApproval, describeApprover } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { type Fleet, lacksLabel, type Progress, progressOf, readFleet, vacanciesOf } from './fleet.ts';
 import { isOpen, type Policy, type Release, type ReleaseRecord, type ReleaseState } from './records.ts';
@@ -182,8 +182,7 @@ async function describeDocument(root: Client, stored: StoredDocument, options: C
 
 function waitingFor(release: Release, policy: Policy | null, documents: readonly Described[]): string | null {
   if (!isOpen(release)) return null;
-  if (policy?.approval !== undefined && release.approver === undefined)
-    return `approval by ${describeApprover(policy)}`;
+  if (awaitsApproval(policy, release)) return `approval by ${describeApprover(policy!)}`;
   const step = policy?.rollout?.steps[release.step?.index ?? 0] ?? '';
   for (const { document, fleet } of documents) {
     const { key, progress } = document;

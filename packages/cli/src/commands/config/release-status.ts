@@ -2,6 +2,7 @@
 import { unwrap } from '@conclave/client/internal';
 import { inspectRelease, type Policy, type ReleaseStatus } from '@conclave/config';
 import {
+  awaitsApproval,
   describeApprover,
   differences,
   isOpen,
@@ -67,10 +68,6 @@ export async function followRelease({ client }: Connection, name: string, revisi
   throw new Error(`the watch on the release of ${name} has ended`);
 }
 
-export function awaitsApproval({ policy, release }: ReleaseStatus): boolean {
-  return isOpen(release) && policy?.approval !== undefined && release.approver === undefined;
-}
-
 /** Warns if a rollout cannot begin, because no process would try its candidate. */
 export async function warnIfUnattended(connection: Connection, name: string): Promise<void> {
   const { call, client } = connection;
@@ -88,8 +85,8 @@ export async function warnIfUnattended(connection: Connection, name: string): Pr
 }
 
 export function printNextSteps(flags: NamespaceFlags, name: string, status: ReleaseStatus): void {
-  const { policy, revision } = status;
-  if (awaitsApproval(status)) {
+  const { policy, release, revision } = status;
+  if (awaitsApproval(policy, release)) {
     const approve = formatCommand(flags, 'approve', name, '--if-revision', revision);
     printLine(`to approve, as ${describeApprover(policy ?? {})}: ${approve}`);
   }

@@ -1,4 +1,5 @@
 import { approveRelease, inspectConfig, inspectRelease, listInstances } from '@conclave/config';
+import { awaitsApproval } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { integer, toggle } from '../../command-line/flag.ts';
@@ -6,14 +7,7 @@ import { confirm } from '../../confirm.ts';
 import { exitCode, NegativeResult, UsageError } from '../../exit.ts';
 import { formatCount, printJson, printLine, report } from '../../output.ts';
 import { type DocumentFlags, documentFlags, formatCommand, notFound, withDocument } from './document.ts';
-import {
-  awaitsApproval,
-  followRelease,
-  jsonRelease,
-  printInstances,
-  printRelease,
-  warnIfUnattended,
-} from './release-status.ts';
+import { followRelease, jsonRelease, printInstances, printRelease, warnIfUnattended } from './release-status.ts';
 
 export const status: Command = command({
   summary: 'Show the latest release of the document, and how its instances are doing.',
@@ -83,7 +77,7 @@ export const approve: Command = command({
 /** Returns the revision of the proposal that the user has seen and accepted. */
 async function askApprover(flags: DocumentFlags, connection: Connection, name: string): Promise<number> {
   const proposal = await inspectRelease(connection.client, name, connection.call);
-  if (proposal === null || !awaitsApproval(proposal))
+  if (proposal === null || !awaitsApproval(proposal.policy, proposal.release))
     throw new NegativeResult(`${name} has no release that waits for approval`);
   if (flags.json || !process.stdin.isTTY) {
     const review = formatCommand(flags, 'status', name, '--revision', proposal.revision);

@@ -1,6 +1,6 @@
 import type { Entry } from '@conclave/client';
 import { approveRelease, inspectRelease, type Release, type ReleaseStatus, rollbackConfig } from '@conclave/config';
-import { isOpen, type ReleasedDocument, reveal, whyNotApprover } from '@conclave/config/internal';
+import { awaitsApproval, isOpen, type ReleasedDocument, reveal, whyNotApprover } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { may, user } from '../../auth/user.ts';
@@ -67,8 +67,7 @@ interface StatusProps extends LatestReleaseProps {
 function Status({ document, entry, onDecide, status, time }: StatusProps): JSX.Element {
   const { key } = document;
   const { documents, policy, release, waitingFor } = status;
-  const needsApproval = isOpen(release) && policy?.approval !== undefined && release.approver === undefined;
-  const obstacle = needsApproval && user.value !== null ? whyNotApprover(policy, release, user.value) : null;
+  const obstacle = awaitsApproval(policy, release) && user.value ? whyNotApprover(policy, release, user.value) : null;
   const candidate = documents.find((item) => item.key === key)?.candidate;
   // Starting from the candidate would silently undo a later change to the document.
   const canRevise =
