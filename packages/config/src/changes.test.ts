@@ -55,8 +55,8 @@ test('a text of several lines shows only the lines that changed', () => {
   const lines = Array.from({ length: 400 }, (_, i) => `line ${i}`);
   const [before, after] = [lines, lines.with(2, 'new').toSpliced(397, 1)].map((each) => each.join('\n'));
   const hunks = [
-    { oldLine: 3, line: 3, removed: ['"line 2"'], added: ['"new"'] },
-    { oldLine: 398, line: 398, removed: ['"line 397"'], added: [] },
+    { line: 3, removed: ['"line 2"'], added: ['"new"'] },
+    { line: 398, removed: ['"line 397"'], added: [] },
   ];
   assert.deepEqual(describeChanges(before!, after!)[0]?.hunks, hunks);
   assert.deepEqual(describeChanges(JSON.stringify({ a: before }), JSON.stringify({ a: after }))[0]?.hunks, hunks);

@@ -9,8 +9,7 @@ import { revealTogether } from './reveal.ts';
 
 /** Consecutive lines that have changed. */
 export interface Hunk {
-  /** The position of the first line in the old text and in the new one, from 1. */
-  readonly oldLine: number;
+  /** The position of the first line in the new text, from 1. */
   readonly line: number;
   readonly removed: readonly string[];
   readonly added: readonly string[];
@@ -95,7 +94,6 @@ export function compareLines(
   aligner: Aligner = new Aligner(),
 ): Hunk[] {
   return aligner.findGaps(before, after).map(({ end, oldEnd, oldStart, start }) => ({
-    oldLine: oldStart + 1,
     line: start + 1,
     removed: before.slice(oldStart, oldEnd),
     added: after.slice(start, end),

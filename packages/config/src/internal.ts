@@ -10,7 +10,7 @@ export * from './fleet.ts';
 export { readVersions } from './history.ts';
 export { workDefaults } from './instance/trial.ts';
 export { withJson } from './json-edit.ts';
-export { childrenOf, compactText, type JsonNode, locateJson, pointer } from './json-text.ts';
+export { childrenOf, compactText, type JsonNode, locateJson, pointer, stepsOf } from './json-text.ts';
 export { findLiveRelease, undoLiveRelease } from './live-release.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';

@@ -114,6 +114,12 @@ export function pointer(path: string, step: string | number): string {
   return `${path}/${String(step).replaceAll('~', '~0').replaceAll('/', '~1')}`;
 }
 
+/** Returns the names and indexes in a JSON Pointer. */
+export function stepsOf(path: string): string[] {
+  const [, ...steps] = path.split('/');
+  return steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
+}
+
 const numeral = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 
 /** Normalizes a JSON number without rounding: `1.50`, `15e-1` and `1.5` all become `15e-1`. */

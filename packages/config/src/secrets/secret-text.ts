@@ -1,7 +1,7 @@
 import { ConclaveError } from '@conclave/client';
 import { isEncrypted } from '@conclave/protocol';
 import { withJson } from '../json-edit.ts';
-import { childrenOf, type JsonNode, locateJson, pointer, textOf } from '../json-text.ts';
+import { childrenOf, type JsonNode, locateJson, pointer, stepsOf, textOf } from '../json-text.ts';
 import { configLimits } from '../records.ts';
 import { belongsTo, countRecipients, type Decrypt } from './encryption.ts';
 
@@ -84,11 +84,7 @@ export async function decryptSecrets(key: string, text: string, decrypt: Decrypt
 
 /** Returns the document with a string at a JSON Pointer. Creates the objects that lead to it. */
 export function withString(text: string, path: string, value: string): string {
-  const names = path
-    .split('/')
-    .slice(1)
-    .map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'));
-  return withJson(text, names, JSON.stringify(value));
+  return withJson(text, stepsOf(path), JSON.stringify(value));
 }
 
 /** Drops the line end and blank lines after a password. A longer text, such as a PEM file, keeps its own. */

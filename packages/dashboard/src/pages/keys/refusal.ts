@@ -1,5 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { childrenOf, type JsonNode, locateJson } from '@conclave/config/internal';
+import { childrenOf, type JsonNode, locateJson, stepsOf } from '@conclave/config/internal';
 import type { Span } from '../../design/codemirror.ts';
 
 /**
@@ -12,9 +12,8 @@ export function locateRefusal(error: unknown, text: string, isPolicy: boolean): 
   // If a new schema rejects the stored value, the path points into the document instead of the policy.
   if (rule !== (isPolicy ? 'record' : 'schema') || typeof path !== 'string') return null;
   let node: JsonNode = locateJson(text);
-  for (const part of path.split('/').slice(1)) {
+  for (const name of stepsOf(path)) {
     if (node.kind === 'scalar') break;
-    const name = part.replaceAll('~1', '/').replaceAll('~0', '~');
     const child: JsonNode | undefined = childrenOf(node).get(node.kind === 'array' ? Number(name) : name);
     if (child === undefined) break;
     node = child;
