@@ -44,8 +44,7 @@ export async function surveyCluster(target: Target, timeoutMs: number): Promise<
   const clients = new Map<MemberView, Client>();
   const unreachable: UnreachableEndpoint[] = [];
   const errors: ConclaveError[] = [];
-  let onResponse = (): void => {};
-  const firstResponse = new Promise<void>((resolve) => (onResponse = resolve));
+  const { promise: firstResponse, resolve: onResponse } = Promise.withResolvers<void>();
 
   const queryAll = async (urls: readonly string[]): Promise<void> => {
     const newUrls = [...new Set(urls)].filter((url) => !queried.has(url));
@@ -136,12 +135,8 @@ async function waitForConnectError(url: string): Promise<string> {
 
 /** Returns one view per member. A member can respond twice: through a tunnel and at its advertised address. */
 function deduplicate(views: readonly MemberView[]): MemberView[] {
-  const viewsById = new Map<string, MemberView>();
-  for (const view of views) {
-    const id = `${view.member} ${view.status.clusterId}`;
-    if (!viewsById.has(id)) viewsById.set(id, view);
-  }
-  return [...viewsById.values()].toSorted((a, b) => a.member - b.member);
+  const byMember = Map.groupBy(views, ({ member, status }) => `${member} ${status.clusterId}`);
+  return [...byMember.values()].map(([first]) => first!).toSorted((a, b) => a.member - b.member);
 }
 
 /** Whether two members see the same cluster, and the same leader or none. */

@@ -24,7 +24,7 @@ export async function readCredentials(
 
 async function fromFile(source: string, path: string): Promise<Credentials> {
   const read = async (): Promise<string> =>
-    readInput(`${source} ${path}`, async () => readText(path, credentialFile)).catch((error: unknown) => {
+    readInput(`${source} ${path}`, readText(path, credentialFile)).catch((error: unknown) => {
       throw /^(?:conclave_\w{64}|eyJ)/.test(path) ? new UsageError(`${source} must be a path, got a token`) : error;
     });
   const token = tokensByPipe.get(path) ?? (await read());

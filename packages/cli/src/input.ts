@@ -14,43 +14,38 @@ export interface JsonInput {
   readonly value: unknown;
 }
 
-/** Returns the result of `read`. `label` names the input in a refusal. */
-export async function readInput<T>(label: string, read: () => T | Promise<T>): Promise<T> {
-  try {
-    return await read();
-  } catch (error) {
+/** Returns the result of `reading`. `label` names the input in a refusal. */
+export async function readInput<T>(label: string, reading: Promise<T>): Promise<T> {
+  return reading.catch((error: unknown) => {
     throw toCommandError(label, error);
+  });
+}
+
+function readInputSync<T>(label: string, read: () => T, hint = ''): T {
+  try {
+    return read();
+  } catch (error) {
+    throw toCommandError(label, error, hint);
   }
 }
 
 /** Returns the text of the file that a flag names. */
 export function readFlagFile(flag: string, path: string, rules: InputRules): string {
-  try {
-    return readTextSync(path, rules);
-  } catch (error) {
-    throw toCommandError(`${flag} ${path}`, error);
-  }
+  return readInputSync(`${flag} ${path}`, () => readTextSync(path, rules));
 }
 
 export async function readJson(label: string, source: InputSource): Promise<JsonInput> {
-  return parseJson(label, await readInput(label, async () => readText(source, valueInput)));
+  return parseJson(label, await readInput(label, readText(source, valueInput)));
 }
 
 /** For many small files, this takes a fraction of the time of `readJson`. */
 export function readJsonFile(path: string): JsonInput {
-  try {
-    return parseJson(path, readTextSync(path, valueInput));
-  } catch (error) {
-    throw toCommandError(path, error);
-  }
+  const text = readInputSync(path, () => readTextSync(path, valueInput));
+  return parseJson(path, text);
 }
 
 export function parseJson(label: string, text: string, hint = ''): JsonInput {
-  try {
-    return { text, value: parseJsonInput(text, parseExactly) };
-  } catch (error) {
-    throw toCommandError(label, error, hint);
-  }
+  return { text, value: readInputSync(label, () => parseJsonInput(text, parseExactly), hint) };
 }
 
 function toCommandError(label: string, error: unknown, hint = ''): unknown {

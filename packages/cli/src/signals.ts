@@ -110,7 +110,7 @@ export async function flushAndExit(code: number): Promise<never> {
   if (interruptedAtMs !== null) return exitPromptly(code);
   interruptHandlers.clear();
   await flushOutput();
-  // Exit explicitly, because Node.js 20.20 can hang in its own teardown after child processes were killed.
+  // A timer of the command, such as a retry of `config render`, would keep the process alive.
   process.exit(code);
 }
 

@@ -67,8 +67,7 @@ export const put: Command = command({
     ...keyFlags,
   },
   async run(flags, key, value) {
-    const content =
-      value === '-' ? await readInput('the value', async () => readBytes(process.stdin, valueInput)) : value;
+    const content = value === '-' ? await readInput('the value', readBytes(process.stdin, valueInput)) : value;
     const result = await withClient(flags, async (connection) => {
       const options = { ...connection.write, ...given({ ifRevision: flags.ifRevision }) };
       const name = parseKey(flags, key);

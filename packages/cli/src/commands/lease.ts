@@ -1,5 +1,5 @@
 import { grantLease, renewLease } from '@conclave/client';
-import { inspectLease, type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
+import { type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
 import { leaseTimesLeft, limits } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
 import { clientFlags, withClient } from '../client.ts';
@@ -7,7 +7,7 @@ import { type Command, command } from '../command-line/command.ts';
 import { duration, parseInteger, required } from '../command-line/flag.ts';
 import { NegativeResult } from '../exit.ts';
 import { formatKey, jsonKey, report } from '../output.ts';
-import { checkKind, revokeCommand } from './session.ts';
+import { inspectAs, revokeCommand } from './session.ts';
 
 const grant = command({
   summary: 'Grant a lease.',
@@ -28,7 +28,7 @@ const renew = command({
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
     await withClient(flags, async ({ call, client }) => {
-      checkKind('lease', id, await inspectLease(client, id, call));
+      await inspectAs('lease', { call, client }, id);
       const ttlMs = await renewLease(client, id, call);
       if (ttlMs === null) throw new NegativeResult(`lease ${id} not found`);
       report(flags, { id, ttlMs }, `lease ${id} renewed for ${formatDuration(ttlMs)}`);
@@ -65,8 +65,7 @@ const inspect = command({
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
     await withClient(flags, async ({ call, client }) => {
-      const info = await inspectLease(client, id, call);
-      checkKind('lease', id, info);
+      const info = await inspectAs('lease', { call, client }, id);
       if (info === null) throw new NegativeResult(`lease ${id} not found`);
       const attached: Uint8Array[] = [];
       for await (const key of listLeaseKeys(client, id, call)) attached.push(key);

@@ -69,7 +69,7 @@ async function parsePlace(
 }
 
 async function readFirstLine(): Promise<string> {
-  return (await readInput('the join token', async () => readText(untilLineEnd(), credentialFile))).trim();
+  return (await readInput('the join token', readText(untilLineEnd(), credentialFile))).trim();
 }
 
 /** Does not wait for the end of the input, because `member replace` keeps its pipe open until the member has joined. */

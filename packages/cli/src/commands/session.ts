@@ -1,6 +1,6 @@
 import { revokeLease } from '@conclave/client';
-import { inspectLease, type LeaseInfo, listSessions } from '@conclave/client/admin';
-import { clientFlags, reason, withClient } from '../client.ts';
+import { inspectLease, type LeaseDetails, type LeaseInfo, listSessions } from '@conclave/client/admin';
+import { type Connection, clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parseInteger } from '../command-line/flag.ts';
 import { NegativeResult } from '../exit.ts';
@@ -33,8 +33,7 @@ const inspect = command({
   flags: clientFlags,
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
-    const info = await withClient(flags, async ({ call, client }) => inspectLease(client, id, call));
-    checkKind('session', id, info);
+    const info = await withClient(flags, async (connection) => inspectAs('session', connection, id));
     if (info === null) throw new NegativeResult(`session ${id} not found`);
     report(flags, jsonSession(info), [
       ['session', id],
@@ -57,7 +56,7 @@ export function revokeCommand(kind: Kind): Command {
     async run(flags, operand) {
       const id = parseInteger('ID', operand, 1);
       const revoked = await withClient(flags, async ({ call, client, write }) => {
-        checkKind(kind, id, await inspectLease(client, id, call));
+        await inspectAs(kind, { call, client }, id);
         return revokeLease(client, id, write);
       });
       if (revoked || flags.json) report(flags, { id, revoked }, `${kind} ${id} revoked`);
@@ -79,8 +78,10 @@ function jsonSession({ holds, id, keys, metadata, owner, ttlMs }: LeaseInfo): Re
   return { id, ttlMs, keys, holds, owner, metadata };
 }
 
-/** Throws if the ID belongs to the other kind. */
-export function checkKind(kind: Kind, id: number, info: LeaseInfo | null): void {
+/** Like `inspectLease`, but throws if the ID belongs to the other kind. */
+export async function inspectAs(kind: Kind, { call, client }: Connection, id: number): Promise<LeaseDetails | null> {
+  const info = await inspectLease(client, id, call);
   const found = info?.isSession === true ? 'session' : 'lease';
   if (info !== null && found !== kind) throw new NegativeResult(`${id} is a ${found}, use \`conclave ${found}\``);
+  return info;
 }

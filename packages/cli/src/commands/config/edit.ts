@@ -60,7 +60,7 @@ async function editUntilSaved<T>(
   for (;;) {
     await runEditor(file);
     try {
-      const text = await readInput('the document', async () => readText(file, valueInput));
+      const text = await readInput('the document', readText(file, valueInput));
       // Many editors add a final newline.
       if (['', base?.trim()].includes(text.trim())) return null;
       return await save(parseJson('the document', text).text);

@@ -177,7 +177,7 @@ async function editSecrets(
 async function readSecret(): Promise<string> {
   const input = process.stdin.isTTY
     ? await prompt()
-    : await readInput('the secret', async () => readText(process.stdin, valueInput));
+    : await readInput('the secret', readText(process.stdin, valueInput));
   const value = withoutLineEnd(input);
   if (value === '') throw new UsageError('the secret on stdin must not be empty');
   if (!value.includes('\n') && value !== value.trim())
