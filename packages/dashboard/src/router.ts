@@ -82,3 +82,8 @@ export function choiceOf<T extends string>(
 
 /** The text of the page's `SearchBox`, without surrounding spaces. */
 export const searchText: ReadonlySignal<string> = computed(() => current.value.query['search']?.trim() ?? '');
+
+/** Returns whether the fields of a row contain the search, in any case. */
+export function matchesSearch(search: string, ...fields: readonly (string | number | null)[]): boolean {
+  return fields.join(' ').toLowerCase().includes(search.toLowerCase());
+}

@@ -112,6 +112,18 @@ export function ActionButton({ class: className = '', ...button }: JSX.Intrinsic
   return <button type="button" {...button} class={`button action ${className as string}`} disabled={disabled} />;
 }
 
+type AddButtonProps = JSX.IntrinsicElements['button'] & { readonly text: string };
+
+/** Opens the dialog that creates something. */
+export function AddButton({ text, ...button }: AddButtonProps): JSX.Element {
+  return (
+    <ActionButton {...button}>
+      <Icon name="add" />
+      {text}
+    </ActionButton>
+  );
+}
+
 export interface RowActionProps {
   readonly text: string;
   /** Names the row for screen readers. */

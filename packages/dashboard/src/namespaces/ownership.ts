@@ -1,9 +1,8 @@
 // Keys, prefixes and lock names are in the form that `formatKey` returns.
 import { configKeys } from '@conclave/config/internal';
 import { documentAt } from '../pages/config/document.ts';
-import { parseKey } from '../pages/keys/key-name.ts';
+import { parseKey, textOfName } from '../pages/keys/key-name.ts';
 
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const recordPrefixes = [configKeys.policy, configKeys.release, configKeys.instances];
 
 export function startsWith(name: string, prefix: string): boolean {
@@ -20,7 +19,7 @@ export interface Owner {
 
 /** Returns where a key or lock belongs. A policy or a release belongs where its document does. */
 export function ownerOf(name: string, namespaces: readonly string[]): Owner {
-  const text = decoder.decode(parseKey(name));
+  const text = textOfName(name);
   const subject = text.slice(recordPrefixes.find((prefix) => text.startsWith(prefix))?.length);
   const namespace = namespaces.find((prefix) => subject.startsWith(prefix));
   return { prefix: namespace ?? documentAt(subject)?.namespace ?? '', isNamespace: namespace !== undefined };

@@ -8,7 +8,7 @@ import { SearchBox } from '../../design/controls.tsx';
 import { Cut, Empty } from '../../design/feedback.tsx';
 import { DateTime } from '../../design/time.tsx';
 import { Panel } from '../../panel.tsx';
-import { searchText } from '../../router.ts';
+import { matchesSearch, searchText } from '../../router.ts';
 
 const maxRecords = 500;
 
@@ -24,7 +24,7 @@ export function AuditTrail(): JSX.Element {
   });
   const records = query.value;
   const shown = (records ?? []).filter(({ details, principal, reason, subject }) =>
-    [principal, subject, reason, ...details].join(' ').toLowerCase().includes(searchText.value.toLowerCase()),
+    matchesSearch(searchText.value, principal, subject, reason, ...details),
   );
   const header = <SearchBox label="Filter the audit trail" placeholder="Filter by principal, action or reason" />;
   return (

@@ -3,11 +3,11 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
 import { user } from '../../auth/user.ts';
-import { ActionButton, RowAction, SearchBox } from '../../design/controls.tsx';
+import { AddButton, RowAction, SearchBox } from '../../design/controls.tsx';
 import { Cut, Empty } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
 import { Until, useNow } from '../../design/time.tsx';
-import { searchText } from '../../router.ts';
+import { matchesSearch, searchText } from '../../router.ts';
 import { type Choice, NewToken, PrincipalDialog } from './principal-dialogs.tsx';
 
 type Token = AccessRules['tokens'][number];
@@ -18,13 +18,12 @@ const maxTokensEach = 20;
 /** Lists people and services with their roles and tokens. Also lists blocked workloads, which have neither. */
 export function Principals({ rules }: { readonly rules: AccessRules }): JSX.Element {
   const [choice, choose] = useState<Choice | 'new' | null>(null);
-  const search = searchText.value.toLowerCase();
+  const search = searchText.value;
   const roles = new Map(rules.principals.map((principal) => [principal.name, principal.roles]));
   const tokens = Map.groupBy(rules.tokens.toReversed(), ({ principal }) => principal);
-  const matches = (...texts: string[]): boolean => texts.join(' ').toLowerCase().includes(search);
   const found = [...new Set([...roles.keys(), ...rules.blocked])].toSorted().flatMap((name) => {
-    const isMatch = matches(name, ...(roles.get(name) ?? []));
-    const own = (tokens.get(name) ?? []).filter(({ id, note }) => isMatch || matches(id, note));
+    const isMatch = matchesSearch(search, name, ...(roles.get(name) ?? []));
+    const own = (tokens.get(name) ?? []).filter(({ id, note }) => isMatch || matchesSearch(search, id, note));
     return isMatch || own.length > 0 ? [{ name, own }] : [];
   });
   const row = ({ name, own }: (typeof found)[number]): JSX.Element => {
@@ -59,10 +58,7 @@ export function Principals({ rules }: { readonly rules: AccessRules }): JSX.Elem
     <>
       <header class="toolbar">
         <SearchBox class="grow" label="Search principals" placeholder="Search by name, role or token" />
-        <ActionButton onClick={() => choose('new')}>
-          <Icon name="add" />
-          New token
-        </ActionButton>
+        <AddButton text="New token" onClick={() => choose('new')} />
       </header>
       {found.length === 0 ? (
         <Empty title={search === '' ? 'No principals yet' : 'No matching principals'}>

@@ -4,10 +4,9 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { GrantList } from '../../auth/rule-lists.tsx';
 import { client } from '../../cluster/connection.ts';
-import { ActionButton, Field, RowAction, TextField } from '../../design/controls.tsx';
+import { AddButton, Field, RowAction, TextField } from '../../design/controls.tsx';
 import { Callout } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
-import { Icon } from '../../design/icon.tsx';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { RulesDialog, type RulesProps } from './rules-dialog.tsx';
 
@@ -48,10 +47,7 @@ export function Roles({ rules }: { readonly rules: AccessRules }): JSX.Element {
     <>
       <header>
         <h2>Roles</h2>
-        <ActionButton class="side" onClick={() => choose(['edit', null])}>
-          <Icon name="add" />
-          New role
-        </ActionButton>
+        <AddButton text="New role" class="side" onClick={() => choose(['edit', null])} />
       </header>
       <ul class="rules">{rules.roles.map(row)}</ul>
       {action === 'edit' ? <RoleEditor {...dialog} existing={chosen} /> : null}

@@ -12,7 +12,7 @@ import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
 import { PageHead, Panel } from '../../panel.tsx';
-import { choiceOf, searchText } from '../../router.ts';
+import { choiceOf, matchesSearch, searchText } from '../../router.ts';
 
 interface ConnectedClient extends ClientDetails {
   readonly member: number;
@@ -35,9 +35,7 @@ export function ClientsPage(): JSX.Element {
   );
   const shown = connected
     .filter((connection) => mode === 'all' || isSlow(connection))
-    .filter(({ address, author, process }) =>
-      `${author ?? ''} ${process} ${address ?? ''}`.toLowerCase().includes(searchText.value.toLowerCase()),
-    )
+    .filter(({ address, author, process }) => matchesSearch(searchText.value, author, process, address))
     .toSorted(
       (a, b) => b.revisionsBehind - a.revisionsBehind || b.bufferedBytes - a.bufferedBytes || a.sinceMs - b.sinceMs,
     );

@@ -5,10 +5,9 @@ import { may } from '../../auth/user.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import { type ClusterStatus, status } from '../../cluster/status.ts';
 import { Loading } from '../../connection-status.tsx';
-import { ActionButton } from '../../design/controls.tsx';
+import { AddButton } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
-import { Icon } from '../../design/icon.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
 import { PageHead, Panel } from '../../panel.tsx';
@@ -27,12 +26,7 @@ export function ClusterPage(): JSX.Element {
   return (
     <>
       <PageHead page="cluster">
-        {may.value.isAdmin ? (
-          <ActionButton class="side" onClick={() => setAdding(true)}>
-            <Icon name="add" />
-            Add member
-          </ActionButton>
-        ) : null}
+        {may.value.isAdmin ? <AddButton text="Add member" class="side" onClick={() => setAdding(true)} /> : null}
       </PageHead>
       {cluster === null ? (
         <Loading />

@@ -1,5 +1,5 @@
 import { configKeys } from '@conclave/config/internal';
-import { formatKey, nameOfText, parseKey } from '../keys/key-name.ts';
+import { formatKey, nameOfText, parseKey, textOfName } from '../keys/key-name.ts';
 
 /** A configuration document, whether it exists or not. Its keys are in the form that `formatKey` returns. */
 export interface Document {
@@ -13,11 +13,9 @@ export interface Document {
   readonly instances: string;
 }
 
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-
 /** Returns the document that is stored at `key`, or `null` if that cannot be the key of a document. */
 export function documentAt(key: string): Document | null {
-  const text = decoder.decode(parseKey(key));
+  const text = textOfName(key);
   const [, namespace, name] = /^(?!conclave\/)(.*?)config\/(.+)$/s.exec(text) ?? [];
   if (namespace === undefined || name === undefined || nameOfText(text) !== formatKey(parseKey(key))) return null;
   return {

@@ -6,7 +6,7 @@ import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { inGroups, watchKeys } from '../../cluster/watch-keys.ts';
 import { isCovered } from '../../namespaces/coverage.ts';
-import { chosenNamespace } from '../../router.ts';
+import { chosenNamespace, matchesSearch } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 import { validateJson } from '../keys/value.ts';
 import { type Document, documentAt } from './document.ts';
@@ -44,7 +44,7 @@ export function documentLister(search: string, isDeleted: boolean): (signal: Abo
     const stored = new Map(items);
     const found = [...(isDeleted ? await listDeletions(signal) : stored)]
       .flatMap(([key, written]) => {
-        const document = key.toLowerCase().includes(search.toLowerCase()) ? documentAt(key) : null;
+        const document = matchesSearch(search, key) ? documentAt(key) : null;
         if (document === null || stored.has(key) === isDeleted) return [];
         const released = stored.get(document.release) ?? 0;
         return { document, revision: Math.max(written, released), isReleased: released >= written };

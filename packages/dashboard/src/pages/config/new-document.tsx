@@ -4,8 +4,7 @@ import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { TargetDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { ActionButton, TextField } from '../../design/controls.tsx';
-import { Icon } from '../../design/icon.tsx';
+import { AddButton, TextField } from '../../design/controls.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { navigate } from '../../router.ts';
 import { drafts, startDraft } from '../keys/drafts.ts';
@@ -20,10 +19,7 @@ export function NewDocument(): JSX.Element | null {
   if (namespace === undefined) return null;
   return (
     <>
-      <ActionButton class="side" onClick={() => setOpen(true)}>
-        <Icon name="add" />
-        New document
-      </ActionButton>
+      <AddButton text="New document" class="side" onClick={() => setOpen(true)} />
       {isOpen ? <NameDialog suggested={namespace} onClose={() => setOpen(false)} /> : null}
     </>
   );

@@ -14,8 +14,9 @@ import { Clock } from '../../design/time.tsx';
 import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { PageHead, Panel } from '../../panel.tsx';
-import { chosenNamespace, hrefTo, route, searchText, setParameter } from '../../router.ts';
+import { chosenNamespace, route, searchText, setParameter } from '../../router.ts';
 import { jobFolderOf } from '../keys/job-keys.ts';
+import { KeyLink } from '../keys/key-link.tsx';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type Change, matches, mergeChanges, toChanges, withRecords } from './feed.ts';
 
@@ -130,9 +131,7 @@ function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
         <span class={`badge ${tones[kind]}`}>{kind}</span>
       </td>
       <td class="long-name">
-        <a class="mono" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
-          {key}
-        </a>
+        <KeyLink name={key} />
         <p class="muted">{by}</p>
       </td>
       <td class="long-name muted wide-only">{by}</td>

@@ -1,5 +1,6 @@
 import type { EventsBatch, KeyEntry, WatchEvent } from '@conclave/client';
 import { configKeys } from '@conclave/config/internal';
+import { matchesSearch } from '../../router.ts';
 import { formatKey } from '../keys/key-name.ts';
 
 /** One row of the event feed. */
@@ -37,5 +38,5 @@ function classify(event: WatchEvent<KeyEntry>): Change['kind'] {
 }
 
 export function matches({ author, key, reason, kind }: Change, searchText: string): boolean {
-  return `${key} ${author ?? ''} ${reason ?? ''} ${kind}`.toLowerCase().includes(searchText.toLowerCase());
+  return matchesSearch(searchText, key, author, reason, kind);
 }

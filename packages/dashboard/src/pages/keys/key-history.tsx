@@ -21,13 +21,12 @@ import { hrefWith, route } from '../../router.ts';
 import { StateBadge } from '../config/state-badge.tsx';
 import { Diff } from './diff.tsx';
 import { summarize } from './diff-rows.ts';
-import { parseKey } from './key-name.ts';
+import { parseKey, textOfName } from './key-name.ts';
 import { RestoreDialog } from './saving.tsx';
 
 const pageSize = 20;
 const emergencies = { rollback: 'Rollback', forced: 'Forced' } as const;
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export interface KeyHistoryProps {
   readonly name: string;
@@ -47,7 +46,7 @@ export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): J
       const options = { limit: pageSize, signal, ...(before > 0 && { before }) };
       return recordRevisions === undefined
         ? listKeyHistory(client, parseKey(name), options)
-        : listDocumentHistory(client, decoder.decode(parseKey(name)), options);
+        : listDocumentHistory(client, textOfName(name), options);
     },
   );
   if (loaded === undefined) return error === null ? <Loading /> : <Failure error={error} />;

@@ -1,5 +1,6 @@
 const encoder = new TextEncoder();
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const lenient = new TextDecoder('utf-8', { ignoreBOM: true });
 
 const hexPrefix = '0x';
 /** A name in hexadecimal, within any number of quotes. Text that looks like this is shown with one more pair. */
@@ -21,6 +22,11 @@ export function formatKey(key: Uint8Array): string {
 /** Returns the name of the key that consists of this text. */
 export function nameOfText(text: string): string {
   return formatKey(encoder.encode(text));
+}
+
+/** Returns the key with this name as text. Invalid UTF-8 becomes U+FFFD. */
+export function textOfName(name: string): string {
+  return lenient.decode(parseKey(name));
 }
 
 export function parseKey(name: string): Uint8Array {

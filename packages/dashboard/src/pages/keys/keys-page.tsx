@@ -6,7 +6,7 @@ import { TargetDialog } from '../../change-dialog.tsx';
 import { maxMatches } from '../../cluster/polling.ts';
 import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
-import { ActionButton, SearchBox, TextField } from '../../design/controls.tsx';
+import { AddButton, SearchBox, TextField } from '../../design/controls.tsx';
 import { Cut, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
@@ -37,12 +37,7 @@ export function KeysPage(): JSX.Element {
             <Icon name="events" />
             Watch live
           </a>
-          {may.value.writeUnder(prefix) ? (
-            <ActionButton onClick={() => setAdding(true)}>
-              <Icon name="add" />
-              New key
-            </ActionButton>
-          ) : null}
+          {may.value.writeUnder(prefix) ? <AddButton text="New key" onClick={() => setAdding(true)} /> : null}
         </div>
       </PageHead>
       <div class={`split ${key === null ? '' : 'has-selection'}`}>

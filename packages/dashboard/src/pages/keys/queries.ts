@@ -8,6 +8,7 @@ import { type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
 import { inGroups } from '../../cluster/watch-keys.ts';
 import { hidesJobKeys } from '../../job-internals.tsx';
+import { matchesSearch } from '../../router.ts';
 import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { jobFolderOf, withoutJobKeys } from './job-keys.ts';
 import { formatKey, parseKey } from './key-name.ts';
@@ -128,10 +129,9 @@ export function useSearch(prefix: string, searchText: string): Scan<Item> {
       for await (const { keyBytes } of client.list(range, options)) yield { kind: 'key', start: keyBytes };
     }
   }
-  const needle = searchText.toLowerCase();
   const isMatch = ({ start }: Item): boolean => {
     const key = formatKey(start);
-    return key.toLowerCase().includes(needle) && (!hidesJobKeys(prefix) || jobFolderOf(key) === null);
+    return matchesSearch(searchText, key) && (!hidesJobKeys(prefix) || jobFolderOf(key) === null);
   };
-  return useScan(needle === '' ? null : `${prefix} ${needle}`, listKeys, isMatch, { idleMs: Infinity });
+  return useScan(searchText === '' ? null : `${prefix} ${searchText}`, listKeys, isMatch, { idleMs: Infinity });
 }

@@ -8,6 +8,7 @@ import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.t
 import { type Sort, type SortColumns, sortRows } from '../../design/sortable.tsx';
 import { isLockShown } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
+import { matchesSearch } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
 
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
@@ -47,8 +48,7 @@ export function useLockSearch<K extends string>(
   columns: SortColumns<LockListing, K>,
   sort: Sort<K>,
 ): Scan<LockListing> | null {
-  const needle = searchText.toLowerCase();
-  const isMatch = ({ name }: LockListing): boolean => name.toLowerCase().includes(needle);
+  const isMatch = ({ name }: LockListing): boolean => matchesSearch(searchText, name);
   async function* listSorted(signal: AbortSignal): AsyncGenerator<LockListing, void, void> {
     let first: LockListing[] = [];
     for await (const lock of listShownLocks(null, { signal })) {
@@ -57,7 +57,7 @@ export function useLockSearch<K extends string>(
     }
     yield* sortRows(first, columns, sort);
   }
-  const queryKey = needle === '' && sort.by === null ? null : `${sort.by} ${sort.direction} ${needle}`;
+  const queryKey = searchText === '' && sort.by === null ? null : `${sort.by} ${sort.direction} ${searchText}`;
   const scan = useScan(queryKey, sort.by === null ? (signal) => listShownLocks(null, { signal }) : listSorted, isMatch);
   return queryKey === null ? null : scan;
 }

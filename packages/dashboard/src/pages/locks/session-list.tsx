@@ -11,7 +11,7 @@ import { formatCount } from '../../design/format.ts';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
 import { Panel } from '../../panel.tsx';
-import { hrefWith, route, searchText } from '../../router.ts';
+import { hrefWith, matchesSearch, route, searchText } from '../../router.ts';
 import { readTimesLeft } from './queries.ts';
 import { SessionDetail, TimeLeft } from './session-detail.tsx';
 
@@ -23,11 +23,11 @@ export function SessionList(): JSX.Element {
     (after, call) => listLeases(client, { ...call, after: after?.id ?? 0 }),
     (a, b) => a.id - b.id,
   );
-  const needle = searchText.value.toLowerCase();
+  const needle = searchText.value;
   const search = useScan(
     needle || null,
     (signal) => listLeases(client, { signal }),
-    ({ id, metadata, owner }) => `${id} ${owner ?? ''} ${formatLabels(metadata)}`.toLowerCase().includes(needle),
+    ({ id, metadata, owner }) => matchesSearch(needle, id, owner, formatLabels(metadata)),
   );
   const empty = (
     <NoneFound title={needle ? 'No matching sessions' : 'No sessions'}>

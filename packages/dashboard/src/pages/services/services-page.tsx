@@ -8,7 +8,7 @@ import { Cut } from '../../design/feedback.tsx';
 import { formatCountOf } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { PageHead, Panel } from '../../panel.tsx';
-import { searchText } from '../../router.ts';
+import { matchesSearch, searchText } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
 import { readTimesLeft, type TimesLeft } from '../locks/queries.ts';
 import { TimeLeft } from '../locks/session-detail.tsx';
@@ -21,8 +21,8 @@ export function ServicesPage(): JSX.Element {
     const sessions = all.map(({ session }) => session);
     return { all, times: await readTimesLeft(sessions, signal) };
   });
-  const needle = searchText.value.toLowerCase();
-  const found = query.value?.all.filter(({ key, preview }) => `${key} ${preview ?? ''}`.toLowerCase().includes(needle));
+  const needle = searchText.value;
+  const found = query.value?.all.filter(({ key, preview }) => matchesSearch(needle, key, preview));
   const header = <SearchBox label="Search services" placeholder="Search by key or value" />;
   return (
     <>
