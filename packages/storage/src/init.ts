@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { chmod, mkdir, realpath, rename, rm } from 'node:fs/promises';
+import { chmod, mkdir, realpath, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Configuration, Index, LogPosition, Term } from '@conclave/core';
-import { makeDirectory, syncDirectory } from '@conclave/trust/files';
+import { makeDirectory, renameDurably, syncDirectory } from '@conclave/trust/files';
 import { defaultReserveBytes } from './bounds.ts';
-import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
-import { classifyDirectory, type Layout, layoutOf, stateDatabase, writeMemberFile } from './directory/layout.ts';
+import { assertOwnDirectory, directoryMode, fileMode, lockDirectory } from './directory/file-system.ts';
+import { classifyDirectory, encodeMemberFile, type Layout, layoutOf, stateDatabase } from './directory/layout.ts';
 import { fillReserve } from './directory/reserve.ts';
 import { assertIdentity } from './identity.ts';
 import { assertUnlocked, createLevel, type Level, type LevelOptions } from './leveldb/open-level.ts';
@@ -62,7 +62,10 @@ export async function initStorage(options: InitOptions): Promise<void> {
     await prepareDirectory(layout, options);
     const marker = restored === undefined ? layout.initializing : layout.restoring;
     const member = { clusterId: options.clusterId, memberId: options.memberId, storeUuid: randomUUID() };
-    await writeMemberFile(marker, { ...member, level: restored?.level ?? 1 });
+    await writeFile(marker, encodeMemberFile({ ...member, level: restored?.level ?? 1 }), {
+      mode: fileMode,
+      flush: true,
+    });
     await syncDirectory(layout.directory);
     await syncParents(await realpath(layout.directory), firstCreated);
     await createStores(layout, member, options.configuration, restored);
@@ -71,8 +74,7 @@ export async function initStorage(options: InitOptions): Promise<void> {
       throw new StorageError('no-space', `Not enough space for the reserve file in ${layout.directory}`);
     }
     await syncDirectory(layout.directory);
-    await rename(marker, layout.memberFile);
-    await syncDirectory(layout.directory);
+    await renameDurably(marker, layout.memberFile);
   } catch (error) {
     throw asStorageError(error, `Initializing ${layout.directory} failed`);
   } finally {

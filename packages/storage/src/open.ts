@@ -1,15 +1,16 @@
 import { chmod, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
+import { replaceDataFile } from '@conclave/trust/files';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
 import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
 import {
   classifyDirectory,
+  encodeMemberFile,
   isStateName,
   type Layout,
   layoutOf,
   type MemberFile,
   readMemberFile,
-  replaceMemberFile,
   stateDatabase,
 } from './directory/layout.ts';
 import { readQuarantine } from './directory/quarantine.ts';
@@ -354,7 +355,8 @@ class LevelStorage implements Storage {
     if (this.#closing !== null) throw new StorageError('closed', 'The storage is closed');
     await this.#levelChanges.run(async () => {
       if (level <= this.#level) return;
-      await replaceMemberFile(this.#parts.layout, { ...this.#parts.member, level }).catch((error: unknown) => {
+      const { layout, member } = this.#parts;
+      await replaceDataFile(layout.memberFile, encodeMemberFile({ ...member, level })).catch((error: unknown) => {
         throw asStorageError(error, 'Writing member.json failed');
       });
       this.#level = level;

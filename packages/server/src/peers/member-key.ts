@@ -1,9 +1,9 @@
 // The key pair that identifies a member for its whole life (docs/decisions/member-keys.md).
 import { createPrivateKey, ECDH, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { exists, keyFileName, type Storage, StorageError } from '@conclave/storage';
-import { syncDirectory } from '@conclave/trust/files';
+import { replaceDataFile } from '@conclave/trust/files';
 import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
 
 export interface MemberKey {
@@ -74,10 +74,7 @@ function unusableKey(problem: string, options?: ErrorOptions): StorageError {
 /** The key must be durable before any peer sees it, because a recorded key cannot be changed. */
 async function createKeyFile(directory: string): Promise<void> {
   const { cert, key } = await createSelfSigned('conclave member');
-  const temporary = join(directory, `${keyFileName}.new`);
-  await writeFile(temporary, key + cert, { mode: 0o600, flush: true });
-  await rename(temporary, join(directory, keyFileName));
-  await syncDirectory(directory);
+  await replaceDataFile(join(directory, keyFileName), key + cert);
 }
 
 /** Returns the compressed point (SEC 1) in base64url, or `null` if the certificate has no P-256 key. */

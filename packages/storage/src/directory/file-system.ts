@@ -1,4 +1,4 @@
-import { open, readdir, realpath, stat } from 'node:fs/promises';
+import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { resolveDestination } from '@conclave/trust/files';
 import { isErrno, StorageError } from '../storage-error.ts';
@@ -29,17 +29,6 @@ export async function exists(path: string): Promise<boolean> {
 export function nullIfMissing(error: unknown): null {
   if (isErrno(error, 'ENOENT')) return null;
   throw error;
-}
-
-/** Creates or overwrites a file, and syncs it. The caller must sync the directory. */
-export async function writeSyncedFile(path: string, contents: string | Uint8Array): Promise<void> {
-  const file = await open(path, 'w', fileMode);
-  try {
-    await file.writeFile(contents);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }
 
 const lockedDirectories = new Set<string>();

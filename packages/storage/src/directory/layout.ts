@@ -1,12 +1,11 @@
-import { readdir, readFile, rename } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { syncDirectory } from '@conclave/trust/files';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
 import type { QuarantineCause, StoreIdentity } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
-import { nullIfMissing, writeSyncedFile } from './file-system.ts';
+import { nullIfMissing } from './file-system.ts';
 
 /** Paths in a member's data directory. */
 export interface Layout {
@@ -123,19 +122,9 @@ export interface MemberFile extends StoreIdentity {
   readonly level: number;
 }
 
-/** Writes and syncs the file. The caller must sync the directory. */
-export async function writeMemberFile(path: string, contents: MemberFile): Promise<void> {
-  const { clusterId, level, memberId, storeUuid } = contents;
+export function encodeMemberFile({ clusterId, level, memberId, storeUuid }: MemberFile): string {
   assertUse(level <= maxLevel, `level must be at most ${maxLevel}, got ${level}`);
-  await writeSyncedFile(path, `${JSON.stringify({ level, clusterId, memberId, storeUuid }, null, 2)}\n`);
-}
-
-/** Replaces member.json atomically and durably. */
-export async function replaceMemberFile({ directory, memberFile }: Layout, contents: MemberFile): Promise<void> {
-  const next = `${memberFile}.next`;
-  await writeMemberFile(next, contents);
-  await rename(next, memberFile);
-  await syncDirectory(directory);
+  return `${JSON.stringify({ level, clusterId, memberId, storeUuid }, null, 2)}\n`;
 }
 
 /** Rejects with `corrupt` or `unknown-format`. */

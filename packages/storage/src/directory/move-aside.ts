@@ -1,6 +1,6 @@
-import { readdir, realpath, rename } from 'node:fs/promises';
+import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { syncDirectory } from '@conclave/trust/files';
+import { renameDurably } from '@conclave/trust/files';
 import { assertUnlocked } from '../leveldb/open-level.ts';
 import { asStorageError } from '../storage-error.ts';
 import { assertOwnDirectory, exists, lockDirectory } from './file-system.ts';
@@ -21,8 +21,7 @@ export async function moveAside(directory: string): Promise<string | null> {
   const release = await lockDirectory(path);
   try {
     if (await exists(layout.log.directory)) await assertUnlocked(layout.log);
-    await rename(path, destination);
-    await syncDirectory(dirname(path));
+    await renameDurably(path, destination);
     return destination;
   } catch (error) {
     throw asStorageError(error, `Renaming ${path} failed`);

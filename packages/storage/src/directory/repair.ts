@@ -1,13 +1,13 @@
 // The files with which a damaged member repairs itself (docs/decisions/repair.md). Files move only within the data
 // directory, because it is often a mount point.
 import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
-import { makeDirectory, syncDirectory } from '@conclave/trust/files';
+import { basename, join, resolve } from 'node:path';
+import { makeDirectory, replaceDataFile, syncDirectory } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { defaultLowSpaceBytes, defaultReserveBytes, minKeptCopyAgeMs } from '../bounds.ts';
 import type { RepairMarker, RepairStore, Roster } from '../storage.ts';
 import { asStorageError, isDiskError, isErrno, StorageError } from '../storage-error.ts';
-import { assertOwnDirectory, directoryMode, exists, writeSyncedFile } from './file-system.ts';
+import { assertOwnDirectory, directoryMode, exists } from './file-system.ts';
 import { classifyDirectory, isStateName, type Layout, layoutOf } from './layout.ts';
 import { dropReserve, freeBytes } from './reserve.ts';
 
@@ -142,9 +142,7 @@ interface HasSecret {
 /** Replaces the file atomically and durably. It holds `{ checksum, content }` as JSON. */
 async function writeRecord(path: string, record: HasSecret): Promise<void> {
   const content = { ...record, joinSecret: record.joinSecret && Buffer.from(record.joinSecret).toString('hex') };
-  await writeSyncedFile(`${path}.new`, `${JSON.stringify({ checksum: checksumOf(content), content }, null, 2)}\n`);
-  await rename(`${path}.new`, path);
-  await syncDirectory(dirname(path));
+  await replaceDataFile(path, `${JSON.stringify({ checksum: checksumOf(content), content }, null, 2)}\n`);
 }
 
 async function readRecord<Content extends HasSecret>(path: string): Promise<Content | 'damaged' | null> {

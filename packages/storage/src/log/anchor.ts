@@ -1,10 +1,10 @@
 // The anchor is a second copy of the member's voting state, kept outside LevelDB. LevelDB opens a truncated or outdated
 // database without complaint. Comparing the log with the anchor at startup detects both.
 import { writeSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import type { Index, MemberId, Term } from '@conclave/core';
-import { writeSyncedFile } from '../directory/file-system.ts';
+import { fileMode } from '../directory/file-system.ts';
 import { FieldReader, FieldWriter, uuidBytes } from '../encoding.ts';
 import type { StoreIdentity } from '../storage.ts';
 import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
@@ -20,7 +20,7 @@ export async function createAnchor(path: string, owner: StoreIdentity): Promise<
   for (const [sequence, offset] of slotOffsets.entries()) {
     bytes.set(encodeSlot({ ...owner, sequence, votingState: initialVotingState }), offset);
   }
-  await writeSyncedFile(path, bytes);
+  await writeFile(path, bytes, { mode: fileMode, flush: true });
 }
 
 /** The open anchor file. Calls to `write` and `sync` must not overlap. */

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { constants, type Stats, write as writeDescriptor } from 'node:fs';
-import { access, copyFile, type FileHandle, open, rename } from 'node:fs/promises';
+import { access, copyFile, type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { assertNotPlanted, type Destination, resolveDestination, systemError } from './destination.ts';
-import { syncDirectory } from './sync-directory.ts';
-import { type TemporaryPath, temporaryPath } from './temporary-path.ts';
+import { moveOver, openReplacement } from './replacement.ts';
+import { temporaryPath } from './temporary-path.ts';
 
 /** Delay before retrying a write to a full non-blocking pipe. */
 const fullPipeRetryMs = 5;
@@ -36,15 +36,7 @@ export async function openOutputFile(path: string, { mode = 0o600 }: { mode?: nu
   const destination = await resolveDestination(path);
   if (destination.descriptor !== null) return descriptorOutput(destination.descriptor);
   if (destination.stats !== null && !destination.stats.isFile()) return streamOutput(await openInPlace(destination, 0));
-  // Check the permission explicitly, because a rename would replace even a read-only file.
-  if (destination.stats !== null) await access(destination.path, constants.W_OK);
-  const temporary = temporaryPath(join(dirname(destination.path), `.conclave-${randomUUID()}.partial`));
-  try {
-    return new Replacement(await open(temporary.path, 'wx', 0o600), temporary, destination, mode);
-  } catch (error) {
-    await temporary[Symbol.asyncDispose]();
-    throw error;
-  }
+  return replacingOutput(destination, mode);
 }
 
 /** Writes a whole file through `openOutputFile`. */
@@ -76,48 +68,41 @@ async function openInPlace({ descriptor, directory, path }: Destination, flags: 
   }
 }
 
-class Replacement implements OutputFile {
-  readonly isPlainFile = true;
-  readonly #file: FileHandle;
-  readonly #temporary: TemporaryPath;
-  readonly #destination: Destination;
-  readonly #mode: number;
+/** Writes a regular file. */
+async function replacingOutput({ path, stats }: Destination, mode: number): Promise<OutputFile> {
+  // Check the permission explicitly, because a rename would replace even a read-only file.
+  if (stats !== null) await access(path, constants.W_OK);
+  const temporary = temporaryPath(join(dirname(path), `.conclave-${randomUUID()}.partial`));
+  const replacement = await openReplacement(path, temporary.path).catch(async (error: unknown) => {
+    await temporary[Symbol.asyncDispose]();
+    throw error;
+  });
+  const replace = async (): Promise<void> => {
+    if (!(await moveOver(temporary.path, path))) await overwrite(path, temporary.path);
+  };
+  return {
+    isPlainFile: true,
+    write: async (bytes) => replacement.file.writeFile(bytes),
+    async commit(beforeReplace) {
+      if (stats !== null) await keepOwner(replacement.file, stats);
+      await replacement.file.chmod(stats === null ? mode : stats.mode & 0o777);
+      await replacement.commit({ beforeReplace, replace });
+    },
+    async [Symbol.asyncDispose]() {
+      await replacement[Symbol.asyncDispose]();
+      await temporary[Symbol.asyncDispose]();
+    },
+  };
+}
 
-  constructor(file: FileHandle, temporary: TemporaryPath, destination: Destination, mode: number) {
-    this.#file = file;
-    this.#temporary = temporary;
-    this.#destination = destination;
-    this.#mode = mode;
-  }
-
-  async write(bytes: Uint8Array): Promise<void> {
-    await this.#file.writeFile(bytes);
-  }
-
-  async commit(beforeReplace?: (temporary: string) => Promise<void>): Promise<void> {
-    const { path, stats } = this.#destination;
-    if (stats !== null) await this.#keepOwner(stats);
-    await this.#file.chmod(stats === null ? this.#mode : stats.mode & 0o777);
-    await this.#file.sync();
-    await this.#file.close();
-    await beforeReplace?.(this.#temporary.path);
-    if (!(await moveOver(this.#temporary.path, path))) await overwrite(path, this.#temporary.path);
-  }
-
-  /** Best effort: only root can change a file's owner, but a member of its group can keep that. */
-  async #keepOwner({ gid, uid }: Stats): Promise<void> {
-    const current = await this.#file.stat();
-    if (current.uid === uid && current.gid === gid) return;
-    for (const owner of [current.uid, uid]) {
-      await this.#file.chown(owner, gid).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'EPERM') throw error;
-      });
-    }
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#file.close();
-    await this.#temporary[Symbol.asyncDispose]();
+/** Best effort: only root can change a file's owner, but a member of its group can keep that. */
+async function keepOwner(file: FileHandle, { gid, uid }: Stats): Promise<void> {
+  const current = await file.stat();
+  if (current.uid === uid && current.gid === gid) return;
+  for (const owner of [current.uid, uid]) {
+    await file.chown(owner, gid).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EPERM') throw error;
+    });
   }
 }
 
@@ -126,21 +111,6 @@ async function overwrite(path: string, source: string): Promise<void> {
   await copyFile(source, path);
   await using file = await open(path, 'r+');
   await file.sync();
-}
-
-/** Renames durably. Returns false if `path` is a mount point, as single files in containers often are. */
-export async function moveOver(source: string, path: string): Promise<boolean> {
-  try {
-    await rename(source, path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EBUSY') return false;
-    throw error;
-  }
-  await syncDirectory(dirname(path)).catch((error: NodeJS.ErrnoException) => {
-    // A user can have the permission to write to a directory, but not to open it.
-    if (error.syscall !== 'open') throw error;
-  });
-  return true;
 }
 
 /** Writes to a pipe or a device. */

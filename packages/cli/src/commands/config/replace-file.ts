@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants, type Stats } from 'node:fs';
-import { access, type FileHandle, open, rm } from 'node:fs/promises';
+import { access, type FileHandle, open } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
-import { moveOver, temporaryPath } from '@conclave/trust/files';
+import { moveOver, openReplacement, temporaryPath } from '@conclave/trust/files';
 
 /** Returns the path of a file that belongs to `path`. The dot hides it from patterns such as `include conf.d/*`. */
 export function siblingOf(path: string, suffix: string): string {
@@ -33,15 +33,13 @@ export async function replaceFile(
 ): Promise<void> {
   const isInPlace = stats !== null && !isReplaceable(stats);
   await using temporary = temporaryPath(siblingOf(path, `new${keepsExtension ? extname(path) : ''}`));
-  // A crash may have left it.
-  await rm(temporary.path, { force: true });
-  await using file = await open(temporary.path, 'wx', 0o600);
-  if (stats !== null && !isInPlace) await copyAttributes(path, stats, file);
-  await file.writeFile(content);
-  await file.sync();
-  await file.close();
-  await prepare?.(temporary.path);
-  if (isInPlace || !(await moveOver(temporary.path, path))) await overwrite(path, content);
+  await using replacement = await openReplacement(path, temporary.path);
+  if (stats !== null && !isInPlace) await copyAttributes(path, stats, replacement.file);
+  await replacement.file.writeFile(content);
+  const replace = async (): Promise<void> => {
+    if (isInPlace || !(await moveOver(temporary.path, path))) await overwrite(path, content);
+  };
+  await replacement.commit({ beforeReplace: prepare, replace });
 }
 
 /** Writes the part that needs more space first, so that a full disk leaves the old content intact. */
