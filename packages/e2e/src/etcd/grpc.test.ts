@@ -215,9 +215,8 @@ test('the port follows the client that prefers HTTP/1.1, and recognizes a prefac
   assert.equal(response[3], frameTypes.settings);
 });
 
-test('without --etcd, a member tells gRPC clients so, and loads neither protobufjs nor node:http2', async (t) => {
-  // The member fails to start if it imports the adapter, which needs both. Newer versions of Node.js load node:http2
-  // for their own `fetch`, so the list of loaded modules would not tell.
+test('without --etcd, a member tells gRPC clients so, and does not load the adapter', async (t) => {
+  // The member fails to start if it imports the adapter, which is the only code with an import of node:http2.
   const toUrl = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
   const hook = `export const resolve = (name, context, next) => name === "node:http2" ? null : next(name, context)`;
   const env = { NODE_OPTIONS: `--import=${toUrl(`(await import("node:module")).register("${toUrl(hook)}")`)}` };

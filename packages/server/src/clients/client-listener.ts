@@ -15,7 +15,6 @@ import { GrpcStream } from '../net/grpc-stream.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { type HttpStream, keepOpen } from '../net/http-stream.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
-import { refuseGrpc } from '../net/refuse-grpc.ts';
 import { RelayedStream } from '../net/relayed-stream.ts';
 import { closeWebSocket, createWebSocketServer, failWebSocket, policyViolation, sendFrame } from '../net/web-socket.ts';
 import { MetricsPage } from '../telemetry/metrics.ts';
@@ -108,11 +107,11 @@ export class ClientListener {
 
   #serveGrpc(etcd: EtcdApi | null, transport: Socket, head: Buffer): void {
     const address = transport.remoteAddress;
+    const stream = new GrpcStream(transport, head, this.#member.admission);
     if (etcd === null) {
       this.#port.logRefusal(address, etcdDisabled);
-      return refuseGrpc(transport, head, etcdDisabled);
+      return stream.refuse(etcdDisabled);
     }
-    const stream = new GrpcStream(transport, head, this.#member.admission);
     etcd.serveGrpc(stream, {
       address,
       flow: flowOf(transport),

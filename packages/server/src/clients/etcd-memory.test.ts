@@ -13,6 +13,7 @@ import { runInNewContext } from 'node:vm';
 import { messageType } from '@conclave/etcd/src/schema/codec.ts';
 import { until } from '@conclave/member/testing/until.ts';
 import { clientAdmission } from '../../testing/admission.ts';
+import { bounds } from '../bounds.ts';
 import { startMember } from '../start-member.ts';
 
 setFlagsFromString('--expose-gc');
@@ -25,7 +26,7 @@ function bufferBytes(): number {
   return process.memoryUsage().arrayBuffers;
 }
 
-async function start(context: TestContext): ReturnType<typeof startMember> {
+async function start(context: TestContext, etcd = true): ReturnType<typeof startMember> {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-etcd-memory-'));
   const running = await startMember({
     directory: join(directory, 'member'),
@@ -34,7 +35,7 @@ async function start(context: TestContext): ReturnType<typeof startMember> {
     members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
     listen: '127.0.0.1:0',
     listenPeer: '127.0.0.1:0',
-    etcd: true,
+    etcd,
     logLevel: 'silent',
   });
   context.after(async () => {
@@ -45,26 +46,28 @@ async function start(context: TestContext): ReturnType<typeof startMember> {
   return running;
 }
 
-test('an HTTP/2 connection that breaks the protocol is forgotten, even with unacknowledged settings', async (context) => {
-  const { clientPort } = await start(context);
-  const sessions: WeakRef<object>[] = [];
-  const init = (_id: number, type: string, _trigger: number, resource: object): void => {
-    if (type === 'HTTP2SESSION') sessions.push(new WeakRef(resource));
-  };
-  const hook = createHook({ init }).enable();
-  const emptyFrame = (type: number, stream: number): Buffer => Buffer.of(0, 0, 0, type, 0, 0, 0, 0, stream);
-  const [settings, headers, continuation] = [emptyFrame(4, 0), emptyFrame(1, 1), emptyFrame(9, 1)];
-  const socket = connectTcp(clientPort, '127.0.0.1').resume();
-  socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
-  socket.write(Buffer.concat([settings, headers, Buffer.alloc(20 * continuation.length, continuation)]));
-  await once(socket, 'close');
-  hook.disable();
-  assert.equal(sessions.length, 1);
-  await until(() => {
-    collect();
-    return sessions[0]?.deref() === undefined;
+for (const etcd of [true, false]) {
+  test(`a connection that breaks HTTP/2 is forgotten, even with unacknowledged settings (etcd: ${etcd})`, async (context) => {
+    const { clientPort } = await start(context, etcd);
+    const sessions: WeakRef<object>[] = [];
+    const init = (_id: number, type: string, _trigger: number, resource: object): void => {
+      if (type === 'HTTP2SESSION') sessions.push(new WeakRef(resource));
+    };
+    const hook = createHook({ init }).enable();
+    const emptyFrame = (type: number, stream: number): Buffer => Buffer.of(0, 0, 0, type, 0, 0, 0, 0, stream);
+    const [settings, headers, continuation] = [emptyFrame(4, 0), emptyFrame(1, 1), emptyFrame(9, 1)];
+    const socket = connectTcp(clientPort, '127.0.0.1').resume();
+    socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+    socket.write(Buffer.concat([settings, headers, Buffer.alloc(20 * continuation.length, continuation)]));
+    await once(socket, 'close');
+    hook.disable();
+    assert.equal(sessions.length, 1);
+    await until(() => {
+      collect();
+      return sessions[0]?.deref() === undefined;
+    });
   });
-});
+}
 
 /** In HPACK: GET, http, / and the authority "a". */
 const request = (stream: number): Buffer => Buffer.of(0, 0, 6, 1, 5, 0, 0, 0, stream, 0x82, 0x86, 0x84, 1, 1, 0x61);
@@ -81,11 +84,22 @@ async function answeredStreams(port: number, frames: readonly Buffer[]): Promise
   return answered;
 }
 
-test('streams that follow a GOAWAY are not served, and do not corrupt the heap', async (context) => {
-  const { clientPort } = await start(context);
-  const goAway = Buffer.of(0, 0, 8, 7, 0, 0, 0, 0, 0, ...Buffer.alloc(8));
-  for (let i = 0; i < 30; i++)
-    assert.deepEqual(await answeredStreams(clientPort, [request(1), goAway, request(3), request(5)]), [1]);
+for (const etcd of [true, false]) {
+  test(`streams that follow a GOAWAY are not served, and do not corrupt the heap (etcd: ${etcd})`, async (context) => {
+    const { clientPort } = await start(context, etcd);
+    const goAway = Buffer.of(0, 0, 8, 7, 0, 0, 0, 0, 0, ...Buffer.alloc(8));
+    for (let i = 0; i < 30; i++)
+      assert.deepEqual(await answeredStreams(clientPort, [request(1), goAway, request(3), request(5)]), [1]);
+  });
+}
+
+test('without --etcd, a connection gets one response, and is closed early if its headers are too long', async (context) => {
+  const { clientPort } = await start(context, false);
+  assert.deepEqual(await answeredStreams(clientPort, [request(1), request(3)]), [1]);
+  // Frames of an unknown type, which HTTP/2 ignores.
+  const filler = Buffer.concat([Buffer.of(0, 4, 0, 0xff, 0, 0, 0, 0, 0), Buffer.alloc(1_024)]);
+  const fillers = Array.from({ length: (2 * bounds.maxHeaderBytes) / 1_024 }, () => filler);
+  assert.deepEqual(await answeredStreams(clientPort, [...fillers, request(1)]), []);
 });
 
 test('trailers close the connection before Node.js parses them, because they can abort it', async (context) => {

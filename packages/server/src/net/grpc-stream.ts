@@ -10,6 +10,8 @@ import { remainder } from './remainder.ts';
 
 /** Memory of each byte of an unfinished header block, once `node:http2` has decompressed it. */
 const headerExpansion = 3;
+/** The gRPC status `UNIMPLEMENTED`. */
+const unimplemented = '12';
 
 /**
  * Wraps a connection to pace its input to `node:http2`.
@@ -52,6 +54,32 @@ export class GrpcStream extends Duplex implements GrpcSocket {
   verifying(isVerifying: boolean): void {
     this.#isVerifying = isVerifying;
     this.#continue();
+  }
+
+  /** Fails the first call with `message` and closes the connection, for a member that does not serve gRPC. */
+  refuse(message: string): void {
+    const { performServerHandshake } = process.getBuiltinModule('node:http2');
+    const session = performServerHandshake(this, { settings: { maxConcurrentStreams: 1 } }).on('error', ignore);
+    // Node.js calls this when the client sends GOAWAY. A stream that follows would then corrupt the heap.
+    session.close = ignore;
+    const timeout = setTimeout(() => this.destroy(), bounds.headersTimeoutMs);
+    const limitInput = (): void => {
+      if (this.bytesRead > bounds.maxHeaderBytes) this.destroy();
+    };
+    session.on('stream', (call, { 'content-type': type = '' }) => {
+      this.off('data', limitInput);
+      call.on('error', ignore).on('close', () => session.destroy());
+      const status = { 'content-type': 'application/grpc', 'grpc-status': unimplemented, 'grpc-message': message };
+      // gRPC reports errors with 200, which any other client would take for success.
+      const headers = type.startsWith('application/grpc') ? status : { ':status': 505 };
+      if (!call.closed && !call.destroyed) call.respond(headers, { endStream: true });
+    });
+    // Listeners could complete a cycle through native code, which the garbage collector cannot see through.
+    session.once('close', () => session.removeAllListeners());
+    this.on('data', limitInput).once('closing', () => {
+      clearTimeout(timeout);
+      session.destroy();
+    });
   }
 
   #continue(): void {
@@ -115,3 +143,5 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     this.#scheduler.task(this.#task.flow, 'input', finish).run(0);
   }
 }
+
+function ignore(): void {}
