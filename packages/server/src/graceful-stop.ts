@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Member, type MemberId, TransferError } from '@conclave/member';
 import type { Logger } from 'pino';
@@ -62,15 +63,10 @@ function isMajorityLostWithout(
 async function transferLeadership(member: StoppingMember, timeoutMs: number): Promise<void> {
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), timeoutMs);
-  const expired = new Promise<void>((resolve) => timeout.signal.addEventListener('abort', () => resolve()));
+  const expired = once(timeout.signal, 'abort');
   while (member.raft.role === 'leader' && !timeout.signal.aborted) {
-    const failure = await Promise.race([
-      expired,
-      member.transferLeadership(null, 'shutdown').then(
-        () => null,
-        (error: unknown) => error,
-      ),
-    ]);
+    const transferred = member.transferLeadership(null, 'shutdown');
+    const failure = await Promise.race([expired, transferred]).catch((error: unknown) => error);
     // A member that has just come back needs a moment to catch up.
     if (!(failure instanceof TransferError) || !transientFailures.has(failure.reason)) break;
     await sleep(bounds.stopPollMs);

@@ -1,6 +1,7 @@
 import { loadJoinKeys } from '@conclave/client/internal';
 import type { EtcdApi } from '@conclave/etcd';
 import {
+  asError,
   type EnrollmentMethod,
   type HostEnvironment,
   Member,
@@ -161,8 +162,7 @@ async function run(
   for (const note of storage.notes) log.warn(note);
   const { clusterId, id } = identity;
   const dialer = new PeerDialer(() => member, log, dialerOptions(key.certificate, id));
-  let fail: (error: Error) => void = () => {};
-  const failed = new Promise<never>((_resolve, reject) => (fail = reject));
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   // Avoids an unhandled rejection before startup attaches its handler.
   failed.catch(() => {});
   let fatalHandling = null as Promise<void> | null;
@@ -312,7 +312,7 @@ async function quarantine(directory: string, { code, message }: QuarantineError,
   try {
     await quarantineDirectory(directory, { cause: code, finding: message, atMs: Date.now() });
   } catch (error) {
-    const fields = { error: error instanceof Error ? error.message : String(error), directory };
+    const fields = { error: asError(error).message, directory };
     log.error(fields, 'could not quarantine the data directory: do not restart this member, replace it');
   }
   return new StorageError(code, `Quarantined ${directory}: ${message}`);
@@ -325,15 +325,12 @@ function createRunningMember(
   close: () => Promise<void>,
 ): RunningMember {
   let closing: Promise<void> | null = null;
-  let resolveStopped: () => void = () => {};
-  const stopped = new Promise<void>((resolve, reject) => {
-    resolveStopped = resolve;
-    failed.catch(reject);
-  });
+  const { promise: stopped, reject, resolve } = Promise.withResolvers<void>();
+  failed.catch(reject);
   // Callers are not required to await `stopped`.
   stopped.catch(() => {});
   const stop = async (): Promise<void> => {
-    closing ??= close().finally(resolveStopped);
+    closing ??= close().finally(resolve);
     await closing;
   };
   const retire = async (): Promise<void> => prepare().then(stop);

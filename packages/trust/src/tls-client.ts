@@ -18,7 +18,7 @@ export function trustOptions(text: string): { readonly ca: string[]; readonly al
   return { ca: (usable.length > 0 ? usable : all).map(({ pem }) => pem), allowPartialTrustChain: true };
 }
 
-/** Replaces the check of Node.js, which matches no IPv6 address in 22.23 and 24.17 (nodejs/node#64144). */
+/** Replaces the check of Node.js, which matches no IPv6 address in 26.4 (nodejs/node#64144). */
 export function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
   if (isIP(host) === 6 && new X509Certificate(certificate.raw).checkIP(host) !== undefined) return undefined;
   return tls.checkServerIdentity(host, certificate);

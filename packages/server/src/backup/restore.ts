@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { contentsOf, type MemberId, restoreState, type StateContents, verifySnapshot } from '@conclave/member';
 import { type Backup, openBackup } from '@conclave/migration';
@@ -205,7 +206,7 @@ async function waitForLeadership({ member }: RunningMember): Promise<StateConten
   const deadline = performance.now() + readyTimeoutMs;
   while (member.raft.role !== 'leader' || member.raft.applied < member.raft.lastIndex) {
     if (performance.now() > deadline) throw new Error(`the restored member was not ready within ${readyTimeoutMs} ms`);
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await delay(pollMs);
   }
   return member.stats.contents;
 }

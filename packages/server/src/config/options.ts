@@ -85,7 +85,7 @@ export function parseEndpoint(url: string): Endpoint {
   const problem = memberUrlProblem(url);
   if (problem !== null) throw new OptionError(problem);
   // `URL` omits the scheme's default port.
-  return { host: new URL(url).hostname.replaceAll(/^\[|\]$/g, ''), port: Number(/(\d+)\/?$/.exec(url)?.[1]) };
+  return { host: hostOf(new URL(url)), port: Number(/(\d+)\/?$/.exec(url)?.[1]) };
 }
 
 export function parseListen(text: string): Endpoint {
@@ -106,6 +106,11 @@ export function listenAddresses(
     clients: listen === undefined ? parseEndpoint(own.clientUrl) : parseListen(listen),
     peers: listenPeer === undefined ? parseEndpoint(own.peerUrl) : parseListen(listenPeer),
   };
+}
+
+/** Returns the host of a URL, without the brackets of an IPv6 address. */
+export function hostOf({ hostname }: URL): string {
+  return hostname.replaceAll(/^\[|\]$/g, '');
 }
 
 export function isLoopback(host: string): boolean {

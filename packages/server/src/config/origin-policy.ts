@@ -92,7 +92,7 @@ const anyPort = /:\*$/;
 
 function parseOrigin(text: string): string {
   const address = text.replace(anyPort, ':1');
-  const url = URL.canParse(address) ? new URL(address) : null;
+  const url = URL.parse(address);
   // The origin of other schemes serializes as "null", which is also the Origin of every sandboxed page.
   // Browsers send no path, so one cannot narrow the rule.
   if (url !== null && /^https?:\/\/[^*/@]+\/$/.test(url.href)) {

@@ -5,6 +5,7 @@ import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
 import { trustOptions } from '@conclave/trust';
 import { readRegularFile } from '@conclave/trust/input';
+import { describeNetworkError } from '../net/network-error.ts';
 import { sendRequest } from '../net/outbound-request.ts';
 import { proxyFor } from '../net/proxy.ts';
 
@@ -42,7 +43,7 @@ export async function fetchKeySet(
       url = step.next;
     } catch (error) {
       const route = proxy === null ? url.href : `${url.href} through the proxy ${proxy.host}`;
-      const reason = signal.aborted ? `no complete response within ${timeoutMs} ms` : describe(error as Error);
+      const reason = signal.aborted ? `no complete response within ${timeoutMs} ms` : describeNetworkError(error);
       throw new Error(`GET ${route}: ${reason}`, { cause: error });
     }
   }
@@ -93,14 +94,9 @@ function parseCa(ca: string): ConnectionOptions {
 }
 
 function parseUrl(text: unknown, base?: URL): URL {
-  const url = typeof text === 'string' && URL.canParse(text, base?.href) ? new URL(text, base) : null;
+  const url = typeof text === 'string' ? URL.parse(text, base?.href) : null;
   if (url?.protocol === 'https:') return url;
   throw new Error(`expected an https:// URL, got ${quote(text)}`);
-}
-
-/** Node.js reports a failure to reach any of several addresses as an AggregateError without a message. */
-function describe(error: Error): string {
-  return error instanceof AggregateError ? error.errors.map(describe).join(', ') : error.message;
 }
 
 /** Accepts only a JWT. Otherwise an admin could make the member send any of its files, such as its private key. */

@@ -3,8 +3,8 @@ import { IncomingMessage } from 'node:http';
 /**
  * A request that Node.js treats as an upgrade only if it opens a WebSocket.
  *
- * A server may ignore `Upgrade` (RFC 9110 §7.8), and Java's client and curl rely on that when they offer `h2c`. Node.js
- * 20 has no `shouldUpgradeCallback`, but every version decides by this property.
+ * A server may ignore `Upgrade` (RFC 9110 §7.8), and Java's client and curl rely on that when they offer `h2c`. Unlike
+ * `shouldUpgradeCallback`, this property also covers `CONNECT`, which Node.js would close without a response.
  */
 export class HttpRequest extends IncomingMessage {
   get upgrade(): boolean {

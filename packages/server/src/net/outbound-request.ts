@@ -9,6 +9,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import { checkServerIdentity } from '@conclave/trust';
 import { context, createContextKey } from '@opentelemetry/api';
+import { hostOf } from '../config/options.ts';
 import { connectScreened } from '../tls/connect-screened.ts';
 
 /** Room for the handshakes, the headers and the framing. */
@@ -138,10 +139,6 @@ export async function openTunnel(connection: Duplex, { password, username }: URL
   const [{ statusCode }] = (await once(sent, 'connect')) as [IncomingMessage];
   if (statusCode === 200) return connection;
   throw new OutboundError(`the proxy sent HTTP status ${statusCode} instead of a tunnel`, statusCode);
-}
-
-export function hostOf({ hostname }: URL): string {
-  return hostname.replaceAll(/^\[|\]$/g, '');
 }
 
 export function portOf({ port, protocol }: URL): number {

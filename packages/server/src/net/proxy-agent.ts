@@ -3,14 +3,15 @@ import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { callbackify } from 'node:util';
-import { hostOf, openTunnel, portOf } from './outbound-request.ts';
+import { hostOf } from '../config/options.ts';
+import { openTunnel, portOf } from './outbound-request.ts';
 import { proxyFor } from './proxy.ts';
 
 type Done = (error: Error | null, stream: Duplex) => void;
 
 /**
- * An HTTPS agent that honors `HTTPS_PROXY` and `NO_PROXY` as members do. Node.js has its own support only from 22.21
- * and 24.5. The option `timeout` limits the wait for a tunnel.
+ * An HTTPS agent that honors `HTTPS_PROXY` and `NO_PROXY` as members do. The option `proxyEnv` of Node.js reads
+ * `NO_PROXY` differently. The option `timeout` limits the wait for a tunnel.
  */
 export class ProxyAgent extends Agent {
   /** Node.js calls this for each new connection, and waits for `done` unless it returns a socket. */

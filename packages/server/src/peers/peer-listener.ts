@@ -1,5 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import {
+  asError,
   decodeHello,
   EnrollmentPendingError,
   type Member,
@@ -193,7 +194,7 @@ export class PeerListener {
     try {
       this.#member.receivePeer(from, data);
     } catch (error) {
-      this.#drop(socket, `member ${from}: ${error instanceof Error ? error.message : String(error)}`);
+      this.#drop(socket, `member ${from}: ${asError(error).message}`);
     }
   }
 
@@ -201,7 +202,7 @@ export class PeerListener {
     if (error instanceof EnrollmentPendingError) return closeWebSocket(socket, enrollingCode, error.message);
     const verdict = error instanceof PeerRefusedError ? error.verdict : null;
     const code = verdict === null ? policyViolation : verdictCodes[verdict];
-    this.#drop(socket, error instanceof Error ? error.message : String(error), code);
+    this.#drop(socket, asError(error).message, code);
   }
 
   #drop(socket: WebSocket, reason: string, code = policyViolation): void {

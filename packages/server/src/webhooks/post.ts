@@ -4,7 +4,7 @@ import { createHash, createHmac } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Message, Reply } from '@conclave/config-server';
 import { readRegularFile } from '@conclave/trust/input';
-import { isLoopback } from '../config/options.ts';
+import { hostOf, isLoopback } from '../config/options.ts';
 import type { WebhookSettings } from '../config/settings.ts';
 import { OutboundError, sendRequest } from '../net/outbound-request.ts';
 import { proxyFor } from '../net/proxy.ts';
@@ -98,8 +98,8 @@ async function readSetting(name: 'urlFile' | 'secretFile', path: string): Promis
 }
 
 function parseUrl(text: string): URL {
-  const url = /^\S+$/.test(text) && URL.canParse(text) ? new URL(text) : null;
-  const isLocal = url?.protocol === 'http:' && isLoopback(url.hostname.replaceAll(/^\[|\]$/g, ''));
+  const url = /^\S+$/.test(text) ? URL.parse(text) : null;
+  const isLocal = url?.protocol === 'http:' && isLoopback(hostOf(url));
   if (url !== null && (url.protocol === 'https:' || isLocal)) return url;
   throw new Error('urlFile must hold one URL that starts with https://, or with http:// for this machine');
 }

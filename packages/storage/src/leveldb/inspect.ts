@@ -182,16 +182,12 @@ async function checkTables(
 ): Promise<string | null> {
   let buffer = Buffer.alloc(0);
   for (const [number, bytes] of tables) {
-    const file = await open(join(directory, fileName(number, 'ldb'))).catch(nullIfMissing);
+    await using file = await open(join(directory, fileName(number, 'ldb'))).catch(nullIfMissing);
     if (file === null) return missingTable(name, number);
-    try {
-      const { size } = await file.stat();
-      if (size > buffer.length) buffer = Buffer.allocUnsafeSlow(2 * size);
-      const damage = await checkTable(await fill(buffer.subarray(0, size), file), name, number, bytes);
-      if (damage !== null) return damage;
-    } finally {
-      await file.close();
-    }
+    const { size } = await file.stat();
+    if (size > buffer.length) buffer = Buffer.allocUnsafeSlow(2 * size);
+    const damage = await checkTable(await fill(buffer.subarray(0, size), file), name, number, bytes);
+    if (damage !== null) return damage;
   }
   return null;
 }

@@ -55,7 +55,7 @@ export async function resolveDestination(path: string): Promise<Destination> {
  * Creates a directory and its missing parents with mode 0700, and returns the topmost one that it had to create.
  * Rejects like `resolveDestination`.
  *
- * Node's `recursive` option spins forever where mkdir fails with ENOENT, as in /proc (seen in v20.20 and v22).
+ * Node's `recursive` option would go on below a parent that another user has planted meanwhile.
  */
 export async function makeDirectory(path: string): Promise<string | undefined> {
   const missing: string[] = [];
