@@ -17,8 +17,8 @@ import {
 } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { type LogEntry, MachineMember } from '../testing/member.ts';
-import { Model, type ModelOutcome, type ModelRequest, type ModelRevision } from '../testing/model.ts';
-import { claimOf, nameText } from '../testing/model-locks.ts';
+import { Model, type ModelOutcome } from '../testing/model.ts';
+import { claimOf, type ModelRequest, type ModelRevision, nameText } from '../testing/model-state.ts';
 import { readModel } from '../testing/model-store.ts';
 import { everything, range } from '../testing/operations.ts';
 import { plain, plainEvents } from '../testing/plain.ts';

@@ -13,7 +13,14 @@ import {
   ProtocolError,
   type Result,
 } from '@conclave/protocol';
-import type { Model, ModelLease, ModelRequest, ModelSession } from './model.ts';
+import {
+  claimOf,
+  type ModelLease,
+  type ModelRequest,
+  type ModelSession,
+  type ModelState,
+  sameLock,
+} from './model-state.ts';
 
 type LockOperation = Extract<
   Operation,
@@ -22,7 +29,7 @@ type LockOperation = Extract<
   }
 >;
 
-export function runLockOperation(model: Model, operation: LockOperation): Result | null {
+export function runLockOperation(model: ModelState, operation: LockOperation): Result | null {
   switch (operation.type) {
     case 'lockAcquire':
       return { type: 'lockAcquire', ...acquire(model, operation), revision: model.currentRevision };
@@ -82,14 +89,24 @@ export function runLockOperation(model: Model, operation: LockOperation): Result
   }
 }
 
-export function findHolds(model: Model, name: LockName, fence: number, holder: LockRequestId | null): ModelRequest[] {
+export function findHolds(
+  model: ModelState,
+  name: LockName,
+  fence: number,
+  holder: LockRequestId | null,
+): ModelRequest[] {
   return model
     .holders(name)
     .filter((hold) => hold.fence === fence)
     .filter((hold) => holder === null || (hold.session === holder.session && hold.sequence === holder.sequence));
 }
 
-function findDelayedHolds(model: Model, name: LockName, fence: number, holder: LockRequestId | null): ModelRequest[] {
+function findDelayedHolds(
+  model: ModelState,
+  name: LockName,
+  fence: number,
+  holder: LockRequestId | null,
+): ModelRequest[] {
   return model
     .occupants(name)
     .filter((request) => request.delayMs > 0 && request.fence === fence)
@@ -99,7 +116,11 @@ function findDelayedHolds(model: Model, name: LockName, fence: number, holder: L
 }
 
 /** Cancels waiters first, so that the ending session is not granted a lock. */
-export function endRequests(model: Model, { id, ttlMs }: ModelLease, cause: 'closed' | 'revoked' | 'expired'): void {
+export function endRequests(
+  model: ModelState,
+  { id, ttlMs }: ModelLease,
+  cause: 'closed' | 'revoked' | 'expired',
+): void {
   model.requests = model.requests.filter((request) => request.session !== id || request.fence > 0);
   for (const request of model.requests) if (request.session === id) request.upgrading = false;
   grantWaiting(model);
@@ -114,18 +135,18 @@ export function endRequests(model: Model, { id, ttlMs }: ModelLease, cause: 'clo
   }
 }
 
-export function currentSession(model: Model): number | null {
+export function currentSession(model: ModelState): number | null {
   const { identity } = model.header!;
   return identity.by === 'session' ? identity.session : null;
 }
 
-export function requireSession(model: Model): number {
+export function requireSession(model: ModelState): number {
   const session = currentSession(model);
   if (session === null) throw new ProtocolError('INVALID_ARGUMENT', '');
   return session;
 }
 
-function acquire(model: Model, operation: LockAcquire): LockState {
+function acquire(model: ModelState, operation: LockAcquire): LockState {
   const session = requireSession(model);
   const { claims, heldLocks, lockDelayMs, value, wait } = operation;
   for (const claim of claims) {
@@ -175,7 +196,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
 }
 
 /** Returns the permit limit of a semaphore that is in use, or `null`. */
-function findPermitLimit(model: Model, name: LockName): number | null {
+function findPermitLimit(model: ModelState, name: LockName): number | null {
   for (const request of model.requests) {
     const claim = claimOf(request, name);
     if (claim?.mode === 'permits') return claim.limit;
@@ -183,7 +204,7 @@ function findPermitLimit(model: Model, name: LockName): number | null {
   return null;
 }
 
-function fits(model: Model, claim: LockClaim): boolean {
+function fits(model: ModelState, claim: LockClaim): boolean {
   const occupants = model.occupants(claim.name).map((request) => claimOf(request, claim.name)!);
   if (claim.mode === 'exclusive') return occupants.length === 0;
   if (claim.mode === 'shared') return occupants.every(({ mode }) => mode === 'shared');
@@ -191,13 +212,13 @@ function fits(model: Model, claim: LockClaim): boolean {
   return taken + claim.count <= claim.limit;
 }
 
-function findUpgrader(model: Model, name: LockName): ModelRequest | null {
+function findUpgrader(model: ModelState, name: LockName): ModelRequest | null {
   return model.occupants(name).find(({ upgrading }) => upgrading) ?? null;
 }
 
 /** Applies the conversion tentatively and rolls it back if it deadlocks. */
 function convert(
-  model: Model,
+  model: ModelState,
   hold: ModelRequest,
   { heldLocks, mode, wait }: LockConvert,
 ): 'held' | 'queued' | 'refused' {
@@ -239,20 +260,20 @@ function convert(
   return 'queued';
 }
 
-function changeMode(model: Model, hold: ModelRequest, claim: LockClaim): void {
+function changeMode(model: ModelState, hold: ModelRequest, claim: LockClaim): void {
   model.granted = true;
   hold.upgrading = false;
   hold.claims = [claim];
   hold.fence = model.revision + 1;
 }
 
-function isNext(model: Model, request: ModelRequest): boolean {
+function isNext(model: ModelState, request: ModelRequest): boolean {
   if (request.claims.some(({ name }) => findUpgrader(model, name) !== null)) return false;
   return request.claims.every((claim) => model.queue(claim.name)[0] === request && fits(model, claim));
 }
 
 /** Notifies only after all grants, so that `contended` reflects the final queues. */
-function grantWaiting(model: Model): void {
+function grantWaiting(model: ModelState): void {
   const granted: ModelRequest[] = [];
   for (;;) {
     const upgraded = model.requests.find(
@@ -271,13 +292,13 @@ function grantWaiting(model: Model): void {
   for (const request of granted.toSorted((a, b) => a.order - b.order)) notifyGranted(model, request);
 }
 
-function notifyGranted(model: Model, request: ModelRequest): void {
+function notifyGranted(model: ModelState, request: ModelRequest): void {
   const { session, sequence, fence } = request;
   const contended = request.claims.some(({ name }) => model.queue(name).length > 0);
   model.notifications.push({ type: 'granted', session, sequence, fence, contended });
 }
 
-function grant(model: Model, request: ModelRequest): void {
+function grant(model: ModelState, request: ModelRequest): void {
   model.granted = true;
   request.fence = model.revision + 1;
   request.sinceWallMs = model.header!.wallTimeMs;
@@ -289,7 +310,7 @@ function grant(model: Model, request: ModelRequest): void {
  * Finds deadlocks without a graph, as an independent check of the detector. It ignores semaphores, then repeatedly
  * releases every hold whose owner is not waiting and grants the next request. Any request left over is deadlocked.
  */
-function hasDeadlock(model: Model): boolean {
+function hasDeadlock(model: ModelState): boolean {
   const { requests } = model;
   model.requests = requests.map((candidate) => ({
     ...candidate,
@@ -326,7 +347,7 @@ function isWaiting({ fence, upgrading }: ModelRequest): boolean {
 }
 
 /** Returns the waiting requests whose callers own one of these holds while they wait. */
-function waitersHolding(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
+function waitersHolding(model: ModelState, holds: readonly ModelRequest[]): ModelRequest[] {
   return model.requests.filter(({ fence, heldLocks, sequence, session, upgrading }) =>
     holds.some((hold) => {
       if (session !== hold.session || !(fence === 0 || upgrading)) return false;
@@ -336,7 +357,7 @@ function waitersHolding(model: Model, holds: readonly ModelRequest[]): ModelRequ
 }
 
 function endHold(
-  model: Model,
+  model: ModelState,
   hold: ModelRequest,
   delayMs: number,
   cause: 'lease' | 'release',
@@ -363,7 +384,7 @@ function endHold(
   if (name.kind === 'election' && model.holders(name).length === 0) model.remove(electionKey(name.name), cause);
 }
 
-function revokeHold(model: Model, hold: ModelRequest, now: boolean): number {
+function revokeHold(model: ModelState, hold: ModelRequest, now: boolean): number {
   const { ttlMs } = model.leases.find(({ id }) => id === hold.session)!;
   const delayMs = now ? 0 : Math.max(ttlMs, hold.lockDelayMs);
   const { session, sequence, fence } = hold;
@@ -373,7 +394,11 @@ function revokeHold(model: Model, hold: ModelRequest, now: boolean): number {
   return delayMs;
 }
 
-function findSuccessor(model: Model, hold: ModelRequest, { sequence, session }: LockRequestId): ModelRequest | null {
+function findSuccessor(
+  model: ModelState,
+  hold: ModelRequest,
+  { sequence, session }: LockRequestId,
+): ModelRequest | null {
   const [claim, ...others] = hold.claims;
   if (claim?.mode !== 'exclusive' || others.length > 0) throw new ProtocolError('INVALID_ARGUMENT', '');
   const successor = model.request(session, sequence);
@@ -381,7 +406,7 @@ function findSuccessor(model: Model, hold: ModelRequest, { sequence, session }: 
   return waits && sameLock(successor.claims[0]!.name, claim.name) ? successor : null;
 }
 
-function cancel(model: Model, sequence: number): 'queued' | 'held' | 'ended' {
+function cancel(model: ModelState, sequence: number): 'queued' | 'held' | 'ended' {
   const session = requireSession(model);
   if (sequence === sequenceOf(model)) throw new ProtocolError('INVALID_ARGUMENT', '');
   const request = model.request(session, sequence);
@@ -405,28 +430,16 @@ function cancel(model: Model, sequence: number): 'queued' | 'held' | 'ended' {
   return 'queued';
 }
 
-function cacheFinalState(model: Model, { session, sequence }: ModelRequest, ended: LockState): void {
+function cacheFinalState(model: ModelState, { session, sequence }: ModelRequest, ended: LockState): void {
   const responses = model.session(session)?.responses;
   if (responses?.has(sequence) === true) responses.set(sequence, { type: 'acquire', ended });
 }
 
-function sequenceOf(model: Model): number {
+function sequenceOf(model: ModelState): number {
   const { identity } = model.header!;
   return identity.by === 'session' ? identity.sequence : 0;
 }
 
 function released({ session, sequence, fence }: ModelRequest): object {
   return { type: 'released', session, sequence, fence };
-}
-
-export function claimOf({ claims }: { readonly claims: readonly LockClaim[] }, name: LockName): LockClaim | null {
-  return claims.find((claim) => sameLock(claim.name, name)) ?? null;
-}
-
-export function sameLock(a: LockName, b: LockName): boolean {
-  return nameText(a) === nameText(b);
-}
-
-export function nameText({ kind, name }: LockName): string {
-  return `${kind} ${name.join()}`;
 }

@@ -1,6 +1,6 @@
 // Membership operations of the model.
 import { type Mutation, ProtocolError, type Result } from '@conclave/protocol';
-import type { Model, ModelMember } from './model.ts';
+import type { ModelMember, ModelState } from './model-state.ts';
 
 type MemberOperation = Extract<
   Mutation,
@@ -10,7 +10,7 @@ type MemberOperation = Extract<
 const maxByRole = { voter: 9, learner: 32 };
 const maxRemoved = 64;
 
-export function runMemberOperation(model: Model, operation: MemberOperation): Result | null {
+export function runMemberOperation(model: ModelState, operation: MemberOperation): Result | null {
   if (operation.type === 'memberSeed') {
     const ids = operation.members.map(({ member }) => member);
     const isValid = new Set(ids).size === ids.length && operation.members.some(({ role }) => role === 'voter');
@@ -75,7 +75,7 @@ export function runMemberOperation(model: Model, operation: MemberOperation): Re
   }
 }
 
-function replace(model: Model, before: ModelMember, after: ModelMember): boolean {
+function replace(model: ModelState, before: ModelMember, after: ModelMember): boolean {
   if (JSON.stringify(before) === JSON.stringify(after)) return false;
   setMembers(
     model,
@@ -85,7 +85,7 @@ function replace(model: Model, before: ModelMember, after: ModelMember): boolean
   return true;
 }
 
-function setMembers(model: Model, members: readonly ModelMember[], next: number): void {
+function setMembers(model: ModelState, members: readonly ModelMember[], next: number): void {
   const sorted = members.toSorted((a, b) => a.member - b.member);
   const kept = new Set(sorted.filter(({ role }) => role === 'removed').slice(-maxRemoved));
   model.members = sorted.filter((candidate) => candidate.role !== 'removed' || kept.has(candidate));
@@ -93,13 +93,13 @@ function setMembers(model: Model, members: readonly ModelMember[], next: number)
   model.membersChangedAt = model.index;
 }
 
-function requireMember(model: Model, member: number): ModelMember {
+function requireMember(model: ModelState, member: number): ModelMember {
   const found = model.members.find((candidate) => candidate.member === member && candidate.role !== 'removed');
   if (found === undefined) throw new ProtocolError('NOT_FOUND', '');
   return found;
 }
 
-function checkAddresses(model: Model, candidate: ModelMember): void {
+function checkAddresses(model: ModelState, candidate: ModelMember): void {
   const others = model.members.filter(({ member, role }) => role !== 'removed' && member !== candidate.member);
   const taken = new Set(others.flatMap(({ clientUrl, peerUrl }) => [clientUrl, peerUrl]));
   if (taken.has(candidate.clientUrl) || taken.has(candidate.peerUrl) || candidate.clientUrl === candidate.peerUrl) {
@@ -107,6 +107,6 @@ function checkAddresses(model: Model, candidate: ModelMember): void {
   }
 }
 
-function countRole(model: Model, targetRole: ModelMember['role']): number {
+function countRole(model: ModelState, targetRole: ModelMember['role']): number {
   return model.members.filter(({ role }) => role === targetRole).length;
 }

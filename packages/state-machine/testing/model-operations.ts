@@ -1,12 +1,12 @@
 // Dispatches operations in the reference model, and implements the key and lease operations.
 import { type Compare, type Operation, ProtocolError, type Result, type Txn } from '@conclave/protocol';
-import type { Model } from './model.ts';
 import { currentSession, endRequests, findHolds, requireSession, runLockOperation } from './model-locks.ts';
 import { runMemberOperation } from './model-members.ts';
+import type { ModelState } from './model-state.ts';
 import { compareKey, find, inRange, readModel } from './model-store.ts';
 import { hex } from './plain.ts';
 
-export function runInModel(model: Model, operation: Operation): Result | null {
+export function runInModel(model: ModelState, operation: Operation): Result | null {
   switch (operation.type) {
     case 'put': {
       checkLeaseExists(model, operation.lease);
@@ -133,7 +133,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
   }
 }
 
-function runTxn(model: Model, { compares, then, else: otherwise }: Txn): Result {
+function runTxn(model: ModelState, { compares, then, else: otherwise }: Txn): Result {
   const succeeded = compares.every((compare) => evaluateCompare(model, compare));
   const branch = succeeded ? then : otherwise;
   for (const step of branch) if (step.type === 'put') checkLeaseExists(model, step.lease);
@@ -143,12 +143,12 @@ function runTxn(model: Model, { compares, then, else: otherwise }: Txn): Result 
   return { type: 'txn', revision: model.currentRevision, succeeded, results: results as never };
 }
 
-export function evaluateCompare(model: Model, compare: Compare): boolean {
+export function evaluateCompare(model: ModelState, compare: Compare): boolean {
   if (compare.target === 'lock') return findHolds(model, compare.name, compare.fence, compare.holder).length > 0;
   return compareKey(model.entries, compare);
 }
 
-function endLease(model: Model, id: number, cause: 'closed' | 'revoked' | 'expired'): void {
+function endLease(model: ModelState, id: number, cause: 'closed' | 'revoked' | 'expired'): void {
   const lease = model.leases.find((candidate) => candidate.id === id)!;
   endRequests(model, lease, cause);
   for (const { key } of model.entries.filter((entry) => entry.lease === id)) model.remove(key, 'lease');
@@ -156,6 +156,6 @@ function endLease(model: Model, id: number, cause: 'closed' | 'revoked' | 'expir
   if (lease.session !== null) model.notifications.push({ type: 'sessionEnded', session: id, cause });
 }
 
-function checkLeaseExists(model: Model, lease: number | null): void {
+function checkLeaseExists(model: ModelState, lease: number | null): void {
   if (lease !== null && !model.leases.some(({ id }) => id === lease)) throw new ProtocolError('NOT_FOUND', '');
 }

@@ -3,7 +3,8 @@
 import { encodeOperation, type Identity, type LockName, type Operation, ProtocolError } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { command, type Header, type LogEntry } from './member.ts';
-import type { Model, ModelRequest } from './model.ts';
+import type { Model } from './model.ts';
+import type { ModelRequest } from './model-state.ts';
 import { election, lock, semaphore, sessionOpen } from './operations.ts';
 import { bytes } from './plain.ts';
 
