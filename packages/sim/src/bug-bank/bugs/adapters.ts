@@ -5,7 +5,7 @@ const planted: readonly Bug[] = [
   {
     name: 'etcd-keepalive-reports-full-ttl',
     what: 'an etcd keepalive reports the full TTL, although part of it has passed during the request',
-    seenIn: 'Conclave, found in review',
+    seenIn: 'Conclave before 1.0',
     edits: [
       { file: 'etcd/src/calls/lease.ts', find: 'const marginMs = 500;', replace: 'const marginMs = 0;' },
       { file: 'etcd/src/calls/lease.ts', find: 'tookMs: clock.nowMs() - startedMs', replace: 'tookMs: 0' },

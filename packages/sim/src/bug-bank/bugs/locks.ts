@@ -247,7 +247,7 @@ const planted: readonly Bug[] = [
   {
     name: 'write-overtakes-expiry',
     what: 'an acquire enters the log before the queued expiry of its session, and both take effect',
-    seenIn: 'Conclave, found by review',
+    seenIn: 'Conclave before 1.0',
     onlyWith: 'writes that race with expiries',
     edits: [
       {

@@ -72,7 +72,7 @@ const planted: readonly Bug[] = [
   {
     name: 'passing-io-error-is-damage',
     what: 'members that met an I/O error at their start keep waiting for a repair after their disks have recovered',
-    seenIn: 'Conclave, found in review',
+    seenIn: 'Conclave before 1.0',
     edits: [{ file: damagedMember, find: "if (this.#stage === 'waiting') this.#stage = 'withdrawn';", replace: '' }],
   },
   {

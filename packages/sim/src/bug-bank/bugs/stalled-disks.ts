@@ -16,7 +16,7 @@ const planted: readonly Bug[] = [
   {
     name: 'client-stays-on-stalled-follower',
     what: 'a follower that applies nothing passes the probes of its clients',
-    seenIn: 'Conclave, where a reviewer found it',
+    seenIn: 'Conclave before 1.0',
     edits: [
       {
         file: 'member/src/service/admin-requests.ts',
@@ -28,7 +28,7 @@ const planted: readonly Bug[] = [
   {
     name: 'client-moves-to-stalled-member',
     what: 'after a move, a client waits for its sessions as long as the new member answers probes',
-    seenIn: 'Conclave, where a reviewer found it',
+    seenIn: 'Conclave before 1.0',
     edits: [
       {
         file: 'client/src/link/liveness-probe.ts',
