@@ -940,6 +940,9 @@ importers:
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
+      '@conclave/sim':
+        specifier: workspace:*
+        version: link:../sim
       '@conclave/state-machine':
         specifier: workspace:*
         version: link:../state-machine

@@ -1,3 +1,5 @@
+import type { Problem } from './history/problem.ts';
+
 /** An invariant failed. */
 export class Violation extends Error {
   override readonly name = 'Violation';
@@ -11,4 +13,9 @@ export class Violation extends Error {
 
 export function assertInvariant(condition: boolean, invariant: string, message: () => string): void {
   if (!condition) throw new Violation(invariant, message());
+}
+
+/** Throws a Violation if one of the rules in `history/` has found a problem with `subject`. */
+export function assertNoProblem(problem: Problem | undefined, invariant: string, subject: () => string): void {
+  if (problem !== undefined) throw new Violation(invariant, `${subject()}: ${problem.message}`);
 }

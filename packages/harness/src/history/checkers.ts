@@ -2,12 +2,12 @@ import { checkFences } from './fences.ts';
 import { checkLinearizability, type LinearizabilityOptions } from './linearizability.ts';
 import { checkLocks, type LockOptions } from './locks.ts';
 import type { HistoryRecord } from './record.ts';
-import { checkRevisions, type RevisionOptions } from './revisions.ts';
-import { checkTruth } from './truth.ts';
+import { checkRevisions } from './revisions.ts';
+import { checkTruth, type TruthOptions } from './truth.ts';
 import type { Verdict } from './verdict.ts';
-import { checkWatches, type WatchOptions } from './watches.ts';
+import { checkWatches } from './watches.ts';
 
-export interface CheckOptions extends LinearizabilityOptions, LockOptions, RevisionOptions, WatchOptions {}
+export interface CheckOptions extends LinearizabilityOptions, LockOptions, TruthOptions {}
 
 export function checkHistory(records: readonly HistoryRecord[], options: CheckOptions = {}): Verdict[] {
   return [

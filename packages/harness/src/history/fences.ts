@@ -6,10 +6,8 @@ type Use = Extract<OperationRecord<'use'>, { status: 'ok' }>;
 
 export function checkFences(records: readonly HistoryRecord[]): Verdict {
   const uses = records.filter((record): record is Use => record.op === 'use' && record.status === 'ok');
-  const byResource = new Map<string, Use[]>();
-  for (const use of uses) byResource.set(use.key, [...(byResource.get(use.key) ?? []), use]);
   const violations: Violation[] = [...checkTokensIssued(uses, records)];
-  for (const [resource, resourceUses] of byResource) {
+  for (const [resource, resourceUses] of Map.groupBy(uses, ({ key }) => key)) {
     for (const { rule, message } of checkTokenOrder(resourceUses))
       violations.push({ rule, message: `${resource}: ${message}` });
   }
@@ -17,9 +15,9 @@ export function checkFences(records: readonly HistoryRecord[]): Verdict {
 }
 
 function* checkTokenOrder(uses: readonly Use[]): Generator<Violation> {
+  const ordered = uses.toSorted((a, b) => a.out.seq - b.out.seq);
   let previous: Use | undefined;
-  let largest: Use | undefined;
-  for (const use of uses.toSorted((a, b) => a.out.seq - b.out.seq)) {
+  for (const use of ordered) {
     if (previous?.out.seq === use.out.seq) {
       yield {
         rule: 'use-order',
@@ -27,12 +25,23 @@ function* checkTokenOrder(uses: readonly Use[]): Generator<Violation> {
       };
     }
     previous = use;
-    if (!use.out.accepted) continue;
-    if (largest !== undefined && use.in.token < largest.in.token) {
-      const message = `token ${use.in.token} was accepted after token ${largest.in.token}`;
-      yield { rule: 'fence-passed', message: `${message}\n${formatRecords([largest, use])}` };
-    }
-    if (largest === undefined || use.in.token > largest.in.token) largest = use;
+  }
+  const accepted = ordered.filter(({ out }) => out.accepted);
+  for (const [use, largest] of findStaleFences(accepted, (candidate) => candidate.in.token)) {
+    const message = `token ${use.in.token} was accepted after token ${largest.in.token}`;
+    yield { rule: 'fence-passed', message: `${message}\n${formatRecords([largest, use])}` };
+  }
+}
+
+/** Yields each write that a resource accepted after one with a larger fence, together with that one. */
+export function* findStaleFences<T>(
+  accepted: readonly T[],
+  fenceOf: (write: T) => number,
+): Generator<readonly [stale: T, largest: T]> {
+  let largest: T | undefined;
+  for (const write of accepted) {
+    if (largest === undefined || fenceOf(write) > fenceOf(largest)) largest = write;
+    else if (fenceOf(write) < fenceOf(largest)) yield [write, largest];
   }
 }
 

@@ -1,5 +1,6 @@
 // Checks that each lock is linearizable, allowing a hold to end once its lease may have expired. Also checks that
 // tokens only grow, and that a holder learns of its loss before the next grant.
+import { withHighestEarlier } from './real-time.ts';
 import type { CrashRecord, HistoryRecord, LapseRecord, LostRecord, OperationRecord } from './record.ts';
 import { defaultMaxConfigurations, type Move, search } from './search.ts';
 import { shortestFailingPrefix, shrink } from './shrink.ts';
@@ -54,10 +55,7 @@ function isAcquired(record: HistoryRecord): record is Acquired {
 }
 
 function* checkTokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
-  const byReturn = acquired.toSorted((a, b) => a.return_ns - b.return_ns);
   const byToken = new Map<number, Acquired>();
-  let returned = 0;
-  let largest: Acquired | undefined;
   for (const next of acquired) {
     const duplicate = byToken.get(next.out.token);
     if (duplicate !== undefined) {
@@ -67,12 +65,9 @@ function* checkTokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
       };
     }
     byToken.set(next.out.token, next);
-    for (; returned < byReturn.length; returned++) {
-      const earlier = byReturn[returned] as Acquired;
-      if (earlier.return_ns >= next.call_ns) break;
-      if (largest === undefined || earlier.out.token > largest.out.token) largest = earlier;
-    }
-    if (largest !== undefined && largest.out.token > next.out.token) {
+  }
+  for (const [next, largest] of withHighestEarlier(acquired, ({ out }) => out.token)) {
+    if (largest.out.token > next.out.token) {
       const message = `token ${next.out.token} was issued after token ${largest.out.token}`;
       yield { rule: 'token-order', message: `${message}\n${formatRecords([largest, next])}` };
     }

@@ -96,6 +96,23 @@ const faults: readonly {
     },
   },
   {
+    name: 'a write whose revision also changes another key in the final history',
+    rule: 'revision-shared',
+    inject: (records) => {
+      const rev = puts(records).find((put) => put.in.txn === undefined)?.out.rev;
+      return rev === undefined ? undefined : [...records, { op: 'event', rev, key: 'other', type: 'delete' }];
+    },
+  },
+  {
+    name: 'a read of a key before the revision that creates it',
+    rule: 'read-revision',
+    inject: (records) => {
+      const read = { client: 'c', op: 'get', key: 'new', in: {}, status: 'ok', call_ns: 0, return_ns: 1e9 } as const;
+      const creation = { op: 'event', rev: 10_000, key: 'new', type: 'put', value: 'early' } as const;
+      return [...records, { ...read, out: { value: 'early', rev: 1 } }, creation];
+    },
+  },
+  {
     name: 'a transaction with two revisions',
     rule: 'transaction-torn',
     inject: (records) => {

@@ -1,15 +1,26 @@
 // Checks revisions across keys. They must follow real time, and each read must match the revision that it reports. The
 // final history must contain every acknowledged write exactly once, and no value that was never written.
+import type { KeyHistory } from '@conclave/sim/history/key-history';
+import {
+  checkExactlyOnce,
+  checkRead,
+  checkRevisionOrder,
+  checkWrite,
+  type WriteOutcome,
+} from '@conclave/sim/history/key-rules';
 import { isKeyRecord } from './linearizability.ts';
-import { canonical, type EventRecord, type HistoryRecord, type Json } from './record.ts';
+import { withHighestEarlier } from './real-time.ts';
+import {
+  canonical,
+  type EventRecord,
+  type HistoryRecord,
+  type InitRecord,
+  type Json,
+  type OperationRecord,
+} from './record.ts';
 import type { KeyRecord } from './register.ts';
-import { collectDumps } from './truth.ts';
-import { formatRecord, type Verdict, type Violation } from './verdict.ts';
-
-export interface RevisionOptions {
-  /** First revision in the dump of the final history. Greater than 1 after a compaction. */
-  readonly truthFrom?: number;
-}
+import { collectDumps, keyHistoryOf, type TruthOptions, textOf } from './truth.ts';
+import { formatRecord, formatRecords, type Verdict, type Violation } from './verdict.ts';
 
 type OkOperation = Extract<KeyRecord, { status: 'ok' }>;
 
@@ -19,16 +30,18 @@ interface Stamped {
   readonly isWrite: boolean;
 }
 
-export function checkRevisions(records: readonly HistoryRecord[], options: RevisionOptions = {}): Verdict {
-  const operations = records.filter(isKeyRecord);
-  const stamped = operations.flatMap(stamp);
+export function checkRevisions(records: readonly HistoryRecord[], options: TruthOptions = {}): Verdict {
+  const stamped = records.filter(isKeyRecord).flatMap(stamp);
   const truth = collectDumps(records)[0]?.events;
-  const violations = [
-    ...checkRealTimeOrder(stamped),
-    ...checkSharedRevisions(stamped),
-    ...checkReads(stamped, truth),
-    ...(truth === undefined ? [] : checkAgainstTruth(records, truth, options.truthFrom ?? 1)),
-  ];
+  const violations = [...checkRealTimeOrder(stamped), ...checkSharedRevisions(stamped), ...checkReadsOfWrites(stamped)];
+  if (truth !== undefined) {
+    const { truthFrom = 1 } = options;
+    const initialized = new Set(records.flatMap((record) => (record.op === 'init' ? [record.key] : [])));
+    violations.push(
+      ...checkAgainstTruth(stamped, keyHistoryOf(truth, options), truthFrom, initialized),
+      ...checkEffects(records, truth, truthFrom),
+    );
+  }
   return { checker: 'revisions', checked: stamped.length + (truth?.length ?? 0), violations, undecided: [] };
 }
 
@@ -44,20 +57,11 @@ function changedKey(record: OkOperation): boolean {
   return record.op === 'delete' && record.out.existed === true;
 }
 
-/** After an operation returns revision r, later writes must exceed r and later reads must be at least r. */
 function* checkRealTimeOrder(stamped: readonly Stamped[]): Generator<Violation> {
-  const byReturn = stamped.toSorted((a, b) => a.record.return_ns - b.record.return_ns);
-  let returned = 0;
-  let latest: Stamped | undefined;
-  for (const next of stamped.toSorted((a, b) => a.record.call_ns - b.record.call_ns)) {
-    for (; returned < byReturn.length; returned++) {
-      const earlier = byReturn[returned] as Stamped;
-      if (earlier.record.return_ns >= next.record.call_ns) break;
-      if (latest === undefined || earlier.rev > latest.rev) latest = earlier;
-    }
-    if (latest === undefined || next.rev > latest.rev || (next.rev === latest.rev && !next.isWrite)) continue;
-    const message = `an operation got revision ${next.rev} after ${latest.rev} was acknowledged\n${formatOperations(latest, next)}`;
-    yield { rule: 'revision-order', message };
+  const timed = stamped.map((one) => ({ ...one, call_ns: one.record.call_ns, return_ns: one.record.return_ns }));
+  for (const [next, latest] of withHighestEarlier(timed, ({ rev }) => rev)) {
+    const problem = checkRevisionOrder(next.rev, next.isWrite, latest.rev);
+    if (problem !== undefined) yield withRecords(problem, [latest.record, next.record]);
   }
 }
 
@@ -89,13 +93,12 @@ function* checkSharedRevisions(stamped: readonly Stamped[]): Generator<Violation
   }
 }
 
-/** A read must return the key's last write at or before the revision that it reports. */
-function* checkReads(stamped: readonly Stamped[], truth: readonly EventRecord[] | undefined): Generator<Violation> {
-  const writes = groupBy(
+/** A read must return the key's last acknowledged write at or before its revision. This needs no final history. */
+function* checkReadsOfWrites(stamped: readonly Stamped[]): Generator<Violation> {
+  const writes = Map.groupBy(
     stamped.filter(({ isWrite }) => isWrite),
     ({ record }) => record.key,
   );
-  const events = groupBy(truth ?? [], ({ key }) => key);
   const writerOf = new Map<string, Stamped>();
   for (const write of stamped) {
     const value = write.isWrite ? valueWritten(write.record) : null;
@@ -104,12 +107,6 @@ function* checkReads(stamped: readonly Stamped[], truth: readonly EventRecord[] 
   for (const read of stamped) {
     if (read.record.op !== 'get') continue;
     const { value } = read.record.out;
-    const event = lastUpTo(events.get(read.record.key) ?? [], read.rev);
-    if (event !== undefined && canonical(event.value ?? null) !== canonical(value)) {
-      const message = `a read at revision ${read.rev} contradicts the final history`;
-      yield { rule: 'read-revision', message: `${message}\n  ${formatRecord(event)}\n  ${formatRecord(read.record)}` };
-      continue;
-    }
     const write = lastUpTo(writes.get(read.record.key) ?? [], read.rev);
     if (write === undefined || value === null) continue;
     const writer = writerOf.get(`${read.record.key} ${canonical(value)}`);
@@ -119,70 +116,70 @@ function* checkReads(stamped: readonly Stamped[], truth: readonly EventRecord[] 
   }
 }
 
+/** Compares each operation with the final history at the revision that it reports. */
 function* checkAgainstTruth(
+  stamped: readonly Stamped[],
+  history: KeyHistory,
+  truthFrom: number,
+  initialized: ReadonlySet<string>,
+): Generator<Violation> {
+  for (const { isWrite, record, rev } of stamped) {
+    const { key } = record;
+    let problem: Violation | undefined;
+    if (isWrite && rev >= truthFrom) {
+      problem = checkWrite(history, rev, { key, value: textOf(valueWritten(record)) }, record.in.txn !== undefined);
+    } else if (record.op === 'get') {
+      // The dump may leave out a key, or its value before the first change.
+      const [first] = history.versionsOf(key);
+      if (first === undefined || (rev < first.revision && (truthFrom > 1 || initialized.has(key)))) continue;
+      const value = textOf(record.out.value);
+      problem = checkRead(history, rev, key, value === null ? [] : [{ key, value }]);
+    }
+    if (problem !== undefined) yield withRecords(problem, [record]);
+  }
+}
+
+type Writer = InitRecord | OperationRecord<'put' | 'cas'>;
+
+/** Compares how often each value is in the final history with the outcomes of the calls that wrote it. */
+function* checkEffects(
   records: readonly HistoryRecord[],
   truth: readonly EventRecord[],
   truthFrom: number,
 ): Generator<Violation> {
-  const putsOf = groupBy(
-    truth.filter(({ type }) => type === 'put'),
+  const keys = new Set(records.filter(isKeyRecord).map(({ key }) => key));
+  const writersOf = Map.groupBy(
+    records.filter((record): record is Writer => record.op === 'init' || record.op === 'put' || record.op === 'cas'),
+    (record) => `${record.key} ${canonical(record.in.value)}`,
+  );
+  // Skip keys that no recorded client used.
+  const putsOf = Map.groupBy(
+    truth.filter(({ key, type }) => type === 'put' && keys.has(key)),
     ({ key, value }) => `${key} ${canonical(value ?? null)}`,
   );
-  const deletes = new Set(truth.filter(({ type }) => type === 'delete').map(({ rev, key }) => `${rev} ${key}`));
-  const writersByValue = new Map<string, { possible: number; records: HistoryRecord[] }>();
-  const keys = new Set<string>();
-  for (const record of records) {
-    if (record.op === 'init') {
-      writersByValue.set(`${record.key} ${canonical(record.in.value)}`, { possible: 1, records: [record] });
-    }
-    if (!isKeyRecord(record)) continue;
-    keys.add(record.key);
-    if (record.op === 'delete' && record.status === 'ok' && changedKey(record) && record.out.rev !== undefined) {
-      if (record.out.rev >= truthFrom && !deletes.has(`${record.out.rev} ${record.key}`)) yield missingWrite(record);
-    }
-    if (record.op !== 'put' && record.op !== 'cas') continue;
-    const name = `${record.key} ${canonical(record.in.value)}`;
-    const writers = writersByValue.get(name) ?? { possible: 0, records: [] };
-    writersByValue.set(name, writers);
-    writers.records.push(record);
-    if (record.status === 'fail' || (record.status === 'ok' && !changedKey(record))) continue;
-    writers.possible++;
-    if (record.status !== 'ok' || (record.out.rev ?? truthFrom) < truthFrom) continue;
-    const { rev } = record.out;
-    const puts = putsOf.get(name) ?? [];
-    if (!puts.some((event) => rev === undefined || event.rev === rev)) yield missingWrite(record);
-  }
-  for (const [name, events] of putsOf) {
-    const writers = writersByValue.get(name);
-    const event = events[0] as EventRecord;
-    // Skip keys that no recorded client used, and values written before the dump starts.
-    if (!keys.has(event.key) || (writers === undefined && truthFrom > 1 && event.rev <= truthFrom)) continue;
-    const lines = [...events, ...(writers?.records ?? [])].map((line) => `\n  ${formatRecord(line)}`).join('');
-    if ((writers?.possible ?? 0) === 0) {
-      yield { rule: 'never-written', message: `the final history has a value that no operation wrote${lines}` };
-    } else if (events.length > (writers?.possible ?? 0)) {
-      yield { rule: 'double-effect', message: `one write took effect ${events.length} times${lines}` };
-    }
+  for (const name of new Set([...writersOf.keys(), ...putsOf.keys()])) {
+    const [writers, puts] = [writersOf.get(name) ?? [], putsOf.get(name) ?? []];
+    // Skip values written before the dump starts.
+    if (writers.length === 0 && truthFrom > 1 && (puts[0] as EventRecord).rev <= truthFrom) continue;
+    const outcomes = writers.map((writer) => outcomeOf(writer, truthFrom));
+    const problem = checkExactlyOnce(puts.length, outcomes);
+    if (problem !== undefined) yield withRecords(problem, [...puts, ...writers]);
   }
 }
 
-function missingWrite(record: KeyRecord): Violation {
-  const message = `an acknowledged write is not in the final history\n  ${formatRecord(record)}`;
-  return { rule: 'acknowledged-missing', message };
+/** Returns the outcome of a write. It counts as unknown if the write precedes the dump, which may then lack it. */
+export function outcomeOf(writer: Writer, truthFrom = 1): WriteOutcome {
+  if (writer.op === 'init' || writer.status === 'unknown') return 'unknown';
+  if (writer.status !== 'ok' || !changedKey(writer)) return 'not-applied';
+  return (writer.out.rev ?? truthFrom) < truthFrom ? 'unknown' : 'applied';
+}
+
+function withRecords({ message, rule }: Violation, records: readonly HistoryRecord[]): Violation {
+  return { rule, message: `${message}\n${formatRecords(records)}` };
 }
 
 function valueWritten(record: OkOperation): Json {
   return record.op === 'put' || record.op === 'cas' ? record.in.value : null;
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 function lastUpTo<T extends { readonly rev: number }>(items: readonly T[], rev: number): T | undefined {

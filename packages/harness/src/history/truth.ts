@@ -1,6 +1,14 @@
 // Checks that all members dump the same, well-formed final history. Other checkers use it as the ground truth.
-import { canonical, type EventRecord, type HistoryRecord } from './record.ts';
+import { type Change, KeyHistory } from '@conclave/sim/history/key-history';
+import { canonical, type EventRecord, type HistoryRecord, type Json } from './record.ts';
 import { formatRecord, type Verdict, type Violation } from './verdict.ts';
+
+export interface TruthOptions {
+  /** First revision in the dump of the final history. Greater than 1 after a compaction. */
+  readonly truthFrom?: number;
+  /** Events up to this revision may lack their previous value. */
+  readonly compactedTo?: number;
+}
 
 export interface Dump {
   /** The member that produced the dump, or an empty string if it is not recorded. */
@@ -17,6 +25,24 @@ export function collectDumps(records: readonly HistoryRecord[]): Dump[] {
     events.push(record);
   }
   return [...byName].map(([name, events]) => ({ name, events }));
+}
+
+/** Converts a dump for the rules that the harness shares with the simulator. */
+export function keyHistoryOf(events: readonly EventRecord[], options: TruthOptions): KeyHistory {
+  const history = new KeyHistory(options.truthFrom);
+  history.compacted = options.compactedTo ?? 0;
+  const ordered = events.toSorted((a, b) => a.rev - b.rev);
+  for (const [rev, changes] of Map.groupBy(ordered, (event) => event.rev)) history.append(rev, changes.map(changeOf));
+  return history;
+}
+
+export function changeOf({ key, type, value = null }: Pick<EventRecord, 'key' | 'type' | 'value'>): Change {
+  return { key, value: type === 'delete' ? null : canonical(value) };
+}
+
+/** Returns a value as those rules compare it. `null` stands for an absent key. */
+export function textOf(value: Json): string | null {
+  return value === null ? null : canonical(value);
 }
 
 export function checkTruth(records: readonly HistoryRecord[]): Verdict {
@@ -62,7 +88,7 @@ function* compareDumps(a: Dump, b: Dump): Generator<Violation> {
   }
 }
 
-/** Returns a string that identifies the event, regardless of which dump or watch reported it. */
-export function eventId(event: Pick<EventRecord, 'rev' | 'key' | 'type' | 'value'>): string {
+/** Returns a string that identifies the event, regardless of which dump reported it. */
+function eventId(event: EventRecord): string {
   return `${event.rev} ${event.type} ${event.key} ${canonical(event.value ?? null)}`;
 }

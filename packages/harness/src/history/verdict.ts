@@ -1,11 +1,8 @@
 // Checker results, and the formatting of records in violation messages.
+import type { Problem } from '@conclave/sim/history/problem';
 import type { HistoryRecord, Json } from './record.ts';
 
-export interface Violation {
-  /** Identifier of the violated rule, such as `two-holders`. */
-  readonly rule: string;
-  readonly message: string;
-}
+export type Violation = Problem;
 
 export interface Verdict {
   readonly checker: string;

@@ -100,6 +100,12 @@ const faults: readonly {
     inject: (site) => (site.event.type === 'put' ? edit(site, 1, { ...site.event, value: 'ghost' }) : undefined),
   },
   {
+    name: 'a wrong previous value',
+    rules: ['watch-previous'],
+    needsTruth: true,
+    inject: (site) => edit(site, 1, { ...site.event, prev: 'ghost' }),
+  },
+  {
     name: 'a resumption that skips an event',
     rules: ['watch-gap', 'watch-split'],
     needsTruth: true,

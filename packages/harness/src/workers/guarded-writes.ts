@@ -1,4 +1,7 @@
+import { checkExactlyOnce } from '@conclave/sim/history/key-rules';
+import { findStaleFences } from '../history/fences.ts';
 import type { HistoryRecord, OperationRecord } from '../history/record.ts';
+import { outcomeOf } from '../history/revisions.ts';
 
 /**
  * Checks the writes to a key that is guarded by a lock, and returns the violations. Each acknowledged write must be
@@ -13,23 +16,20 @@ export function checkGuardedWrites(
   const values = events.flatMap((event) =>
     event.op === 'event' && event.type === 'put' ? [asString(event.value)] : [],
   );
-  const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const effects = Map.groupBy(values, (value) => value);
+  const outcomes = new Map(puts.map((put) => [asString(put.in.value), outcomeOf(put)]));
   const violations: string[] = [];
-  for (const put of puts) {
-    const value = asString(put.in.value);
-    const count = counts.get(value) ?? 0;
-    if (put.status === 'ok' && count !== 1) violations.push(`acknowledged, but applied ${count} times: ${value}`);
-    if (put.status === 'fail' && count !== 0) violations.push(`rejected, but applied: ${value}`);
+  for (const value of new Set([...outcomes.keys(), ...values])) {
+    const problem = checkExactlyOnce(effects.get(value)?.length ?? 0, [outcomes.get(value) ?? 'unknown']);
+    if (problem !== undefined) violations.push(`${problem.message}: ${value}`);
   }
-  for (const [value, count] of counts) if (count > 1) violations.push(`applied ${count} times: ${value}`);
-  let largest = 0;
-  for (const value of values) {
-    const fence = Number.parseInt(value, 10);
-    if (fence < largest) violations.push(`written under fence ${fence} after fence ${largest}: ${value}`);
-    largest = Math.max(largest, fence);
-  }
+  for (const [value, largest] of findStaleFences(values, fenceOf))
+    violations.push(`written under fence ${fenceOf(value)} after fence ${fenceOf(largest)}: ${value}`);
   return violations;
+}
+
+function fenceOf(value: string): number {
+  return Number.parseInt(value, 10);
 }
 
 function asString(value: unknown): string {

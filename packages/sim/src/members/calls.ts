@@ -2,10 +2,11 @@ import type { CallOptions, Client, ConclaveErrorCode, Entry } from '@conclave/cl
 import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/in-memory';
 import type { Outcome } from '@conclave/protocol';
+import type { Item } from '../history/key-history.ts';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import { expectedCodes } from './expected-codes.ts';
-import type { Call, CallResult, Item, MemberObserver } from './observer.ts';
+import type { Call, CallResult, MemberObserver } from './observer.ts';
 
 export type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
 

@@ -42,7 +42,7 @@ export class Checkers {
       for (const observer of observers) observer.onLockChange?.(entry);
     });
     this.history = history;
-    this.watches = new WatchChecker(this.keys);
+    this.watches = new WatchChecker(this.keys.history);
     this.#invariants = [
       this.keys,
       new ExactlyOnce(),

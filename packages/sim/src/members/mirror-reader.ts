@@ -27,7 +27,7 @@ export class MirrorReader {
     this.#client = client;
     this.#random = random;
     this.#watches = watches;
-    this.record = { name: `${client.name}'s mirror`, selects, next: 1, resyncsByDiff: true };
+    this.record = { name: `${client.name}'s mirror`, selects, next: 1, delivered: new Set(), resyncsByDiff: true };
     watches.add(this.record, client.process);
     client.loopUntilClosed(() => this.#runMirror());
   }

@@ -1,3 +1,5 @@
+import type { Item } from '../history/key-history.ts';
+import type { WatchPosition } from '../history/watch-rules.ts';
 import type { LockEntry } from './lock-history.ts';
 import type { AppliedCommand } from './oracle.ts';
 
@@ -31,13 +33,6 @@ export interface Call {
   readonly clusterRevision: number;
   /** The highest revision that this client had seen. */
   readonly clientRevision: number;
-}
-
-/** A key with its value and modification revision. */
-export interface Item {
-  readonly key: string;
-  readonly revision: number;
-  readonly value: string;
 }
 
 export interface CallResult {
@@ -107,14 +102,10 @@ export interface EtcdHold extends ObservedClient {
   isTrusted(): boolean;
 }
 
-/** The progress of one watcher, across reconnects. */
-export interface WatchRecord {
+/** One watch or mirror of an application. It selects by key alone. */
+export interface WatchRecord extends WatchPosition {
   readonly name: string;
   readonly selects: (key: string) => boolean;
-  /** All events before this revision have been delivered. */
-  next: number;
-  /** Whether it resyncs by diffing after a compaction, and so may miss a key that was created and deleted. */
-  readonly resyncsByDiff: boolean;
 }
 
 /** An election's leader and its published value. */

@@ -1,19 +1,12 @@
 import { type Entry, EntryKind, type MemberId } from '@conclave/core';
 import { type Command, decodeEntryPayload, decodeOperation, type KeyEvent, type Operation } from '@conclave/protocol';
 import { type Applied, type Digest, type Membership, StateMachine } from '@conclave/state-machine';
+import type { Change } from '../history/key-history.ts';
 import { assertInvariant } from '../violation.ts';
 
 export interface DecodedCommand extends Omit<Command, 'operation'> {
   readonly operation: Operation;
   readonly encodedOperation: Uint8Array;
-}
-
-/** A change to one key. `value` is null for a deletion. */
-export interface Change {
-  readonly key: string;
-  readonly value: string | null;
-  /** The previous value reported by a watch. `null` if there was none or it was compacted, absent if not requested. */
-  readonly previous?: string | null;
 }
 
 /** A command and its effects, captured when the first member applied it. */

@@ -2,10 +2,11 @@ import type { Selector, WatchBatch } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/in-memory';
 import { electionKey } from '@conclave/protocol';
+import type { Item } from '../history/key-history.ts';
 import { itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { WatchChecker } from './invariants/watches.ts';
-import type { Item, WatchRecord } from './observer.ts';
+import type { WatchRecord } from './observer.ts';
 import { textOf } from './oracle.ts';
 
 export interface WatchSettings {
@@ -67,7 +68,13 @@ export class WatchReader {
     this.#random = random;
     this.#watches = watches;
     this.#hasState = settings.from !== null;
-    this.record = { name: client.name, selects: settings.selects, next: settings.from ?? 1, resyncsByDiff: false };
+    this.record = {
+      name: client.name,
+      selects: settings.selects,
+      next: settings.from ?? 1,
+      delivered: new Set(),
+      resyncsByDiff: false,
+    };
     watches.add(this.record, client.process);
     client.loopUntilClosed(() => this.#watch());
   }

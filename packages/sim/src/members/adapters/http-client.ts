@@ -1,8 +1,9 @@
 import { limits, type Outcome } from '@conclave/protocol';
 import type { HttpResponse } from '@conclave/server/src/http/exchange.ts';
 import { acceptRequest, type DirectRequest as Request } from '@conclave/server/testing/direct-http.ts';
+import type { Item } from '../../history/key-history.ts';
 import type { Attempt } from '../calls.ts';
-import type { Call, Item, WatchRecord } from '../observer.ts';
+import type { Call, WatchRecord } from '../observer.ts';
 import { AdapterClient, keyPrefix, maxExchangeMs } from './adapter-client.ts';
 import { TimedClaim } from './timed-claim.ts';
 

@@ -51,7 +51,7 @@ export class AdapterSimulation {
   async #keepWatching(api: AdapterClient, revision: number): Promise<void> {
     const { client, name } = api;
     const selects = (key: string): boolean => key.startsWith(keyPrefix);
-    const record = { name, selects, next: revision + 1, resyncsByDiff: false };
+    const record = { name, selects, next: revision + 1, delivered: new Set<string>(), resyncsByDiff: false };
     this.#world.watches.add(record, client.process);
     while (!client.isClosed) {
       await api.watch(record);
