@@ -18,8 +18,6 @@ export interface RaftStatus {
   readonly committed: Index;
   readonly applied: Index;
   readonly configuration: Configuration;
-  /** The target of the leadership transfer in progress, if any. */
-  readonly transferringTo: MemberId | null;
   /** How long the oldest unfinished persist job has been waiting for the disk. */
   readonly diskBehindMs: Millis;
   /** Empty unless this member leads. */
@@ -51,7 +49,6 @@ export function statusOf(raft: Raft): RaftStatus {
     committed: raft.log.committed,
     applied: raft.log.applied,
     configuration: raft.configuration,
-    transferringTo: raft.transfer?.to ?? null,
     diskBehindMs: raft.now - (raft.durability.waitingSince ?? raft.now),
     peers: [...raft.progress].map(([id, progress]) => ({
       id,

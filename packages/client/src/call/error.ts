@@ -107,6 +107,6 @@ export function canceledError(
   return new ConclaveError('CANCELLED', `${label}: the caller's signal aborted`, { outcome, cause: signal?.reason });
 }
 
-export function clientClosedError(outcome: Outcome = 'not-applied'): ConclaveError {
-  return new ConclaveError('CLIENT_CLOSED', 'the client is closed', { outcome });
+export function clientClosedError(): ConclaveError {
+  return new ConclaveError('CLIENT_CLOSED', 'the client is closed');
 }

@@ -99,10 +99,6 @@ export class WatchStream {
     return this.#started.promise;
   }
 
-  get position(): Revision | null {
-    return this.#position;
-  }
-
   get lastUpdateMs(): number {
     return this.#lastUpdateMs;
   }

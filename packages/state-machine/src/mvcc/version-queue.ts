@@ -40,17 +40,11 @@ export class VersionQueue {
     return partitionPoint(this.#start, this.#end, (position) => this.#revisionOf(this.at(position)) < revision);
   }
 
-  /** Returns up to `max` versions of `revision`, in the order in which they were written. */
-  versionsOf(
-    revision: Revision,
-    first: number = this.find(revision),
-    max: number = Number.POSITIVE_INFINITY,
-  ): Version[] {
+  /** Returns the versions of `revision`, in the order in which they were written. */
+  versionsOf(revision: Revision): Version[] {
     const versions: Version[] = [];
-    const end = Math.min(this.#end, first + max);
-    for (let position = first; position < end && this.#revisionOf(this.at(position)) === revision; position++) {
-      versions.push(this.at(position));
-    }
+    const [start, end] = [this.find(revision), this.find(revision + 1)];
+    for (let position = start; position < end; position++) versions.push(this.at(position));
     return versions;
   }
 
