@@ -31,6 +31,7 @@ export {
   statsSpans,
   suggestName,
   type Timings,
+  toExactText,
   wireLimits,
 } from '@conclave/protocol';
 export { type LostLock, listIncidents, listLostLocks } from './admin/incidents.ts';
@@ -93,7 +94,7 @@ export {
 export { asConclaveError, ConclaveError, withUnknownOutcome } from './call/error.ts';
 export { findBigInts, parseJson, stringifyJson } from './call/json.ts';
 export { checkJsonSize } from './call/json-size.ts';
-export { toExactText, toValue, withoutByteOrderMark } from './call/text.ts';
+export { toValue, withoutByteOrderMark } from './call/text.ts';
 export { beginCall, getCore, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export {

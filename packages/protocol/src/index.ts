@@ -10,6 +10,7 @@ export {
   printable,
 } from './access/permissions.ts';
 export * from './access/required-permissions.ts';
+export * from './binary-search.ts';
 export { brandClass } from './brand.ts';
 export * from './cluster-quotas.ts';
 export {
@@ -52,6 +53,7 @@ export { isJobLock, jobFolders, jobPrefixOf } from './job-locks.ts';
 export * from './join-secret.ts';
 export * from './join-token.ts';
 export { scanJson } from './json-scan.ts';
+export * from './latin1.ts';
 export { assertMutationEnabled, type LevelRange, supportedLevels } from './level.ts';
 export * from './limits.ts';
 export type * from './lock-stats.ts';
@@ -74,7 +76,7 @@ export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
 export type * from './operations/internal.ts';
 export type * from './operations/keys.ts';
-export { compareBytes, electionKey, endOfPrefix, fromLatin1, isReservedKey, rangeQuery } from './operations/keys.ts';
+export { compareBytes, electionKey, endOfPrefix, isReservedKey, rangeQuery } from './operations/keys.ts';
 export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/lost-holds.ts';
@@ -88,7 +90,7 @@ export type * from './operations/txn.ts';
 export * from './protocol-version.ts';
 export { findRepeatedField } from './repeated-field.ts';
 export type { Review } from './review.ts';
-export { truncateUtf8, utf8Length } from './schema/utf8.ts';
+export { toExactText, truncateUtf8, utf8Length } from './schema/utf8.ts';
 export { isBytes } from './schema/violation.ts';
 export * from './secret-fields.ts';
 export { maxMetadataFields, maxProcessCharacters, processName, type SessionMetadata } from './session-metadata.ts';

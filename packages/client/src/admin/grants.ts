@@ -1,9 +1,9 @@
 // The text form of grants, such as `keys read,write payments/`.
 
-import { compareBytes, endOfPrefix, type Grant, type KeyRange, type Permission } from '@conclave/protocol';
+import { compareBytes, endOfPrefix, type Grant, type KeyRange, type Permission, toLatin1 } from '@conclave/protocol';
 import { invalidArgument } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
-import { toBytes, toLatin1 } from '../call/text.ts';
+import { toBytes } from '../call/text.ts';
 import { KeySpace } from '../keys/key-space.ts';
 
 const lockActions = ['read', 'hold', 'revoke'];

@@ -92,26 +92,7 @@ export function toText(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-const strictDecoder: TextDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-
-/** Returns null if the bytes are not valid UTF-8. `toText` would replace the invalid ones. */
-export function toExactText(bytes: Uint8Array): string | null {
-  try {
-    return strictDecoder.decode(bytes);
-  } catch {
-    return null;
-  }
-}
-
 /** Drops the byte order mark that many editors write. */
 export function withoutByteOrderMark(text: string): string {
   return text.startsWith('\ufeff') ? text.slice(1) : text;
-}
-
-/**
- * Returns one character per byte, so that the strings compare like the bytes. Truncates beyond the maximum key size.
- */
-export function toLatin1(bytes: Uint8Array): string {
-  // A spread would run the array's iterator, which takes several times as long.
-  return Reflect.apply(String.fromCharCode, null, bytes.subarray(0, limits.maxKeyBytes + 1)) as string;
 }

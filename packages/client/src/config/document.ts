@@ -1,7 +1,6 @@
-import { limits } from '@conclave/protocol';
+import { limits, toExactText } from '@conclave/protocol';
 import { check, type Rule } from '../call/argument.ts';
 import { findBigInts, parseJson, readJson } from '../call/json.ts';
-import { toExactText } from '../call/text.ts';
 import { findShapeProblem } from './document-shape.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 

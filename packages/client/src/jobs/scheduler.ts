@@ -1,7 +1,6 @@
 // The scheduled jobs of a client share one watch for each namespace, so an idle job sends no requests.
-import { jobFolders } from '@conclave/protocol';
+import { jobFolders, toLatin1 } from '@conclave/protocol';
 import { sleep } from '../call/call.ts';
-import { toLatin1 } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getInternals } from '../client-handle.ts';

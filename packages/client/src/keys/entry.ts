@@ -1,9 +1,9 @@
-import type { KeyValue, Revision } from '@conclave/protocol';
+import { type KeyValue, type Revision, toExactText } from '@conclave/protocol';
 import { checkArgumentCount } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
 import { parseJson } from '../call/json.ts';
 import { makeLoggable } from '../call/loggable.ts';
-import { toExactText, toText } from '../call/text.ts';
+import { toText } from '../call/text.ts';
 import type { KeySpace } from './key-space.ts';
 
 /** A key and its metadata at one revision, without the value. */

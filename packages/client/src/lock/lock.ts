@@ -1,6 +1,6 @@
 // The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
 
-import { type LockAcquire, type LockName, limits } from '@conclave/protocol';
+import { type LockAcquire, type LockName, limits, toLatin1 } from '@conclave/protocol';
 import {
   callback,
   check,
@@ -13,7 +13,7 @@ import {
 } from '../call/argument.ts';
 import { type CallOptions, callRules, waitUntilSent } from '../call/call.ts';
 import { ConclaveError, canceledError, clientClosedError } from '../call/error.ts';
-import { toLatin1, toText } from '../call/text.ts';
+import { toText } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
 import { encode } from '../exchange/exchange.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';

@@ -1,8 +1,8 @@
 // Turns the list of names of `lockAll`, `tryLockAll` or `withLock` into the claims of one request.
-import { isBytes, type LockClaim, limits } from '@conclave/protocol';
+import { isBytes, type LockClaim, limits, toLatin1 } from '@conclave/protocol';
 import { array, check, checkedLater, checkPart, oneOf, type Rule, type Rules } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
-import { toLatin1, toText } from '../call/text.ts';
+import { toText } from '../call/text.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
 import type { LockMode } from './handle.ts';
 

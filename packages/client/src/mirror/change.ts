@@ -1,5 +1,4 @@
-import type { Revision } from '@conclave/protocol';
-import { toLatin1 } from '../call/text.ts';
+import { type Revision, toLatin1 } from '@conclave/protocol';
 import type { Entry } from '../keys/entry.ts';
 import type { EventsBatch } from '../watch/batch.ts';
 import type { Draft, SortedEntries } from './sorted-entries.ts';

@@ -1,4 +1,4 @@
-import type { Revision } from '@conclave/protocol';
+import { type Revision, toLatin1 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { check, checkArgumentCount, checkOptions, integer, type Rules, revisionNumber } from '../call/argument.ts';
 import {
@@ -12,7 +12,6 @@ import {
 } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { asConclaveError, ConclaveError } from '../call/error.ts';
-import { toLatin1 } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { Key, KeySpace, Selector } from '../keys/key-space.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { toLatin1 } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { toLatin1 } from '../call/text.ts';
 import { type Entry, toEntry } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import { SortedEntries } from './sorted-entries.ts';

@@ -1,3 +1,4 @@
+import { partitionPoint } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Entry } from '../keys/entry.ts';
 
@@ -124,20 +125,9 @@ export class Draft {
 
 /** Returns the index of the chunk that contains `name`, or would contain it. */
 function findChunk(chunks: readonly Chunk[], name: string): number {
-  return Math.max(0, bisect(chunks.length, (index) => ((chunks[index] as Chunk)[0] as Item).name > name) - 1);
+  return Math.max(0, partitionPoint(0, chunks.length, (index) => chunks[index]![0]!.name <= name) - 1);
 }
 
 function findPosition(chunk: Chunk, name: string): number {
-  return bisect(chunk.length, (index) => (chunk[index] as Item).name >= name);
-}
-
-/** Returns the first index below `count` for which a monotonic predicate is true, or `count`. */
-function bisect(count: number, isTrue: (index: number) => boolean): number {
-  let [low, high] = [0, count];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isTrue(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return partitionPoint(0, chunk.length, (index) => chunk[index]!.name < name);
 }

@@ -1,7 +1,7 @@
-import type { KeyRange, Revision } from '@conclave/protocol';
+import { type KeyRange, type Revision, toLatin1 } from '@conclave/protocol';
 import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
-import { toBytes, toLatin1 } from '../call/text.ts';
+import { toBytes } from '../call/text.ts';
 import type { Entry } from '../keys/entry.ts';
 import { formatKey, type Key, KeySpace, type Selector, toListSelector } from '../keys/key-space.ts';
 import type { SortedEntries } from './sorted-entries.ts';

@@ -1,3 +1,5 @@
+import { toExactText } from '@conclave/protocol';
+
 /** Numbers are 64-bit floats, which hold every safe integer exactly. Lengths are 32-bit integers. */
 const numberBytes = 8;
 const lengthBytes = 4;
@@ -132,7 +134,9 @@ export class FrameReader {
   }
 
   string(): string {
-    return decodeUtf8(this.bytes());
+    const text = toExactText(this.bytes());
+    if (text === null) throw new PeerProtocolError('a string is not valid UTF-8');
+    return text;
   }
 
   #advance(length: number): number {
@@ -144,24 +148,11 @@ export class FrameReader {
   }
 }
 
-// Node.js and browsers both have these globals, but this package compiles without the types of either.
+// Node.js and browsers both have this global, but this package compiles without the types of either.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
-declare const TextDecoder: new (
-  label: 'utf-8',
-  options: { fatal: true; ignoreBOM: true },
-) => { decode(bytes: Uint8Array): string };
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export function encodeUtf8(text: string): Uint8Array {
   return encoder.encode(text);
-}
-
-export function decodeUtf8(bytes: Uint8Array): string {
-  try {
-    return decoder.decode(bytes);
-  } catch (error) {
-    throw new PeerProtocolError('a string is not valid UTF-8', { cause: error });
-  }
 }

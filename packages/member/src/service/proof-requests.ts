@@ -4,11 +4,11 @@ import {
   originalClusterId,
   type ProofRequest,
   ProtocolError,
+  toExactText,
 } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { FenceClaims } from '../environment.ts';
-import { decodeUtf8 } from '../peers/wire.ts';
 import { bounds } from '../settings.ts';
 import type { Reply } from './calls.ts';
 import type { Job } from './job.ts';
@@ -74,9 +74,7 @@ export class ProofRequests {
 
 /** Replacing invalid bytes would give different locks the same claim. */
 function decodeName(name: Uint8Array): string {
-  try {
-    return decodeUtf8(name);
-  } catch {
-    throw new ProtocolError('INVALID_ARGUMENT', 'a proof requires a lock whose name is valid UTF-8');
-  }
+  const text = toExactText(name);
+  if (text !== null) return text;
+  throw new ProtocolError('INVALID_ARGUMENT', 'a proof requires a lock whose name is valid UTF-8');
 }

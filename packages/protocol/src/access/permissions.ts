@@ -1,5 +1,6 @@
 import { canBeNamespace, configKeys } from '../config-keys.ts';
-import { compareBytes, endOfPrefix, fromLatin1, type KeyRange } from '../operations/keys.ts';
+import { fromLatin1, toLatin1 } from '../latin1.ts';
+import { compareBytes, endOfPrefix, type KeyRange } from '../operations/keys.ts';
 import type { Grant, Permission, Role } from '../operations/rules.ts';
 
 const viewing: readonly Permission[] = [
@@ -52,9 +53,9 @@ function withRecords(grant: Grant): Grant[] {
   const { permission, range } = grant;
   if (range === null || range.end === null) return [grant];
   const { end, key } = range;
-  if (compareBytes(end, endOfPrefix(key)) !== 0 || !canBeNamespace(String.fromCharCode(...key))) return [grant];
+  if (compareBytes(end, endOfPrefix(key)) !== 0 || !canBeNamespace(toLatin1(key))) return [grant];
   const records = (namespaceRecords[permission] ?? []).map((prefix) => {
-    const start = fromLatin1(prefix + String.fromCharCode(...key));
+    const start = fromLatin1(prefix + toLatin1(key));
     return { permission, range: { key: start, end: endOfPrefix(start) } };
   });
   return [grant, ...records];

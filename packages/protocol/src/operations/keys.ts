@@ -148,13 +148,6 @@ export const RangeResult = variant('range', 32, {
   count: fields.count.read(reader),
 }));
 
-/** Returns one byte for each character. */
-export function fromLatin1(text: string): Uint8Array {
-  const key = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) key[i] = text.charCodeAt(i);
-  return key;
-}
-
 /** Compares two keys like memcmp. A prefix sorts before the keys that extend it. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);

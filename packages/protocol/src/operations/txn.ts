@@ -1,6 +1,7 @@
 // Transactions: compare, then run one of two branches atomically.
 
 import { count, Fence, Revision, valueBytes } from '../fields.ts';
+import { toLatin1 } from '../latin1.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, union, variant, variantBy } from '../schema/composites.ts';
 import { boolean, choice, integer } from '../schema/primitives.ts';
@@ -93,9 +94,4 @@ function hasOverlap(writes: readonly KeyRange[]): boolean {
   }));
   ranges.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   return ranges.some((range, i) => i > 0 && ranges[i - 1]!.end > range.key);
-}
-
-/** Keys are short enough to stay below the engine's limit on the number of arguments. */
-function toLatin1(key: Uint8Array): string {
-  return Reflect.apply(String.fromCharCode, null, key);
 }

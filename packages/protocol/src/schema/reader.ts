@@ -1,3 +1,4 @@
+import { toExactText } from './utf8.ts';
 import { SchemaViolation } from './violation.ts';
 
 const noBytes = new Uint8Array(0);
@@ -5,15 +6,6 @@ const maxSafeHigh = 0x1f_ffff;
 const wordSize = 0x1_0000_0000;
 /** Up to this many bytes, building an ASCII string in a loop is faster than calling `TextDecoder`. */
 const maxShortTextBytes = 24;
-
-// A global of both Node.js and browsers, declared here so that this package needs the typings of neither.
-declare const TextDecoder: new (
-  label: 'utf-8',
-  options: { fatal: true; ignoreBOM: true },
-) => { decode(bytes: Uint8Array): string };
-
-/** Throws on invalid UTF-8. Preserves a leading byte order mark so that the schema can reject it. */
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
  * Returns a plain `Uint8Array` view of a Node.js `Buffer`. `Buffer.slice` does not copy, so a caller that sliced a
@@ -189,11 +181,9 @@ export class Reader {
   }
 
   #utf8(start: number): string {
-    try {
-      return utf8.decode(this.#bytes.subarray(start, this.#offset));
-    } catch {
-      throw new SchemaViolation('invalid UTF-8');
-    }
+    const text = toExactText(this.#bytes.subarray(start, this.#offset));
+    if (text === null) throw new SchemaViolation('invalid UTF-8');
+    return text;
   }
 
   #skip(length: number): number {

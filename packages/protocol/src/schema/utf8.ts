@@ -1,3 +1,20 @@
+// A global of both Node.js and browsers, declared here so that this package needs the typings of neither.
+declare const TextDecoder: new (
+  label: 'utf-8',
+  options: { fatal: true; ignoreBOM: true },
+) => { decode(bytes: Uint8Array): string };
+
+const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Returns `null` if the bytes are not valid UTF-8. A leading byte order mark is preserved. */
+export function toExactText(bytes: Uint8Array): string | null {
+  try {
+    return strictDecoder.decode(bytes);
+  } catch {
+    return null;
+  }
+}
+
 /** Returns the UTF-8 length of `text` in bytes, or -1 if it contains a lone surrogate. */
 export function utf8Length(text: string): number {
   let length = 0;

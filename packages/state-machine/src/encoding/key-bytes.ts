@@ -1,35 +1,14 @@
 // Keys are byte arrays in the API and Latin-1 strings internally. The strings sort like the bytes and compare five
 // times faster (25 ns versus 121 ns for `Buffer.compare`).
-import type { KeyRange } from '@conclave/protocol';
+import { type KeyRange, toLatin1 } from '@conclave/protocol';
 
-export { fromLatin1 } from '@conclave/protocol';
+export { fromLatin1, toLatin1 } from '@conclave/protocol';
 
 /** Sorts after every key. */
 export const afterLastKey = '\u0100';
 
 /** The first key that is not reserved. */
 const firstUserKey = '\u0001';
-
-export function toLatin1(bytes: Uint8Array): string {
-  if (bytes.length > maxArguments) return toLatin1InChunks(bytes);
-  // V8 passes a plain array as arguments several times faster than a typed array.
-  const codes = codeArrays[bytes.length];
-  if (codes === undefined) return Reflect.apply(String.fromCharCode, null, bytes) as string;
-  for (let i = 0; i < bytes.length; i++) codes[i] = bytes[i]!;
-  return String.fromCharCode(...codes);
-}
-
-const maxArguments = 8_192;
-
-/** A reusable array for each common key length. */
-const codeArrays = Array.from({ length: 65 }, (_, length) => [...new Uint8Array(length)]);
-
-function toLatin1InChunks(bytes: Uint8Array): string {
-  let text = '';
-  for (let offset = 0; offset < bytes.length; offset += maxArguments)
-    text += toLatin1(bytes.subarray(offset, offset + maxArguments));
-  return text;
-}
 
 export function isReserved(key: string): boolean {
   return key.length > 0 && key.charCodeAt(0) === 0;

@@ -1,9 +1,16 @@
 // The key prefixes that have extended retention, and the owner whose budget pays for each. See
 // docs/decisions/config-history.md.
 
-import { auditKey, auditSubjects, configKeys, documentPrefixOf, type Revision } from '@conclave/protocol';
+import {
+  auditKey,
+  auditSubjects,
+  configKeys,
+  documentPrefixOf,
+  insertSorted,
+  partitionPoint,
+  type Revision,
+} from '@conclave/protocol';
 import { prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import { insertSorted, partitionPoint } from '../mvcc/binary-search.ts';
 
 export interface ExtendedPrefix {
   /** The prefix as a Latin-1 string. */

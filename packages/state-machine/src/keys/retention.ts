@@ -7,7 +7,9 @@ import {
   documentPrefixOf,
   findNamespaceProblem,
   initialRevision,
+  insertSorted,
   limits,
+  partitionPoint,
   type Retention,
   type RetentionApplyResult,
   type RetentionSet,
@@ -20,7 +22,6 @@ import type { Counters } from '../counters.ts';
 import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import { insertSorted, partitionPoint } from '../mvcc/binary-search.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';

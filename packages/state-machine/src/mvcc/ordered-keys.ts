@@ -1,7 +1,6 @@
-import type { Range } from '@conclave/protocol';
+import { partitionPoint, type Range } from '@conclave/protocol';
 import type { Span } from '../encoding/key-bytes.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
-import { partitionPoint } from './binary-search.ts';
 import type { KeyId } from './key-table.ts';
 import { sortKeys } from './sort-keys.ts';
 

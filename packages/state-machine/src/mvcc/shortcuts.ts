@@ -1,5 +1,4 @@
-import type { Revision } from '@conclave/protocol';
-import { partitionPoint } from './binary-search.ts';
+import { partitionPoint, type Revision } from '@conclave/protocol';
 import type { Column } from './column-table.ts';
 import type { KeyId } from './key-table.ts';
 import type { Version } from './version.ts';

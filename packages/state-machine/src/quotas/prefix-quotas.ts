@@ -5,6 +5,7 @@
 import {
   canBeNamespace,
   configKeys,
+  insertSorted,
   type PrefixLimit,
   type PrefixResource,
   type PrefixUsage,
@@ -17,7 +18,6 @@ import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.
 import { boolean, latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import { insertSorted } from '../mvcc/binary-search.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import { type SortedMap, sortedMap } from '../sorted-map.ts';
