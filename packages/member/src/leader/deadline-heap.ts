@@ -1,3 +1,5 @@
+import { MinHeap } from '../min-heap.ts';
+
 /** The heap is rebuilt when its stale entries outnumber the live ones by this much. */
 const maxStaleEntries = 1_024;
 
@@ -14,7 +16,7 @@ interface HeapEntry<Key> {
  */
 export class DeadlineHeap<Key> {
   readonly #deadlines = new Map<Key, number>();
-  readonly #heap: HeapEntry<Key>[] = [];
+  readonly #heap = new MinHeap<HeapEntry<Key>>((a, b) => a.atMs < b.atMs);
 
   get size(): number {
     return this.#deadlines.size;
@@ -22,7 +24,7 @@ export class DeadlineHeap<Key> {
 
   /** Number of heap entries, including stale ones. For tests. */
   get storedEntries(): number {
-    return this.#heap.length;
+    return this.#heap.size;
   }
 
   deadlineOf(key: Key): number | undefined {
@@ -33,31 +35,31 @@ export class DeadlineHeap<Key> {
   set(key: Key, atMs: number): void {
     const previousMs = this.#deadlines.get(key);
     this.#deadlines.set(key, atMs);
-    if (previousMs === undefined || atMs < previousMs) this.#push({ key, atMs });
+    if (previousMs === undefined || atMs < previousMs) this.#heap.push({ key, atMs });
   }
 
   delete(key: Key): void {
     this.#deadlines.delete(key);
     // The heap entry stays until it comes due, so short-lived leases can leave many behind.
-    if (this.#heap.length > 2 * this.#deadlines.size + maxStaleEntries) this.#rebuild();
+    if (this.#heap.size > 2 * this.#deadlines.size + maxStaleEntries) this.#rebuild();
   }
 
   /** Returns a lower bound for the earliest deadline. */
   nextMs(): number {
-    return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY;
+    return this.#heap.first?.atMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** Removes and returns up to `max` keys that are due at `nowMs`. */
   takeDue(nowMs: number, max: number): Key[] {
     const due: Key[] = [];
     while (due.length < max) {
-      const first = this.#heap[0];
+      const first = this.#heap.first;
       if (first === undefined || first.atMs > nowMs) break;
-      this.#pop();
+      this.#heap.removeFirst();
       const atMs = this.#deadlines.get(first.key);
       if (atMs === undefined) continue;
       if (atMs > first.atMs) {
-        this.#push({ key: first.key, atMs });
+        this.#heap.push({ key: first.key, atMs });
       } else if (atMs === first.atMs) {
         this.#deadlines.delete(first.key);
         due.push(first.key);
@@ -68,38 +70,7 @@ export class DeadlineHeap<Key> {
   }
 
   #rebuild(): void {
-    this.#heap.length = 0;
-    for (const [key, atMs] of this.#deadlines) this.#push({ key, atMs });
-  }
-
-  #push(due: HeapEntry<Key>): void {
-    const heap = this.#heap;
-    let position = heap.length;
-    heap.push(due);
-    while (position > 0) {
-      const parent = (position - 1) >>> 1;
-      const parentEntry = heap[parent] as HeapEntry<Key>;
-      if (parentEntry.atMs <= due.atMs) break;
-      heap[position] = parentEntry;
-      position = parent;
-    }
-    heap[position] = due;
-  }
-
-  #pop(): void {
-    const heap = this.#heap;
-    const last = heap.pop() as HeapEntry<Key>;
-    if (heap.length === 0) return;
-    let position = 0;
-    for (;;) {
-      let child = 2 * position + 1;
-      if (child >= heap.length) break;
-      const right = heap[child + 1];
-      if (right !== undefined && right.atMs < (heap[child] as HeapEntry<Key>).atMs) child++;
-      if ((heap[child] as HeapEntry<Key>).atMs >= last.atMs) break;
-      heap[position] = heap[child] as HeapEntry<Key>;
-      position = child;
-    }
-    heap[position] = last;
+    this.#heap.takeAll();
+    for (const [key, atMs] of this.#deadlines) this.#heap.push({ key, atMs });
   }
 }
