@@ -96,6 +96,6 @@ export * from './secret-fields.ts';
 export { maxMetadataFields, maxProcessCharacters, processName, type SessionMetadata } from './session-metadata.ts';
 export { isSimilar, suggestName } from './similar-name.ts';
 export type * from './stats.ts';
-export { alarmDescriptions, alarmSeverities, describeAlarm, statsLimits, statsSpans } from './stats.ts';
+export { alarmDescriptions, alarmSeverities, describeAlarm, isAboutLocks, statsLimits, statsSpans } from './stats.ts';
 export * from './stats-codec.ts';
 export * from './text-map.ts';

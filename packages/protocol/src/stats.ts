@@ -220,6 +220,12 @@ export const StatsQuery = union('stats query', [
   RecentEpisodesQuery,
 ]);
 
+export type LockStatsQuery = TopLocksQuery | LockActivityQuery | EpisodesQuery | RecentEpisodesQuery;
+
+export function isAboutLocks(query: StatsQuery): query is LockStatsQuery {
+  return ['topLocks', 'lockActivity', 'episodes', 'recentEpisodes'].includes(query.about);
+}
+
 export type StatsResult = Infer<typeof StatsResult>;
 export const StatsResult = union('stats result', [
   /** Oldest first, with gaps where the member was down. */

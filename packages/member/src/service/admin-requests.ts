@@ -3,19 +3,17 @@ import {
   type BackupRead,
   type ClusterStatus,
   decodeStatsQuery,
-  type EpisodesQuery,
   encodeStatsResult,
   type IssuerCheck,
-  type LockActivityQuery,
+  isAboutLocks,
+  type LockStatsQuery,
   lockStatsLimits,
   missingForMessage,
   ProtocolError,
-  type RecentEpisodesQuery,
   type StatsQuery,
   type StatsRequest,
   type StatsResult,
   type StatusRequest,
-  type TopLocksQuery,
   type TransferLeadership,
   wireLimits,
 } from '@conclave/protocol';
@@ -34,7 +32,6 @@ import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
 import type { WritePipeline } from './writes/write-pipeline.ts';
 
-export type LockStatsQuery = TopLocksQuery | LockActivityQuery | EpisodesQuery | RecentEpisodesQuery;
 export type ClusterStatsQuery = Exclude<StatsQuery, LockStatsQuery>;
 
 /** The statistics that clients can read. */
@@ -117,13 +114,7 @@ export class AdminRequests {
     const { client } = request;
     const call = copyViews(message);
     const query = decodeStatsQuery(call.query);
-    if (
-      query.about === 'topLocks' ||
-      query.about === 'lockActivity' ||
-      query.about === 'episodes' ||
-      query.about === 'recentEpisodes'
-    )
-      return this.#queryLocks(request, query);
+    if (isAboutLocks(query)) return this.#queryLocks(request, query);
     const admitReply = (stats: StatsResult): void => {
       const bytes = estimateStatsBytes(stats);
       if (bytes > admissionLimits.smallBytes && !client.requests.hasRoom(bytes))

@@ -5,6 +5,7 @@ import {
   decodeStatsResult,
   encodeStatsQuery,
   encodeStatsResult,
+  type LockStatsQuery,
   type MemberDetails,
   Permissions,
   ProtocolError,
@@ -18,7 +19,6 @@ import type { Cancel } from '../environment.ts';
 import type { Packed, PeerRequestId } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
-import type { LockStatsQuery } from '../service/admin-requests.ts';
 import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import type { AlarmMonitor } from './alarm-monitor.ts';

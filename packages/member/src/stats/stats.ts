@@ -5,6 +5,7 @@ import {
   countVoters,
   decodeStatsUpdate,
   encodeStatsUpdate,
+  type LockStatsQuery,
   type MemberSample,
   type MemberStats,
   ProtocolError,
@@ -28,7 +29,7 @@ import type { Repairs } from '../repair/repairs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import { configuredCapacity, putShare } from '../replication/state-capacity.ts';
-import type { ClusterStatsQuery, LockStatsQuery, StatsService } from '../service/admin-requests.ts';
+import type { ClusterStatsQuery, StatsService } from '../service/admin-requests.ts';
 import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';
 import { AlarmMonitor } from './alarm-monitor.ts';

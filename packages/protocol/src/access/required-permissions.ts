@@ -9,6 +9,7 @@ import type { LockKind, LockName } from '../operations/locks.ts';
 import type { ClientOperation } from '../operations/operation.ts';
 import type { Grant, Permission } from '../operations/rules.ts';
 import type { Compare, TxnOperation } from '../operations/txn.ts';
+import { isAboutLocks } from '../stats.ts';
 import { decodeStatsQuery } from '../stats-codec.ts';
 import { anyChange, type Permissions } from './permissions.ts';
 
@@ -123,13 +124,9 @@ const messages: Table<ClientMessage> = {
   progressRequest: nothing,
 
   statusRequest: clusterRead,
-  statsRequest: (sender, { query }) => {
-    const { about } = decodeStatsQuery(query);
-    // The member leaves out the locks that the sender may not read.
-    return about === 'topLocks' || about === 'lockActivity' || about === 'episodes' || about === 'recentEpisodes'
-      ? null
-      : missingForAll(sender, 'cluster read');
-  },
+  // The member leaves out the locks that the sender may not read.
+  statsRequest: (sender, { query }) =>
+    isAboutLocks(decodeStatsQuery(query)) ? null : missingForAll(sender, 'cluster read'),
   statsSubscribe: (sender, { on }) => (on ? missingForAll(sender, 'cluster read') : null),
   transferLeadership: clusterOperate,
   backupRead: (sender) => missingForAll(sender, 'backups read'),
