@@ -13,7 +13,7 @@ on:
         required: true
 
 concurrency:
-  # Each push gets its own run, because a later one would not test the suites whose inputs it changed.
+  # Each push gets its own run, because users install any commit of main.
   group: test-${{ github.workflow }}-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
@@ -73,8 +73,12 @@ jobs:
           npx conclave snapshot schedule "$RUNNER_TEMP/backups" --once
 
   all:
-    name: Slow tests
+    name: Slow tests, shard ${{ matrix.shard }}
     runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     # A release runs the soak, whose disk sweep takes hours.
     timeout-minutes: 360
     # The tests install Debian packages, mount small disks and run containers.
@@ -87,7 +91,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The history decides which slow tests come first, and the upgrade test builds the previous release from it.
+          # The upgrade test builds the previous release from the history.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - uses: mamba-org/setup-micromamba@v2
@@ -114,4 +118,4 @@ jobs:
           sed -E 's/\w+/+&/g' cgroup.controllers >cgroup.subtree_control
       - run: .ci/run
         env:
-          CONCLAVE_TEST_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          CONCLAVE_TEST_SHARD: ${{ matrix.shard }}

@@ -1,4 +1,4 @@
-// Starts run-tests.mjs. Node.js 24 would pass `--import tsx` on to every test process, also to the bundled ones.
+// Starts run-tests.mjs. node:test would pass `--import tsx` on to every test process, also to the bundled ones.
 import { register } from 'tsx/esm/api';
 
 register();

@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { Child } from '@conclave/harness/processes/child';
 import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
-import { startThirdParty } from '@conclave/harness/processes/third-party';
 import { issueCertificate } from '@conclave/server';
 
 const portal = '/usr/share/lemonldap-ng/portal';
@@ -47,7 +46,7 @@ export async function startLemonLdap(cluster: SecureCluster, options: object): P
     proxy.close().closeAllConnections();
     await child[Symbol.asyncDispose]();
   };
-  await startThirdParty('LemonLDAP::NG', child.line(/^listening$/, 120_000)).catch(async (error: unknown) => {
+  await child.line(/^listening$/, 120_000).catch(async (error: unknown) => {
     await stop();
     throw error;
   });

@@ -1,7 +1,6 @@
 // Launches the system's Chromium for browser tests.
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { programPath } from './requires.ts';
-import { startThirdParty } from './third-party.ts';
 
 const startTimeoutMs = 60_000;
 
@@ -42,12 +41,11 @@ const flags = [
 /** Opens a browser that keeps its profile in the directory `profile`. */
 export async function openBrowser(profile: string, extraFlags: readonly string[] = []): Promise<BrowserContext> {
   const executablePath = programPath('chromium') as string;
-  const launching = chromium.launchPersistentContext(profile, {
+  return chromium.launchPersistentContext(profile, {
     executablePath,
     args: [...flags, `--disable-features=${disabledFeatures.join()}`, ...extraFlags],
     timeout: startTimeoutMs,
   });
-  return startThirdParty('chromium', launching);
 }
 
 /**

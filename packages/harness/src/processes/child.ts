@@ -27,9 +27,6 @@ export interface ExitStatus {
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Starts the line that tells the test runner about a member's crash or bug. It then repeats no failed test. */
-export const memberExitPrefix = 'A member has failed: ';
-
 const stopSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGKILL', 'SIGTERM']);
 
 /** A member reports a bug that it has survived, or `conclave dev` reports a member that has crashed. */
@@ -80,7 +77,6 @@ export class Child implements AsyncDisposable {
     // `close` comes after `exit` and after the last line.
     this.#process.once('close', (code: number | null, signal: NodeJS.Signals | null) => {
       this.#end = { code, signal };
-      if (args.includes('server') && this.hasCrashed) reportMemberExit(this.#lines.at(-1)?.text ?? this.#title);
       for (const waiter of this.#waiters) waiter.settle();
     });
     this.#process.once('error', (error) => {
@@ -224,7 +220,7 @@ export class Child implements AsyncDisposable {
       const line = { stream, text };
       this.#lines.push(line);
       const isBug = bugReport.test(text) || (!this.#mayDiverge && divergenceReport.test(text));
-      if (this.#bug === null && isBug) reportMemberExit((this.#bug = text));
+      if (isBug) this.#bug ??= text;
       if (this.#lines.length > maxKeptLines) this.#lines.shift();
       for (const waiter of this.#waiters) if (waiter.check(line)) waiter.settle();
     });
@@ -234,8 +230,4 @@ export class Child implements AsyncDisposable {
     const status = this.#end === undefined ? '' : ` (exit ${this.#end.code ?? this.#end.signal})`;
     return new Error(`${this.#title} ${problem}${status}\n${this.output()}`, { cause: this.#spawnError });
   }
-}
-
-function reportMemberExit(lastWords: string): void {
-  if (process.env['NODE_TEST_CONTEXT'] !== undefined) console.error(`${memberExitPrefix}${lastWords}`);
 }

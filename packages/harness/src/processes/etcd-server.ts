@@ -2,7 +2,6 @@
 import { Child } from './child.ts';
 import { stablePorts } from './stable-ports.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
-import { startThirdParty } from './third-party.ts';
 
 const startTimeoutMs = 30_000;
 
@@ -28,7 +27,7 @@ export async function startEtcd({ flags = [] }: EtcdOptions = {}): Promise<EtcdS
     directory[Symbol.dispose]();
   };
   try {
-    await startThirdParty('etcd', child.line(/ready to serve client requests/, startTimeoutMs));
+    await child.line(/ready to serve client requests/, startTimeoutMs);
     return { url, [Symbol.asyncDispose]: stop };
   } catch (error) {
     await stop();

@@ -26,23 +26,18 @@ export function environmentWithoutFamily(): NodeJS.ProcessEnv {
   return environment;
 }
 
-/** The family of everything that a test file starts. The test process itself does not belong to it. */
-export function familyOfTestFile(file: string): string {
-  return encodeURIComponent(file);
-}
-
-/** Adds everything that this process starts from now on to the family. */
-export function startFamily(family: string = newFamily()): string {
+/** Adds everything that this process starts from now on to a new family. */
+export function startFamily(): string {
+  const family = newFamily();
   Object.assign(process.env, familyEnvironment(family));
   return family;
 }
 
-/** Returns the pids that belong to all of the families. Excludes this process and zombies. */
-export function findProcesses(...families: readonly string[]): number[] {
+/** Returns the pids that belong to the family. Excludes this process and zombies. */
+export function findProcesses(family: string): number[] {
   const isMember = (environment: string): boolean => {
     const value = new RegExp(`(?:^|[\\0 ])${variable}=([^\\0 ]*)`).exec(environment)?.[1];
-    const memberships = value?.split(separator) ?? [];
-    return families.every((family) => memberships.includes(family));
+    return value?.split(separator).includes(family) ?? false;
   };
   return readEnvironments()
     .filter(([pid, environment]) => pid !== process.pid && isMember(environment))

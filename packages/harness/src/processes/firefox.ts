@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { WebSocket } from 'ws';
 import { Child } from './child.ts';
 import { programPath } from './requires.ts';
-import { startThirdParty } from './third-party.ts';
 import { waitFor } from './wait-for.ts';
 
 const timeoutMs = 120_000;
@@ -55,7 +54,7 @@ export class Firefox implements AsyncDisposable {
     const flags = ['--headless', '--no-remote', '--profile', profile, '--remote-debugging-port', '0', 'about:blank'];
     const child = new Child(flags, { program: programPath('firefox') as string, env: { HOME: profile } });
     try {
-      const line = await startThirdParty('firefox', child.line(/^WebDriver BiDi listening on ws:/, timeoutMs));
+      const line = await child.line(/^WebDriver BiDi listening on ws:/, timeoutMs);
       const socket = new WebSocket(`${line.slice(line.indexOf('ws:'))}/session`);
       await once(socket, 'open');
       const firefox = new Firefox(child, socket);

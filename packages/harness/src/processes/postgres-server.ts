@@ -6,7 +6,6 @@ import { Child } from './child.ts';
 import { programPath } from './requires.ts';
 import { stablePorts } from './stable-ports.ts';
 import { type TemporaryDirectory, temporaryDirectory } from './temporary-directory.ts';
-import { startThirdParty } from './third-party.ts';
 
 const startTimeoutMs = 30_000;
 const stopTimeoutMs = 15_000;
@@ -24,10 +23,6 @@ export class PostgresServer implements AsyncDisposable {
 
   /** Starts the server. Guard the test with `requires('postgres')`. */
   static async start(): Promise<PostgresServer> {
-    return startThirdParty('postgres', PostgresServer.#start());
-  }
-
-  static async #start(): Promise<PostgresServer> {
     const directory = temporaryDirectory();
     const data = join(directory.path, 'data');
     mkdirSync(data, { mode: 0o700 });

@@ -3,7 +3,6 @@ import { Child } from './child.ts';
 import { programPath } from './requires.ts';
 import { stablePorts } from './stable-ports.ts';
 import { type TemporaryDirectory, temporaryDirectory } from './temporary-directory.ts';
-import { startThirdParty } from './third-party.ts';
 
 const startTimeoutMs = 30_000;
 
@@ -28,7 +27,7 @@ export class RedisServer implements AsyncDisposable {
     const settings = durable ? ['--appendonly', 'yes', '--appendfsync', 'always'] : ['--appendonly', 'no'];
     const server = new RedisServer(port, settings, temporaryDirectory());
     try {
-      await startThirdParty('redis', server.#ready());
+      await server.#ready();
       return server;
     } catch (error) {
       await server[Symbol.asyncDispose]();

@@ -19,7 +19,7 @@ const unbundledPackages = /^packages\/(protocol|tooling)\//;
 export async function bundleTests(runs, { programs, root, folder }) {
   const bundled = runs.filter(({ testFiles }) => !unbundledPackages.test(relative(root, testFiles[0])));
   if (bundled.length === 0) return [...runs];
-  const entries = [...bundled.map(({ file }) => file), ...programs, join(import.meta.dirname, 'end-of-file.mjs')];
+  const entries = [...bundled.map(({ file }) => file), ...programs];
   await build({
     entryPoints: entries.map((file) => ({ in: file, out: relative('/', file) })),
     outdir: folder,

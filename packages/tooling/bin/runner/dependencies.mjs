@@ -34,11 +34,6 @@ export class Dependencies {
     }
   }
 
-  /** Returns `files` and all modules that they import, directly or not. */
-  importsOf(files) {
-    return reachable(files, (file) => this.#imported.get(file) ?? []);
-  }
-
   /** Returns all files that can change the outcome of a test file. */
   inputsOf(testFile) {
     const usedBy = (file) => {

@@ -1,22 +1,11 @@
-// Sorts the test files into stages, and by the load that they put on the machine. Paths are relative to the root.
+// Sorts the test files into stages, shards and phases. Paths are relative to the root.
+import { availableParallelism } from 'node:os';
+import { crc32 } from 'node:zlib';
 
 /** These tests boot container runtimes and servers. */
 const deployFolder = 'packages/e2e/src/deploy/';
 /** Every other test in these folders is slow. Elsewhere, a slow test is named `*.slow.test.ts`. */
 const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];
-
-const loads = {
-  /** Does not depend on real time, so a busy machine only makes it slower. */
-  computation: /^packages\/(sim|state-machine|tooling\/src\/model)\//,
-  /** Installs packages or runs compilers. */
-  build: /^packages\/(e2e\/src\/(packaging|release)|site)\//,
-  /** Runs dozens of processes, in control groups that each get their own share of the CPU. */
-  containers: /^packages\/e2e\/src\/deploy\//,
-  /** Does the work of hundreds of machines within the default TTL, so it needs the cores for itself. */
-  fleet: /^packages\/e2e\/src\/failures\/reconnecting\./,
-  /** Takes all the CPU time that it can get, on purpose. */
-  flood: /^packages\/e2e\/src\/(overload\/|security\/(amplification|exhaustion|fuzz)\.)/,
-};
 
 /**
  * `npm test` runs the fast stage, and `npm run test:all` all three.
@@ -28,22 +17,71 @@ export function stageOf(path) {
   return path.endsWith('.slow.test.ts') || slowFolders.some((folder) => path.startsWith(folder)) ? 'slow' : 'fast';
 }
 
-/** @returns {keyof typeof loads | 'ordinary'} */
-function loadOf(path) {
-  if (stageOf(path) === 'fast') return 'ordinary';
-  return Object.keys(loads).find((load) => loads[load].test(path)) ?? 'ordinary';
+const inEveryShard = {
+  simulator: 'packages/sim/src/members/run.slow.test.ts',
+  cost: 'packages/e2e/src/sdk/cost.test.ts',
+  P1: 'packages/e2e/src/failures/kill-members.test.ts',
+  P2: 'packages/e2e/src/failures/stopped-leader.test.ts',
+  P3: 'packages/e2e/src/failures/paused-holder.test.ts',
+  P4: 'packages/e2e/src/failures/storm.test.ts',
+  P5: 'packages/e2e/src/watches/compacted-watches.test.ts',
+  P6: 'packages/e2e/src/overload/same-address.test.ts',
+  P7: 'packages/storage/testing/torture/processes.test.ts',
+};
+
+/**
+ * Returns the files of a shard, whose `index` starts at 1. Neighbors take about equally long, so each shard gets its
+ * share of every folder.
+ *
+ * @param {readonly string[]} paths
+ * @param {{ index: number, total: number }} shard
+ */
+export function selectShard(paths, { index, total }) {
+  const required = Object.values(inEveryShard);
+  const others = paths.filter((path) => !required.includes(path));
+  return [...required, ...others.filter((_, i) => i % total === index - 1)];
 }
 
-/** The loads that run together, in order. Containers or a flood would starve the clusters of other tests. */
-export const phases = [['ordinary', 'build'], ['containers'], ['fleet'], ['flood', 'computation']];
+const cores = availableParallelism();
 
-export function phaseOf(path) {
-  return phases.find((phase) => phase.includes(loadOf(path)));
+/** Most tests spend a part of their time waiting for an election or a TTL. */
+const ordinary = { concurrency: Math.ceil(1.5 * cores) };
+
+/** Each of these kinds of slow test runs in a phase of its own, because it would starve the clusters of other tests. */
+const heavy = [
+  // Simulations, installs and compilers.
+  {
+    files: /^packages\/(sim|state-machine|site|tooling\/src\/model|e2e\/src\/(packaging|release))\//,
+    concurrency: cores,
+  },
+  // Dozens of processes, in control groups that each get their own share of the CPU.
+  { files: /^packages\/e2e\/src\/deploy\//, concurrency: 2 },
+  // The work of hundreds of machines within the default TTL.
+  { files: /^packages\/e2e\/src\/failures\/reconnecting\./, concurrency: 1 },
+  // Floods, which take all the CPU time that they can get.
+  { files: /^packages\/e2e\/src\/(overload\/|security\/(amplification|exhaustion|fuzz)\.)/, concurrency: 2 },
+];
+
+function phaseOf(path) {
+  return (stageOf(path) !== 'fast' && heavy.find(({ files }) => files.test(path))) || ordinary;
 }
 
-/** Returns whether the file yields the CPU to clusters, which would otherwise miss their heartbeats. */
-export function hasLowPriority(path) {
-  return ['computation', 'build'].includes(loadOf(path));
+/**
+ * Divides the test processes into phases, which run one after another. The order within a phase is a fixed shuffle,
+ * because neighbors tend to need the same resource.
+ *
+ * @template Run
+ * @param {readonly Run[]} runs
+ * @param {(run: Run) => string} pathOf
+ * @returns {{ runs: Run[], concurrency: number }[]}
+ */
+export function inPhases(runs, pathOf) {
+  const rankOf = (run) => crc32(pathOf(run));
+  const shuffled = runs.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const groups = Map.groupBy(shuffled, (run) => phaseOf(pathOf(run)));
+  return [ordinary, ...heavy]
+    .filter((phase) => groups.has(phase))
+    .map((phase) => ({ runs: groups.get(phase), concurrency: phase.concurrency }));
 }
 
 /** In a soak, these fail every call to the file system in turn, run 200 rounds, or deploy the shop for an hour. */
@@ -55,5 +93,5 @@ const longStories = /^packages\/e2e\/src\/(dashboard\/|platforms\/|examples\/dep
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && longSoaks.test(path)) return 5 * 3_600;
   if (longStories.test(path)) return (process.env.CONCLAVE_TEST_SOAK ? 20 : 10) * 60;
-  return (loadOf(path) === 'ordinary' ? 5 : 25) * 60;
+  return (phaseOf(path) === ordinary ? 5 : 25) * 60;
 }

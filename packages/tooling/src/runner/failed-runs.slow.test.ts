@@ -52,10 +52,7 @@ interface NestedRun {
   readonly resources: () => Resources | null;
 }
 
-/**
- * Starts the runner on one test with this body. When the runner retries the failed file, the test fails immediately, so
- * the reported resources are those of the first attempt.
- */
+/** Starts the runner on one test with this body. */
 function startRun(folder: string, body: string, ...flags: readonly string[]): NestedRun {
   const file = join(folder, 'nested.test.mts');
   const resources = join(folder, 'facts.json');
@@ -65,7 +62,7 @@ function startRun(folder: string, body: string, ...flags: readonly string[]): Ne
     file,
     `import assert from 'node:assert/strict';
     import { spawn } from 'node:child_process';
-    import { existsSync, renameSync, writeFileSync } from 'node:fs';
+    import { renameSync, writeFileSync } from 'node:fs';
     import { test } from 'node:test';
     import { Child } from ${specifier('child')};
     import { temporaryDirectory } from ${specifier('temporary-directory')};
@@ -75,7 +72,6 @@ function startRun(folder: string, body: string, ...flags: readonly string[]): Ne
       renameSync(${JSON.stringify(`${resources}.new`)}, ${JSON.stringify(resources)});
     };
     test('nested test', async () => {
-      if (existsSync(${JSON.stringify(resources)})) assert.fail('repeated');
       ${body}
     });`,
   );
@@ -152,10 +148,7 @@ test('a process that a test spawned directly and left running is reported as a f
   timeout,
 }, async () => {
   const run = await runTest(`${stray.replace("'inherit'", "'ignore'")} report([pid], '/nowhere');`);
-  assert.match(
-    run.output,
-    /FAIL .*nested\.test\.mts\n {5}left running by a test, and killed now:\n {5}\d+ .*setInterval/,
-  );
+  assert.match(run.output, /FAIL a test left processes running.*\n {5}\d+ .*setInterval/);
   assert.match(run.output, /^1 passed, 1 failed, 0 skipped$/m);
   assert.equal(run.code, 1);
   await waitForCleanup(run.resources);

@@ -1,4 +1,4 @@
-// A small workspace with a copy of the runner, so that a test can give the runner any files and any history.
+// A small workspace with a copy of the runner, so that a test can give the runner any files.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,7 +13,7 @@ export class NestedWorkspace implements Disposable {
   readonly path: string = this.#directory.path;
 
   constructor() {
-    for (const part of ['bin', 'test-times.json', 'src/workspace/packages.ts'])
+    for (const part of ['bin', 'src/workspace/packages.ts'])
       cpSync(join(tooling, part), join(this.path, 'packages/tooling', part), { recursive: true });
     symlinkSync(join(tooling, 'node_modules'), join(this.path, 'packages/tooling/node_modules'));
     mkdirSync(join(this.path, 'node_modules'));
@@ -29,27 +29,20 @@ export class NestedWorkspace implements Disposable {
     }
   }
 
-  /** Writes the files and commits everything, and returns the commit. Guard the test with `requires('git')`. */
-  commit(files: Readonly<Record<string, string>>, date: Date = new Date()): string {
+  /** Writes the files and commits everything. Guard the test with `requires('git')`. */
+  commit(files: Readonly<Record<string, string>>): void {
     this.write(files);
-    const env = { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null', GIT_COMMITTER_DATE: date.toISOString() };
+    const env = { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null' };
     const git = (...args: string[]): string => execFileSync('git', args, { cwd: this.path, env, encoding: 'utf8' });
     git('-c', 'init.defaultBranch=main', 'init', '--quiet');
     git('add', '--all');
     git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--allow-empty', '--message=test');
-    return git('rev-parse', 'HEAD').trim();
   }
 
   /** Starts a program of the workspace, without the settings of the run that contains this test. */
   start(program: string, args: readonly string[] = [], env: ChildOptions['env'] = {}): Child {
     // node:test does not start a run inside a test process.
-    const outer = [
-      'NODE_TEST_CONTEXT',
-      'CONCLAVE_TEST_REQUIRE',
-      'CONCLAVE_TEST_SOAK',
-      'CONCLAVE_TEST_BASE',
-      'GITHUB_RUN_NUMBER',
-    ];
+    const outer = ['NODE_TEST_CONTEXT', 'CONCLAVE_TEST_REQUIRE', 'CONCLAVE_TEST_SOAK'];
     return new Child([...scriptArguments(join(this.path, program)), ...args], {
       env: { ...Object.fromEntries(outer.map((name) => [name, undefined])), ...env },
       cwd: this.path,

@@ -1,0 +1,1 @@
+export function selectShard(paths: readonly string[], shard: { index: number; total: number }): string[];
