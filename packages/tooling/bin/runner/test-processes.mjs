@@ -3,6 +3,7 @@
 import { relative } from 'node:path';
 import { run } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { describeProcess, findProcesses, killFamily, killIfRunning } from '@conclave/harness/processes/family';
 import { root } from '../repository.mjs';
@@ -18,12 +19,14 @@ import { root } from '../repository.mjs';
  * @property {'passed' | 'failed' | 'skipped'} result
  */
 
+/** Adds a test of its own to each process. */
+const preload = import.meta.resolve('./preload.mjs');
 const execArgv = [
   // V8 starts with a small young generation. A large one saves 15 to 30% of the CPU time of short tests.
   '--min-semi-space-size=32',
   '--max-semi-space-size=32',
   '--enable-source-maps',
-  `--import=${import.meta.resolve('./preload.mjs')}`,
+  `--import=${preload}`,
 ];
 /** Time that processes started by a test have to exit after the last test process. */
 const lingerMs = 5_000;
@@ -55,7 +58,7 @@ export async function runTestProcesses(runs, { concurrency, family, timeoutMsOf 
       if (nodeWarning.test(data.message)) problems.push(data.message.trim());
     } else if (type === 'test:diagnostic' && data.message.includes('asynchronous activity'))
       problems.push(data.message);
-    else if (type === 'test:summary') current.testCount = data.counts.tests;
+    else if (type === 'test:summary') current.testCount = data.counts.tests - 1;
     else if (type === 'test:dequeue' && isProcess) {
       // The `timeout` of node:test limits each test, and cannot stop a busy loop.
       current.timer = setTimeout(() => {
@@ -84,11 +87,11 @@ export async function runTestProcesses(runs, { concurrency, family, timeoutMsOf 
 }
 
 /** Returns no outcome for a suite, or for a test whose only fault is a failed subtest. */
-function outcomesOf({ details: { error, type }, name, skip }, files) {
+function outcomesOf({ details: { error, type }, file, name, skip }, files) {
   const title = `${describeFiles(files)}: ${name}`;
   if (error?.failureType === 'subtestsFailed') return [];
   if (error !== undefined) return [fail(files, title, inspect(error.cause ?? error, { depth: 6 }))];
-  if (type === 'suite') return [];
+  if (type === 'suite' || file === fileURLToPath(preload)) return [];
   if (skip === undefined) return [{ files, title, result: 'passed' }];
   console.log(`SKIP ${title}: ${typeof skip === 'string' ? skip : 'no reason given'}`);
   return [{ files, title, result: 'skipped' }];

@@ -44,6 +44,14 @@ for (let nth = 0; nth < 1_000; nth++) test('number ' + nth, () => {});`,
   assert.equal(code, 0);
 });
 
+test('a test that follows a top-level await runs', options, async () => {
+  const body = `test('before', () => {});
+await new Promise((resolve) => setTimeout(resolve, 500));
+test('after', () => {});`;
+  const { totals } = await runFiles({ [`${shared}/a.test.ts`]: body, [`${separate}/a.test.ts`]: body });
+  assert.equal(totals, '4 passed, 0 failed, 0 skipped');
+});
+
 test('a failure in a shared bundle names its source file and line', options, async () => {
   const { code, stdout, totals } = await runFiles({
     [`${shared}/a.test.ts`]: "test('knows its file', () => assert.match(import.meta.filename, /src.a.test.ts$/));",
