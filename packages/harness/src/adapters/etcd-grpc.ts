@@ -52,6 +52,8 @@ export function etcdStore(endpoints: readonly string[]): KeyStore {
       return { rev: Number(header.revision), prev: textOf(prev_kv) };
     },
 
+    swapsInTransaction: true,
+
     async swap(key, expected, value, timeoutMs) {
       const request = nestedSwap(key, expected?.value ?? null, value);
       const { header, responses } = await members.call(async (kv) => kv.txn(request, within(timeoutMs)));

@@ -109,7 +109,7 @@ export class KeyClient {
     const seen = await this.#store.peek(key, timeoutMs);
     const value = this.#nextValue();
     const swap = async (): Promise<Outcome<'cas'>> => this.#store.swap(key, seen, value, timeoutMs);
-    const input = { expect: seen?.value ?? null, value };
+    const input = { expect: seen?.value ?? null, value, ...(this.#store.swapsInTransaction && { txn: value }) };
     const { swapped } = await this.#recorded.record('cas', key, input, swap, this.#store.isNotApplied);
     if (swapped) this.#acknowledged++;
   }

@@ -17,6 +17,8 @@ export interface KeyStore {
   put(key: string, value: string, timeoutMs: number): Promise<Outcome<'put'>>;
   /** Writes only if the key has the expected version. No value is written twice, so either field identifies it. */
   swap(key: string, expected: Version | null, value: string, timeoutMs: number): Promise<Outcome<'cas'>>;
+  /** Set if a swap also writes another key. The history then records it as a transaction. */
+  readonly swapsInTransaction?: true;
   delete(key: string, timeoutMs: number): Promise<Outcome<'delete'>>;
   /** Returns whether the operation certainly had no effect. Rethrows an error that no fault explains. */
   readonly isNotApplied: (error: unknown) => boolean;
