@@ -9,7 +9,7 @@ import { root } from '@conclave/tooling/workspace';
 import { run } from '../packaging/install.ts';
 import type { Release } from './deployment.ts';
 
-/** 1.0.0-rc.4, the latest frozen release. */
+/** 1.0.0-rc.4, the last release before the newest level. */
 const commit = 'b41e896e2d754194d1acf30ef14f45f7cbd6c898';
 export const previousLevel: number = 1;
 
