@@ -69,7 +69,7 @@ jobs:
           until grep -qs 'cluster is ready' "$log"; do kill -0 $!; sleep 1; done
           npx conclave put greeting hello
           npx conclave status
-          npx tsx docs/examples/ten-lines.ts
+          node docs/examples/ten-lines.ts
           npx conclave snapshot schedule "$RUNNER_TEMP/backups" --once
 
   all:

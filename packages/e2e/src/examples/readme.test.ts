@@ -15,7 +15,7 @@ const readme = readFileSync(join(root, 'README.md'), 'utf8');
 
 const node = (args: readonly string[]): string => [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
 const conclave = node(conclaveArguments([]));
-const tsx = node(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source']);
+const nodeOnSources = node(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source']);
 
 const textOf = (child: Child): string => child.lines.map(({ text }) => text).join('\n');
 
@@ -64,7 +64,7 @@ class Reader implements AsyncDisposable {
   }
 
   #spawn(line: string): Child {
-    const script = line.replace('npx conclave', conclave).replace('npx tsx', tsx);
+    const script = line.replace('npx conclave', conclave).replace(/(?<=^|^exec )node\b/, nodeOnSources);
     const env = { CONCLAVE_ENDPOINTS: this.endpoints.join() };
     const child = new Child(['-ec', script], { program: 'sh', cwd: this.#folder.path, env });
     this.commands.push([line, child]);
@@ -82,7 +82,7 @@ test('every example in the README works, in order', async () => {
   await reader.startCluster();
   const example = 'docs/examples/ten-lines.ts';
   assert.deepEqual(readme.match(/(?<=^```ts\n).*?(?=^```$)/gms), [readFileSync(join(root, example), 'utf8')]);
-  await reader.type(`npx tsx ${example}`);
+  await reader.type(`node ${example}`);
   for (const [, code = ''] of readme.slice(readme.indexOf('## Example')).matchAll(/^```sh\n(.*?)\n```$/gms))
     for (const line of code.split('\n')) await reader.type(line);
 

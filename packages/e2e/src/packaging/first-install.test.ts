@@ -39,7 +39,7 @@ async function useCluster(user: NewUser, folder: string, command: string, progra
 
 async function runFirstProgram(user: NewUser, project: string): Promise<void> {
   writeFileSync(join(project, 'deploy.mts'), /(?<=```ts\n)[^]*?(?=```)/.exec(readme)?.[0] ?? '');
-  await useCluster(user, project, 'npx conclave dev', 'npx --yes tsx deploy.mts');
+  await useCluster(user, project, 'npx conclave dev', 'node deploy.mts');
   // The help loads every command, and so fails if one of them needs a package that is not installed.
   await user.run('npx conclave help', project);
 }
@@ -118,7 +118,7 @@ describe('a new user', { skip: requires('linux', 'git', 'setpriv', 'node26') }, 
 
   test('runs npm install in a clone, before and after npm start, and the clone stays clean', async () => {
     const clone = join(user.home, 'clone');
-    const example = 'npx --no tsx docs/examples/ten-lines.ts';
+    const example = 'node docs/examples/ten-lines.ts';
     await user.run(`git clone ${user.repository} ${clone}`, user.home);
     await user.run('npm install', clone);
     await useCluster(user, clone, 'npm start -- --members 1', example);
