@@ -6,7 +6,7 @@ import { clientFlags, reason, type WriteConnection, withClient } from '../client
 import { type Command, command } from '../command-line/command.ts';
 import { integer, parseInteger } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
-import { printError, report } from '../output.ts';
+import { printError, printJson, printLine } from '../output.ts';
 
 export const compact: Command = command({
   summary: 'Discard history before a revision.',
@@ -47,7 +47,9 @@ export const compact: Command = command({
       }
       if (hasDiscarded) lines.unshift(`compacted history before revision ${compacted}`);
       const result = { compacted, changed: lines.length > 0, deletedReleases: deleted };
-      report(flags, result, lines.join('\n') || `nothing changed: there is no history before revision ${compacted}`);
+      if (lines.length === 0) lines.push(`nothing changed: there is no history before revision ${compacted}`);
+      if (flags.json) printJson(result);
+      else for (const line of lines) printLine(line);
       if (refused.length === 0) return;
       throw new NegativeResult(
         `the ended releases of ${refused.join(', ')} keep their old values: repeat this as an admin, once all members are upgraded`,

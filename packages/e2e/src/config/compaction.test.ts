@@ -68,7 +68,7 @@ test('compact keeps the releases and the history after its revision, and says wh
   const { revision } = await admin.put('kept', 'first');
   await admin.put('kept', 'second');
   await release('late', 'completed');
-  const advice = /`conclave (compact \d+)`/.exec(await run(`compact ${revision}`));
+  const advice = /^their old values .* `conclave (compact \d+)`$/m.exec(await run(`compact ${revision}`));
   assert.equal((await admin.get('kept', { revision }))?.text(), 'first');
   assert.equal((await inspectConfig(admin, 'early')).release, null);
   assert.equal((await inspectConfig(admin, 'late')).release?.state, 'completed');
