@@ -56,5 +56,6 @@ function reportError(title: string, error: unknown): number {
   printError(`${title}: ${formatError(error)}${code === 'EADDRINUSE' ? ': is another member running there?' : ''}`);
   if (error instanceof CommandError) return error.exitCode;
   // Matches by name, because `instanceof` would load the server for every command.
+  if (name === 'StorageError' && code === 'bad-snapshot') return exitCode.negative;
   return name === 'OptionError' ? exitCode.usage : exitCode.unavailable;
 }

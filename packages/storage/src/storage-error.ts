@@ -53,7 +53,8 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
     "That peer's disk was wiped or swapped, so it may have lost votes and entries. Replace it " +
     '(`conclave member replace`).',
   'too-many-peers': 'Remove unused members with `conclave member remove`. Nothing was written.',
-  'no-space': 'Free disk space, and restart the member if it has stopped. No acknowledged write was lost.',
+  'no-space':
+    'Free disk space. Then repeat the command, or restart the member if it has stopped. No acknowledged write was lost.',
   'write-failed': 'The write may or may not have reached the disk. Check the disk, then restart the member.',
   'bad-chunk': 'Request the chunk again or restart the transfer. Nothing was changed.',
   'bad-snapshot': 'Nothing was changed. Use another backup, or take a new one.',

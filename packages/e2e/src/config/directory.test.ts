@@ -157,7 +157,10 @@ test('a dry run refuses values that are too large, alone or together', async () 
   }
   writeFiles('large', { 'documents/c.json': text(1_600_000) });
   const { stderr } = await apply('large', 1, ' --dry-run');
-  assert.match(stderr, /^c: .*c\.json: it exceeds the limit of 1572864 bytes\n2200000 bytes of values change at once/);
+  assert.match(
+    stderr,
+    /^c: .*c\.json: it exceeds the limit of 1572864 bytes\n2200000 bytes of values change at once.*in several steps/,
+  );
 });
 
 test('apply finishes its work when it runs again after a kill', async () => {

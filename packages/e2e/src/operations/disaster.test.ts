@@ -274,7 +274,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', target.file, '--json');
   assert.equal((JSON.parse(cut) as { intact: boolean }).intact, false);
   await run(
-    3,
+    1,
     /is not a valid snapshot/,
     'snapshot',
     'restore',

@@ -193,7 +193,7 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
       '--incarnation=2',
       ...args.slice(1, args.indexOf('--heartbeat-interval')),
     ];
-    const { stderr } = await run(3, [...restore, `--sha256=${'0'.repeat(64)}`]);
+    const { stderr } = await run(1, [...restore, `--sha256=${'0'.repeat(64)}`]);
     assert.match(stderr, /has the SHA-256 \w+, but --sha256 is/);
     assert.equal(existsSync(cluster.directoryOf(1)), false);
     await run(0, [...restore, `--sha256=${sha256}`]);

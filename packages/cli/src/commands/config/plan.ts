@@ -97,11 +97,14 @@ export async function makePlan(
   }
   const lines = all.filter((name) => problems.has(name)).map((name) => `${name}: ${problems.get(name)}`);
   const managed = changes.filter((change) => isFinal(change) && (change.policy ?? change.stored.policy) !== null);
+  const advice = 'One transaction writes them, so change the files in several steps';
   if (managed.length > limits.maxManagedDocuments)
-    lines.push(`${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}`);
+    lines.push(
+      `${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}. ${advice}`,
+    );
   const bytes = changes.filter(isFinal).reduce((sum, { value }) => sum + Buffer.byteLength(value?.text ?? ''), 0);
   if (bytes > limits.maxOperationBytes)
-    lines.push(`${bytes} bytes of values change at once, the limit is ${limits.maxOperationBytes}`);
+    lines.push(`${bytes} bytes of values change at once, the limit is ${limits.maxOperationBytes}. ${advice}`);
   for (const line of lines) printError(line);
   if (lines.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
   return { changes, names };
