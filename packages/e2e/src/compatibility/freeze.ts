@@ -21,6 +21,7 @@ import {
   storeSettings,
 } from './frozen-contents.ts';
 import { type Credentials, type Expected, FrozenRelease } from './frozen-release.ts';
+import { level2Queries, storeLevel2Contents } from './level-2-contents.ts';
 import { LoneMember, runJson } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
@@ -85,6 +86,7 @@ async function storeLastingData(directory: string, receiver: WebhookReceiver, re
   await using reviewer = await member.connect(credentials.reviewer);
   await storeDocuments(author, reviewer, recipient);
   await storeJobs(author);
+  await storeLevel2Contents(member, credentials.admin);
   return credentials;
 }
 
@@ -105,7 +107,7 @@ async function describeFiles(credentials: Credentials): Promise<void> {
     verified,
     digest: toHex(head.digest),
     backup: await runJson(['snapshot', 'inspect', draft.backup]),
-    started: await started.answer(credentials.admin, [...lastingQueries, ...otherQueries]),
+    started: await started.answer(credentials.admin, [...lastingQueries, ...otherQueries, ...level2Queries]),
     restored: await restored.answer(credentials.admin, lastingQueries),
   };
   writeLines(draft.expectedFile, [JSON.stringify(expected, null, 1)]);
