@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Child } from '@conclave/harness/processes/child';
+import { Child, type ChildOptions } from '@conclave/harness/processes/child';
 import { type CommandResult, readOutput } from '@conclave/harness/processes/conclave-program';
 import { hashFiles } from '@conclave/harness/processes/fingerprint';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -16,6 +16,8 @@ export const writesBetweenSteps = 50;
 /** A cluster whose members can be restarted with either release. Each restart comes with another fault. */
 export class Deployment implements AsyncDisposable {
   readonly cluster: ProcessCluster;
+  /** The access token for commands, once the cluster enforces access rules. */
+  token: string | undefined;
   readonly #next: { release: Release };
   #restarts = 0;
 
@@ -24,9 +26,9 @@ export class Deployment implements AsyncDisposable {
     this.#next = next;
   }
 
-  static async start(release: Release, members = 3): Promise<Deployment> {
+  static async start(release: Release, members = 3, env: ChildOptions['env'] = {}): Promise<Deployment> {
     const next = { release };
-    const launch = (args: readonly string[]): Child => new Child([...next.release, ...args]);
+    const launch = (args: readonly string[]): Child => new Child([...next.release, ...args], { env });
     const cluster = await ProcessCluster.start({ members, proxied: 'peers', logLevel: 'info', launch });
     // Until then the cluster is not founded, and an upgrade would found it at the new level.
     await cluster.member(1).line(/saved the member table/, waitTimeoutMs);
@@ -45,13 +47,14 @@ export class Deployment implements AsyncDisposable {
     cluster.member(id).signal(fault % 2 === 0 ? 'SIGTERM' : 'SIGKILL');
     await cluster.member(id).waitForExit(waitTimeoutMs);
     this.use(release).run(id);
-    await cluster.ready(id);
+    await this.#ready(id);
     if (fault === 1) for (const proxy of cluster.peerProxies.values()) proxy.drop();
-    if (fault === 2) await this.#pauseLeader();
+    // Under enforced access rules, the members do not tell the harness who leads.
+    if (fault === 2 && this.token === undefined) await this.#pauseLeader();
   }
 
   /** Installs the release on one member after another, and waits for the load to make progress after each. */
-  async roll(load: RecordedLoad, release: Release, ...ids: number[]): Promise<void> {
+  async roll(load: Pick<RecordedLoad, 'waitForProgress'>, release: Release, ...ids: number[]): Promise<void> {
     for (const id of ids) {
       await this.install(release, id);
       await load.waitForProgress(writesBetweenSteps);
@@ -72,6 +75,17 @@ export class Deployment implements AsyncDisposable {
     for (const id of cluster.ids) cluster.run(id);
   }
 
+  /** Unlike `ProcessCluster.ready`, this reads only the status of the response, which needs no credentials. */
+  async #ready(id: number): Promise<void> {
+    const url = `${this.cluster.endpoint(id).replace('ws', 'http')}/readyz`;
+    const isReady = async (): Promise<boolean> => {
+      const response = await fetch(url, { signal: AbortSignal.timeout(1_000) }).catch(() => null);
+      await response?.body?.cancel();
+      return response?.ok === true;
+    };
+    await waitFor(isReady, waitTimeoutMs, () => `member ${id} is not ready\n${this.cluster.output()}`, 50);
+  }
+
   /** Pauses the leader until the others have replaced it. */
   async #pauseLeader(): Promise<void> {
     const leader = await this.cluster.leader();
@@ -81,7 +95,9 @@ export class Deployment implements AsyncDisposable {
 
   /** Runs a command of the release against this cluster. */
   async run(release: Release, ...args: string[]): Promise<CommandResult> {
-    await using child = new Child([...release, ...args], { env: this.cluster.environment });
+    await using child = new Child([...release, ...args], {
+      env: { ...this.cluster.environment, CONCLAVE_TOKEN: this.token },
+    });
     const { code } = await child.waitForExit(waitTimeoutMs);
     return { code, stdout: readOutput(child, 'stdout'), stderr: readOutput(child, 'stderr') };
   }

@@ -9,6 +9,7 @@ import { defaultTuning } from '@conclave/member/src/tuning.ts';
 import { exportData, verifyData } from '@conclave/server';
 import { root } from '@conclave/tooling/workspace';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { runJson } from './cluster-access.ts';
 import { listFrames, toHex } from './frames.ts';
 import {
   lastingQueries,
@@ -22,7 +23,7 @@ import {
 } from './frozen-contents.ts';
 import { type Credentials, type Expected, FrozenRelease } from './frozen-release.ts';
 import { level2Queries, storeLevel2Contents } from './level-2-contents.ts';
-import { LoneMember, runJson } from './lone-member.ts';
+import { LoneMember } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
 /** The disk reserve is large and empty, and LevelDB never reads its own logs. */

@@ -1,5 +1,5 @@
-// The contents of the cluster that `npm run freeze` saves. A new kind of stored data belongs here, with a command that
-// shows it.
+// The contents of the cluster that `npm run freeze` saves, and that the upgrade test carries along. A new kind of
+// stored data belongs here, with a command that shows it.
 
 import { generateKeyPairSync } from 'node:crypto';
 import { type Client, connect, grantLease } from '@conclave/client';
@@ -11,10 +11,13 @@ import { encryptSecret } from '@conclave/config/internal';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { createNamespace } from '@conclave/operator';
+import type { ClusterAccess } from './cluster-access.ts';
 import type { Credentials } from './frozen-release.ts';
-import type { LoneMember } from './lone-member.ts';
 
 export const password = 'correct horse';
+
+/** Large enough for a blob file. */
+export const largeValue: Uint8Array = new Uint8Array(262_144);
 
 /** The longest TTL of a session. It starts anew whenever a member runs on the frozen data. */
 const ttlMs = 300_000;
@@ -44,13 +47,19 @@ export const otherQueries: readonly string[] = [
   'locks list',
 ];
 
-/** Sets up access rules and enforces them. Nothing expires, because later releases read this years from now. */
-export async function storeSettings(member: LoneMember): Promise<Credentials> {
-  await using anonymous = await member.connect();
+/**
+ * Sets up access rules and enforces them. Nothing expires, because later releases read this years from now. The learner
+ * never runs, so a cluster that has it cannot finalize an upgrade.
+ */
+export async function storeSettings(
+  cluster: ClusterAccess,
+  { hasLearner = true }: { hasLearner?: boolean } = {},
+): Promise<Credentials> {
+  await using anonymous = await cluster.connect();
   await admin.setRole(anonymous, 'reviewer', ['keys read,write config/', 'keys read,write conclave/']);
   const ann = await admin.createToken(anonymous, 'ann', { roles: ['admin'], ttlMs: null, note: 'frozen' });
   const bo = await admin.createToken(anonymous, 'bo', { roles: ['reviewer'], ttlMs: null });
-  await using client = await member.connect(ann.token);
+  await using client = await cluster.connect(ann.token);
   await admin.setAccessMode(client, 'enforce');
   await admin.setCluster(client, { historyMs: 0, extendedMs: 0 });
   const keys = JSON.stringify({ keys: [generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' })] });
@@ -59,7 +68,8 @@ export async function storeSettings(member: LoneMember): Promise<Credentials> {
   await admin.blockPrincipal(client, 'acme/mallory');
   await admin.setQuota(client, { principal: 'bo', watches: 7 });
   await admin.setQuota(client, { cluster: true, txnOps: 256 });
-  await admin.addMember(client, { clientUrl: 'ws://127.0.0.1:3', peerUrl: 'ws://127.0.0.1:4', role: 'learner' });
+  if (hasLearner)
+    await admin.addMember(client, { clientUrl: 'ws://127.0.0.1:3', peerUrl: 'ws://127.0.0.1:4', role: 'learner' });
   await client.put('compacted', 'old');
   await admin.compact(client, (await client.put('compacted', 'new')).revision);
   return { admin: ann.token, reviewer: bo.token };
@@ -113,13 +123,17 @@ export async function storeJobs(client: Client): Promise<void> {
 }
 
 /** Stores keys, leases, sessions and locks in a new namespace. The sessions stay open until the result is disposed. */
-export async function storeKeysAndLocks(member: LoneMember, token: string, prefix: string): Promise<AsyncDisposable> {
-  await storeKeys(member, token, prefix);
-  const [client, rival] = [await member.connect(token), await member.connect(token)];
+export async function storeKeysAndLocks(
+  cluster: ClusterAccess,
+  token: string,
+  prefix: string,
+): Promise<AsyncDisposable> {
+  await storeKeys(cluster, token, prefix);
+  const [client, rival] = [await cluster.connect(token), await cluster.connect(token)];
   const scoped = client.namespace(prefix);
   const session = await client.session({ ttlMs, metadata: { host: 'frozen' } });
   const { fence } = await scoped.lock('lock', { session });
-  await member.run(token, ['locks', 'revoke', `${prefix}lock`, '--fence', `${fence}`, '--now', '--reason', 'is lost']);
+  await cluster.run(token, ['locks', 'revoke', `${prefix}lock`, '--fence', `${fence}`, '--now', '--reason', 'is lost']);
   await scoped.lock('lock', { session });
   await scoped.lock('shared', { session, mode: 'shared' });
   await scoped.semaphore('semaphore', { permits: 3 }).acquire({ session });
@@ -131,17 +145,18 @@ export async function storeKeysAndLocks(member: LoneMember, token: string, prefi
   return { [Symbol.asyncDispose]: async () => void (await Promise.all([rival.close(), client.close()])) };
 }
 
-/** Leaves a value in the history that is large enough for a blob file. The backup causes a checkpoint. */
-export async function storeBlob(member: LoneMember, token: string, backup: string): Promise<void> {
-  await using client = await member.connect(token);
-  await client.put('large', new Uint8Array(262_144));
+/** Leaves `largeValue` in the history, and returns its revision. The backup causes a checkpoint. */
+export async function storeBlob(cluster: ClusterAccess, token: string, backup: string): Promise<number> {
+  await using client = await cluster.connect(token);
+  const { revision } = await client.put('large', largeValue);
   await client.delete('large');
-  await member.run(token, ['snapshot', 'save', backup]);
+  await cluster.run(token, ['snapshot', 'save', backup]);
+  return revision;
 }
 
 /** Waits until the sessions of a member's previous process have expired, and its restart is an incident. */
-export async function settleAfterRestart(member: LoneMember, token: string): Promise<void> {
-  await using client = await member.connect(token);
+export async function settleAfterRestart(cluster: ClusterAccess, token: string): Promise<void> {
+  await using client = await cluster.connect(token);
   const isEmpty = async (): Promise<boolean> => (await admin.listSessions(client).next()).done === true;
   await waitFor(isEmpty, waitTimeoutMs, () => 'a session is left', 200);
   const isRecorded = async (): Promise<boolean> => (await listIncidents(client)).some(({ kind }) => kind === 'restart');
@@ -149,8 +164,8 @@ export async function settleAfterRestart(member: LoneMember, token: string): Pro
 }
 
 /** Closes its clients, because a default session would expire while a test reads the frozen data. */
-async function storeKeys(member: LoneMember, token: string, prefix: string): Promise<void> {
-  await using client = await member.connect(token);
+async function storeKeys(cluster: ClusterAccess, token: string, prefix: string): Promise<void> {
+  await using client = await cluster.connect(token);
   await createNamespace(client, prefix);
   await admin.setQuota(client, { prefix, keys: 100 });
   await admin.setQuota(client, { prefix: `${prefix}key`, bytes: 1_000 });
@@ -161,6 +176,6 @@ async function storeKeys(member: LoneMember, token: string, prefix: string): Pro
   await scoped.put('deleted', '');
   await scoped.txn({ then: [{ delete: 'deleted' }, { put: 'größe', value: '☃' }] });
   await scoped.put('leased', '', { lease: await grantLease(client, { ttlMs: 86_400_000 }) });
-  await using keyed = await connect({ endpoints: [member.endpoint], credentials: token, identity: 'idempotency-key' });
+  await using keyed = await connect({ endpoints: cluster.endpoints, credentials: token, identity: 'idempotency-key' });
   await keyed.put(`${prefix}binary`, Uint8Array.of(0, 255));
 }

@@ -18,10 +18,11 @@ import { fromJson } from '@conclave/protocol/testing/golden.ts';
 import { exportData, migrateData, verifyData } from '@conclave/server';
 import { root } from '@conclave/tooling/workspace';
 import { assertContains } from './assert-contains.ts';
+import { runJson } from './cluster-access.ts';
 import { codecs, toHex } from './frames.ts';
 import { approve, password } from './frozen-contents.ts';
 import { FrozenRelease, listFrozenReleases, rc3, readLines } from './frozen-release.ts';
-import { LoneMember, runJson } from './lone-member.ts';
+import { LoneMember } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
 const temporary = temporaryDirectory();

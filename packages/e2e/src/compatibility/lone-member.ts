@@ -1,23 +1,20 @@
-import assert from 'node:assert/strict';
-import { type Client, connect } from '@conclave/client';
-import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { type RunningMember, startMember, type WebhookSettings } from '@conclave/server';
-import type { Answers, FrozenRelease } from './frozen-release.ts';
+import { ClusterAccess, runJson } from './cluster-access.ts';
+import type { FrozenRelease } from './frozen-release.ts';
 
 const cluster = 'frozen';
 
-/** Output fields that are prose, or that depend on the time or the process. */
-const volatileFields: ReadonlySet<string> = new Set(['remainingMs', 'file', 'admins', 'waitingFor']);
-
 /** The only voter of a cluster, in this process. */
-export class LoneMember implements AsyncDisposable {
+export class LoneMember extends ClusterAccess implements AsyncDisposable {
   readonly endpoint: string;
   readonly #member: RunningMember;
 
   private constructor(member: RunningMember) {
+    const endpoint = `ws://127.0.0.1:${member.clientPort}`;
+    super([endpoint]);
+    this.endpoint = endpoint;
     this.#member = member;
-    this.endpoint = `ws://127.0.0.1:${member.clientPort}`;
   }
 
   static async start(directory: string, webhooks: readonly WebhookSettings[] = []): Promise<LoneMember> {
@@ -44,32 +41,7 @@ export class LoneMember implements AsyncDisposable {
     return LoneMember.start(directory);
   }
 
-  async connect(token?: string): Promise<Client> {
-    return connect({
-      endpoints: [this.endpoint],
-      timeoutMs: 30_000,
-      ...(token !== undefined && { credentials: token }),
-    });
-  }
-
-  async run(token: string, args: readonly string[]): Promise<unknown> {
-    return runJson([...args, '--timeout', '30s'], { CONCLAVE_ENDPOINTS: this.endpoint, CONCLAVE_TOKEN: token });
-  }
-
-  async answer(token: string, commandLines: readonly string[]): Promise<Answers> {
-    const answers: Record<string, unknown> = {};
-    for (const line of commandLines) answers[line] = await this.run(token, line.split(' '));
-    return answers;
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#member.stop();
   }
-}
-
-/** Runs a command with `--json`, and returns its output without the volatile fields. */
-export async function runJson(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<unknown> {
-  const { code, stderr, stdout } = await runConclave([...args, '--json'], { env });
-  assert.equal(code, 0, `conclave ${args.join(' ')}: ${stderr}`);
-  return JSON.parse(stdout, (name, value: unknown) => (volatileFields.has(name) ? undefined : value));
 }

@@ -13,9 +13,10 @@ import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { exportData, migrateData, verifyData } from '@conclave/server';
 import { assertContains } from './assert-contains.ts';
+import { runJson } from './cluster-access.ts';
 import { password } from './frozen-contents.ts';
 import { type Answers, rc3 } from './frozen-release.ts';
-import { LoneMember, runJson } from './lone-member.ts';
+import { LoneMember } from './lone-member.ts';
 
 const { expected } = rc3;
 const { admin } = expected.credentials;

@@ -5,11 +5,28 @@ import { test } from 'node:test';
 import type { Lock } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
 import { perform } from '@conclave/client/internal';
+import { once } from '@conclave/client/jobs';
 import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
+import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 import { supportedLevels } from '@conclave/protocol';
+import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { ClusterAccess } from './cluster-access.ts';
+import { CounterLoad } from './counter-load.ts';
 import { Deployment, type Release, writesBetweenSteps } from './deployment.ts';
+import {
+  approve,
+  largeValue,
+  lastingQueries,
+  otherQueries,
+  storeBlob,
+  storeDocuments,
+  storeJobs,
+  storeKeysAndLocks,
+  storeSettings,
+} from './frozen-contents.ts';
+import type { Answers } from './frozen-release.ts';
 import { loadPreviousRelease, previousLevel } from './previous-release.ts';
 
 const newer: Release = conclaveArguments([]);
@@ -29,6 +46,20 @@ async function finalize(deployment: Deployment): Promise<void> {
   await waitForPhase(deployment, addsLevel ? 'ready' : 'complete', previousLevel);
   await deployment.eventually(new RegExp(`at level ${maxLevel}$`, 'm'), newer, 'upgrade', 'finalize', '--yes');
   await waitForPhase(deployment, 'complete', maxLevel);
+}
+
+/** Removes what the load, an election or a new level changes. */
+function withoutMovingParts(answers: Answers): Answers {
+  const copy = JSON.parse(JSON.stringify(answers));
+  delete copy['list'].revision;
+  delete copy['cluster inspect'].level;
+  delete copy['auth status'].roles;
+  delete copy['quota list'].member;
+  for (const member of copy['member list'].members) delete member.role;
+  for (const quota of copy['quota list'].principals) delete quota.used;
+  // The webhook's cursor moves on. The test checks it by the events that arrive.
+  copy['list'].entries = copy['list'].entries.filter(({ key }: { key: string }) => key !== 'conclave/webhooks/test');
+  return copy;
 }
 
 test('a release adds at most one level', () => {
@@ -87,6 +118,58 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   await load.verify();
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
   assert.equal((await uncreated.get('config/limits', { revision: documentRevision }))?.text(), '10');
+  deployment.assertMembersAgreed();
+});
+
+test('data of every kind stays whole through an upgrade, a rollback and a second upgrade under load', {
+  skip,
+  timeout: 300_000,
+}, async () => {
+  const older = (await loadPreviousRelease()).command;
+  await using receiver = await WebhookReceiver.start();
+  await using deployment = await Deployment.start(older, 3, receiver.environment);
+  const access = new ClusterAccess(deployment.cluster.endpoints);
+  const tokens = await storeSettings(access, { hasLearner: false });
+  deployment.token = tokens.admin;
+  await using client = await access.connect(tokens.admin);
+  await using reviewer = await access.connect(tokens.reviewer);
+  await storeDocuments(client, reviewer, await identityToRecipient(await generateIdentity()));
+  await storeJobs(client);
+  await using _checkpointed = await storeKeysAndLocks(access, tokens.admin, 'checkpointed/');
+  const largeRevision = await storeBlob(access, tokens.admin, join(deployment.cluster.directory.path, 'backup'));
+  await using _logged = await storeKeysAndLocks(access, tokens.admin, 'logged/');
+
+  const answer = async (): Promise<Answers> => access.answer(tokens.admin, [...lastingQueries, ...otherQueries]);
+  const stored = withoutMovingParts(await answer());
+  const assertWhole = async (): Promise<void> => {
+    // Lists may grow, because the load adds a key and a lock, and a level may add roles.
+    assert.partialDeepStrictEqual(await answer(), stored);
+    assert.equal(await client.get('logged/deleted'), null);
+    const large = await client.get('large', { revision: largeRevision });
+    assert.equal(Buffer.compare(large!.value, largeValue), 0);
+  };
+
+  const delivered = receiver.events.length;
+  await using writer = await access.connect(tokens.admin);
+  await using load = new CounterLoad(writer);
+  for (const release of [newer, older, newer]) {
+    await deployment.roll(load, release, 1, 2, 3);
+    await assertWhole();
+  }
+  await finalize(deployment);
+  await deployment.roll(load, newer, 1, 2, 3);
+  await assertWhole();
+
+  await assert.rejects(reviewer.put('key', ''), { code: 'PERMISSION_DENIED' });
+  assert.equal(await once(client, 'migrate', () => 'again'), 'migrated');
+  await approve(reviewer);
+  for (const reason of ['completes', 'waits'])
+    assert.equal((await receiver.next('release.completed')).data['reason'], reason);
+  const earlier = new Set(receiver.events.slice(0, delivered).map(({ id }) => id));
+  const repeated = receiver.events
+    .slice(delivered)
+    .filter(({ id, type }) => type.startsWith('release.') && earlier.has(id));
+  assert.deepEqual(repeated, []);
   deployment.assertMembersAgreed();
 });
 

@@ -17,7 +17,8 @@ import {
   startMember,
   verifyData,
 } from '@conclave/server';
-import { LoneMember, runJson } from '../compatibility/lone-member.ts';
+import { runJson } from '../compatibility/cluster-access.ts';
+import { LoneMember } from '../compatibility/lone-member.ts';
 
 const revisionsPerIncarnation = 2 ** 40;
 const ids = [3, 1, 2];
