@@ -12,6 +12,7 @@ const layers = [
   'settings.ts',
   'failing-tasks.ts',
   'meters.ts',
+  'min-heap.ts',
   'component.ts',
   'request-error.ts',
   'quarantine-error.ts',
