@@ -16,7 +16,7 @@ if (bundles === undefined || !program.startsWith(bundles)) await import('tsx');
 
 // node:test ends the process as soon as the tests that it knows have finished. It would silently miss those that follow
 // a top-level await, so a first test waits until the file has loaded.
-if (isMainThread && /\.test\.m?[jt]s(\.mjs)?$/.test(program)) {
+if (isMainThread && process.env.NODE_TEST_CONTEXT !== undefined && /\.test\.m?[jt]s(\.mjs)?$/.test(program)) {
   const { test } = await import('node:test');
   const loaded = Promise.withResolvers();
   void test('the file loads', () => loaded.promise);
