@@ -50,7 +50,7 @@ test('a member with a full disk exits with 3, restarts on its reserve, and loses
 
 function assertDiskFullExit(code: number | null, member: Child): void {
   assert.equal(code, unavailableCode, member.output());
-  const message = /^conclave server: .*No space left on device\. Free disk space, and restart the member/;
+  const message = /^conclave server: .*No space left on device\. Free disk space\. .*restart the member/;
   assert.equal(
     member.lines.some(({ text }) => message.test(text)),
     true,
