@@ -86,8 +86,8 @@ export function inPhases(runs, pathOf) {
 
 /** In a soak, these fail every call to the file system in turn, run 200 rounds, or deploy the shop for an hour. */
 const longSoaks = /storage\/testing\/sweep\/|e2e\/src\/(?:repair\/(?:sweep|supervised-rounds)|examples\/deployments)\./;
-/** Each of these files is one long story in a browser or on another system, whose steps have limits of their own. */
-const longStories = /^packages\/e2e\/src\/(dashboard\/|platforms\/|examples\/deployments\.)/;
+/** These files tell long stories, whose steps have limits of their own. */
+const longStories = /^packages\/e2e\/src\/(dashboard\/|platforms\/|examples\/deployments\.|compatibility\/upgrade\.)/;
 
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
