@@ -30,8 +30,8 @@ const execArgv = [
 ];
 /** Time that processes started by a test have to exit after the last test process. */
 const lingerMs = 5_000;
-/** Node.js starts each warning with the pid. */
-const nodeWarning = /^\(node:\d+\) /;
+/** Node.js starts each warning with the pid. Only tests call `v8.queryObjects()`, so its warning is expected. */
+const nodeWarning = /^\(node:\d+\) (?!ExperimentalWarning: v8\.queryObjects)/;
 
 /**
  * Runs the test processes, which belong to `family` with their descendants. Prints each failure and skip.
