@@ -56,8 +56,8 @@ const heavy = [
   },
   // Dozens of processes, in control groups that each get their own share of the CPU.
   { files: /^packages\/e2e\/src\/deploy\//, concurrency: 2 },
-  // The work of hundreds of machines within the default TTL.
-  { files: /^packages\/e2e\/src\/failures\/reconnecting\./, concurrency: 1 },
+  // The work of hundreds of machines within the default TTL, and a browser with a live tab for every view.
+  { files: /^packages\/e2e\/src\/(failures\/reconnecting\.|dashboard\/walk\/)/, concurrency: 1 },
   // Floods, which take all the CPU time that they can get.
   { files: /^packages\/e2e\/src\/(overload\/|security\/(amplification|exhaustion|fuzz)\.)/, concurrency: 2 },
 ];
@@ -86,12 +86,9 @@ export function inPhases(runs, pathOf) {
 
 /** In a soak, these fail every call to the file system in turn, run 200 rounds, or deploy the shop for an hour. */
 const longSoaks = /storage\/testing\/sweep\/|e2e\/src\/(?:repair\/(?:sweep|supervised-rounds)|examples\/deployments)\./;
-/** These files tell long stories, whose steps have limits of their own. */
-const longStories = /^packages\/e2e\/src\/(dashboard\/|platforms\/|examples\/deployments\.|compatibility\/upgrade\.)/;
 
-/** Returns the time after which a test process counts as hanging. */
+/** Returns the time after which a test process counts as hanging. It leaves room for a machine that is much slower. */
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && longSoaks.test(path)) return 5 * 3_600;
-  if (longStories.test(path)) return (process.env.CONCLAVE_TEST_SOAK ? 20 : 10) * 60;
-  return (phaseOf(path) === ordinary ? 5 : 25) * 60;
+  return (stageOf(path) === 'fast' ? 5 : 25) * 60;
 }
