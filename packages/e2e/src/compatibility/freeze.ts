@@ -102,7 +102,7 @@ async function describeFiles(credentials: Credentials): Promise<void> {
   assert.equal(verified.contents.sessions, 4, 'only the holders and waiters, with their long TTL, have a session');
   const { head } = await exportData(path('copy'), path('export'));
   await using started = await LoneMember.start(path('copy'));
-  await using restored = await LoneMember.restore(draft, path('restored'));
+  await using restored = await LoneMember.restore(draft, path('restored'), credentials.admin);
   const expected: Expected = {
     credentials,
     verified,

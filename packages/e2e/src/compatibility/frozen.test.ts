@@ -125,7 +125,7 @@ for (const release of releases.filter(({ version }) => version !== rc3.version))
   test(`${version}: its plain and encrypted backups are intact, and a restore has the same contents`, async () => {
     using directory = temporaryDirectory();
     assertContains(await runJson(['snapshot', 'inspect', release.backup]), expected.backup, 'backup');
-    await using member = await LoneMember.restore(release, join(directory.path, 'restored'));
+    await using member = await LoneMember.restore(release, join(directory.path, 'restored'), admin);
     assertContains(await member.answer(admin, Object.keys(expected.restored)), expected.restored, 'answers');
   });
 

@@ -1,4 +1,7 @@
+import { listMembers } from '@conclave/client/admin';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { type RunningMember, startMember, type WebhookSettings } from '@conclave/server';
 import { ClusterAccess, runJson } from './cluster-access.ts';
 import type { FrozenRelease } from './frozen-release.ts';
@@ -24,7 +27,8 @@ export class LoneMember extends ClusterAccess implements AsyncDisposable {
   }
 
   /** Starts on the release's encrypted backup, which `conclave snapshot restore` writes into `directory`. */
-  static async restore({ encryptedBackup, identityFile }: FrozenRelease, directory: string): Promise<LoneMember> {
+  static async restore(release: FrozenRelease, directory: string, token: string): Promise<LoneMember> {
+    const { encryptedBackup, identityFile } = release;
     const founder = ['--id', '1', '--cluster', cluster, '--member', '1=ws://127.0.0.1:1,ws://127.0.0.1:2'];
     await runJson([
       'snapshot',
@@ -38,7 +42,12 @@ export class LoneMember extends ClusterAccess implements AsyncDisposable {
       directory,
       ...founder,
     ]);
-    return LoneMember.start(directory);
+    const member = await LoneMember.start(directory);
+    // The first leader records the founding members, which takes a revision. Reads do not wait for that.
+    await using client = await member.connect(token);
+    const isRecorded = async (): Promise<boolean> => (await listMembers(client)).length > 0;
+    await waitFor(isRecorded, waitTimeoutMs, () => 'the founding member is not recorded');
+    return member;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -106,7 +106,7 @@ test('a data directory of rc.3 keeps its keys, history, sessions, rules, documen
 test('the plain and encrypted backups of rc.3 are intact, and a restore has their contents', async () => {
   using directory = temporaryDirectory();
   assertContains(await runJson(['snapshot', 'inspect', rc3.backup]), expected.backup, 'backup');
-  await using member = await LoneMember.restore(rc3, join(directory.path, 'restored'));
+  await using member = await LoneMember.restore(rc3, join(directory.path, 'restored'), admin);
   await assertSameAnswers(member, expected.restored, lasting);
   await assertConverted(member, namespaces[0]!);
 });
