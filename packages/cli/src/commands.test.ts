@@ -337,6 +337,8 @@ test('a mistaken backup location or key is a usage error that repeats no secret'
     ['inspect file --identity=AGE-SECRET-KEY-1HUNTER2', /must name a file/],
     ['inspect file --sha256=abc', /must be 64 hexadecimal digits/],
     ['inspect file --identity=missing.key', /^cannot read --identity/],
+    ['inspect missing-file', /^the file missing-file does not exist/],
+    [`inspect missing-file --sha256=${'0'.repeat(64)}`, /^the file missing-file does not exist/],
     ['list missing-folder', /^the folder missing-folder does not exist$/],
   ] as const) {
     await assertUsageError(['snapshot', ...line.split(' ')], message);

@@ -1,6 +1,6 @@
 // Moves a snapshot file into a store and back. Its SHA-256 is always that of the stored, possibly encrypted bytes.
 import { createHash, type Hash, randomUUID } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -107,10 +107,12 @@ export async function withBackup<T>(
       throw new StorageError(cause.code, cause.found.split(file).join(source), { cause });
     });
   };
-  const isFile = location.bucket === null && source !== standardInput;
-  if (isFile && identity === undefined && sha256 === undefined) return useUnencrypted(source);
-
   const decrypt = identity === undefined ? null : await decryptWith(identity, source);
+  const isFile = location.bucket === null && source !== standardInput;
+  if (isFile && statSync(source, { throwIfNoEntry: false }) === undefined)
+    throw new UsageError(`the file ${source} does not exist`);
+  if (isFile && decrypt === null && sha256 === undefined) return useUnencrypted(source);
+
   await using scratch = await createScratch();
   // Even a local file is copied, so that it cannot change after its hash was checked.
   const copy = join(scratch.path, 'stored');
