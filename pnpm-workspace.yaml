@@ -7,7 +7,7 @@ catalog:
   '@arethetypeswrong/core': 0.18.5
   '@aws-sdk/client-s3': 3.1201.0
   '@aws-sdk/lib-storage': 3.1200.0
-  '@cfworker/json-schema': 5.2.0
+  '@cfworker/json-schema': 5.2.1
   '@codemirror/commands': 6.11.2
   '@codemirror/lang-json': 6.0.2
   '@codemirror/language': 6.13.2
@@ -25,7 +25,7 @@ catalog:
   '@openfeature/web-sdk': 1.10.0
   '@opentelemetry/api': 1.10.0
   '@opentelemetry/sdk-trace-base': 2.12.2
-  '@peculiar/x509': 3.1.1
+  '@peculiar/x509': 3.2.0
   '@preact/signals': 2.12.0
   '@redis/client': 6.4.0
   '@smithy/core': 3.44.0
@@ -54,7 +54,7 @@ catalog:
   msgpackr: 2.1.6
   node-sqlite3-wasm: 0.8.62
   oauth4webapi: 3.8.11
-  oidc-provider: 9.16.4
+  oidc-provider: 9.17.0
   pg: 8.23.1
   pino: 10.4.0
   playwright-core: 1.66.1

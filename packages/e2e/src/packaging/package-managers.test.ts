@@ -36,7 +36,7 @@ interface PackageManager {
 }
 
 const npx = (name: string, program: string): string[] => ['npx', '--yes', '--prefer-offline', '-p', name, program];
-const pnpm = npx('pnpm@12.31.0', 'pnpm');
+const pnpm = npx('pnpm@12.32.0', 'pnpm');
 const yarn = npx('@yarnpkg/cli-dist@4.19.0', 'yarn');
 // Yarn 1 caches a tarball by its version, so a shared cache would install the packages of an earlier run.
 const yarnClassic = [...npx('yarn@1.22.22', 'yarn'), '--cache-folder', join(directory.path, 'yarn-cache')];
