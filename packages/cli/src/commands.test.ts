@@ -334,6 +334,7 @@ test('a mistaken backup location or key is a usage error that repeats no secret'
       (url) => [`list ${url}`, /must have the form/] as const,
     ),
     ['inspect s3://bucket/folder/', /is a folder/],
+    ['inspect .', /is a folder/],
     ['inspect file --identity=AGE-SECRET-KEY-1HUNTER2', /must name a file/],
     ['inspect file --sha256=abc', /must be 64 hexadecimal digits/],
     ['inspect file --identity=missing.key', /^cannot read --identity/],

@@ -99,7 +99,10 @@ export async function withBackup<T>(
   use: (file: string) => Promise<T>,
 ): Promise<T> {
   const location = parseLocation(source);
-  if (location.path === '' || source.endsWith('/')) throw new UsageError(`${source} is a folder. ${listAdvice}`);
+  const isFile = location.bucket === null && source !== standardInput;
+  const stats = isFile ? statSync(source, { throwIfNoEntry: false }) : undefined;
+  if (location.path === '' || source.endsWith('/') || stats?.isDirectory() === true)
+    throw new UsageError(`${source} is a folder. ${listAdvice}`);
   const useUnencrypted = async (file: string): Promise<T> => {
     if (await isEncrypted(file)) throw new UsageError(`${source} is encrypted: pass its private key with --identity`);
     return use(file).catch((cause: unknown) => {
@@ -108,9 +111,7 @@ export async function withBackup<T>(
     });
   };
   const decrypt = identity === undefined ? null : await decryptWith(identity, source);
-  const isFile = location.bucket === null && source !== standardInput;
-  if (isFile && statSync(source, { throwIfNoEntry: false }) === undefined)
-    throw new UsageError(`the file ${source} does not exist`);
+  if (isFile && stats === undefined) throw new UsageError(`the file ${source} does not exist`);
   if (isFile && decrypt === null && sha256 === undefined) return useUnencrypted(source);
 
   await using scratch = await createScratch();
