@@ -26,20 +26,16 @@ defaults:
 
 jobs:
   fast:
-    name: npm test on Node.js ${{ matrix.node }}
+    name: npm test
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['26']
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version-file: .nvmrc
           package-manager-cache: false
       - run: npm test
 
@@ -73,12 +69,12 @@ jobs:
           npx conclave snapshot schedule "$RUNNER_TEMP/backups" --once
 
   all:
-    name: Slow tests, shard ${{ matrix.shard }}
+    name: Slow tests, ${{ matrix.group }}
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+        group: [essential, operations, etcd, browsers, floods, packaging, deployments, tools]
     # A release runs the soak, whose disk sweep takes hours.
     timeout-minutes: 360
     # The tests install Debian packages, mount small disks and run containers.
@@ -116,6 +112,4 @@ jobs:
           mapfile -t pids <cgroup.procs
           for pid in "${pids[@]}"; do echo "$pid" >job/cgroup.procs; done
           sed -E 's/\w+/+&/g' cgroup.controllers >cgroup.subtree_control
-      - run: .ci/run
-        env:
-          CONCLAVE_TEST_SHARD: ${{ matrix.shard }}
+      - run: .ci/run ${{ matrix.group }}

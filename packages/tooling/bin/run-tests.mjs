@@ -1,11 +1,11 @@
 #!/usr/bin/env node
-// Usage: npm run test:only -- [--slow] [--deploy] [FLAG]... [PART | FILE]...
+// Usage: npm run test:only -- [FLAG]... [PART | FILE]...
 //
-// Runs the fast tests, or those of the given stages (see runner/stages.mjs). With arguments, runs every test file whose
-// path contains a PART, and each FILE given by absolute path. The last line is `N passed, N failed, N skipped`.
+// Runs the fast tests. With arguments, runs every test file whose path contains a PART, and each FILE given by absolute
+// path. The last line is `N passed, N failed, N skipped`.
 //
+//   --group NAME       Runs that group instead (see runner/groups.mjs). The name `slow` stands for all but `fast`.
 //   --changed          Leaves out each file that has passed with the same inputs (see runner/changed-files.mjs).
-//   --shard N/TOTAL    Runs one share of the files, the simulator, and a test for each promise.
 //   --file-seconds N   Replaces the time limit of each file.
 //
 // With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test fails the run. CONCLAVE_TEST_SOAK=1 ignores --changed,
@@ -19,27 +19,27 @@ import { bundleCommand } from './bundled-command.mjs';
 import { root } from './repository.mjs';
 import { bundleTests } from './runner/bundled-tests.mjs';
 import { selectChanged } from './runner/changed-files.mjs';
+import { groupOf, groups, isSlow } from './runner/groups.mjs';
+import { inPhases, timeLimitSecondsOf } from './runner/phases.mjs';
 import { inSharedProcesses } from './runner/shared-processes.mjs';
-import { inPhases, selectShard, stageOf, timeLimitSecondsOf } from './runner/stages.mjs';
 import { runTestProcesses } from './runner/test-processes.mjs';
 
 /** A run of the fast tests lists the times of only this many processes. */
 const fastProcessesShown = 5;
 
-const flag = { type: 'boolean' };
-const text = { type: 'string' };
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { slow: flag, deploy: flag, changed: flag, shard: text, 'file-seconds': text },
+  options: { group: { type: 'string' }, changed: { type: 'boolean' }, 'file-seconds': { type: 'string' } },
 });
-const selectedStages = values.slow || values.deploy ? ['slow', 'deploy'].filter((stage) => values[stage]) : ['fast'];
+const { group = 'fast' } = values;
+if (![...groups, 'slow'].includes(group)) refuse(`unknown group "${group}", expected ${groups.join(', ')} or slow`);
+if (values.group !== undefined && positionals.length > 0) refuse('expected either one group or parts of paths');
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
 const sources = globSync('packages/*/{src,testing}/**/*.{test,process}.ts', { cwd: root }).toSorted();
 const matched = sources.filter((path) => path.endsWith('.test.ts') && isMatched(path));
-const sharded = values.shard === undefined ? matched : selectShard(matched, parseShard(values.shard));
-const changed = values.changed && !process.env.CONCLAVE_TEST_SOAK ? selectChanged(sharded) : null;
-const paths = changed?.paths ?? sharded;
+const changed = values.changed && !process.env.CONCLAVE_TEST_SOAK ? selectChanged(matched) : null;
+const paths = changed?.paths ?? matched;
 
 /** The test processes and all their descendants. They are killed when this process ends, even by kill -9. */
 const { family } = guard();
@@ -50,7 +50,7 @@ process.env.CONCLAVE_TEST_IMAGE ??= join(directory, 'image.tar');
 // Likewise, the first test that packs the public packages leaves them here.
 process.env.CONCLAVE_TEST_PACKED = join(directory, 'packed');
 
-const hasSlowTests = paths.some((path) => stageOf(path) !== 'fast');
+const hasSlowTests = paths.some(isSlow);
 if (hasSlowTests) process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
 const bundledRuns = await bundleTests(inSharedProcesses(paths.map(absolute), root, directory), {
   programs: sources.filter((path) => path.endsWith('.process.ts')).map(absolute),
@@ -70,14 +70,13 @@ printDurations(results.flatMap((result) => result.durations));
 report();
 
 function isMatched(path) {
-  if (positionals.length === 0) return selectedStages.includes(stageOf(path));
-  return parts.some((part) => path.includes(part));
+  if (positionals.length > 0) return parts.some((part) => path.includes(part));
+  return group === 'slow' ? isSlow(path) : groupOf(path) === group;
 }
 
-function parseShard(shard) {
-  const [index, total] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
-  if (index >= 1 && index <= total) return { index, total };
-  throw new Error(`--shard must look like 2/8, with a first number from 1 to the second, got ${JSON.stringify(shard)}`);
+function refuse(message) {
+  console.error(message);
+  process.exit(2);
 }
 
 function absolute(path) {
@@ -100,7 +99,7 @@ function printDurations(durations) {
 
 function report() {
   const { failed = [], passed = [], skipped = [] } = Object.groupBy(outcomes, ({ result }) => result);
-  const unchanged = sharded.length - paths.length;
+  const unchanged = matched.length - paths.length;
   if (unchanged > 0) console.log(`Left out: ${unchanged} files that have passed with the same inputs.`);
   console.log(`${paths.length + explicitFiles.length} files in ${(performance.now() / 1_000).toFixed(1)} s`);
   // The details of a failure may be an hour further up.

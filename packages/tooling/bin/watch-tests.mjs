@@ -12,7 +12,7 @@ import { repositoryFiles, root } from './repository.mjs';
 /** Editors and formatters write a file in several steps. */
 const settleMs = 200;
 
-const runner = ['--conditions=conclave-source', join(import.meta.dirname, 'start-tests.mjs'), '--changed'];
+const runner = ['--conditions=conclave-source', join(import.meta.dirname, 'run-tests.mjs'), '--changed'];
 
 for (;;) {
   const files = repositoryFiles();

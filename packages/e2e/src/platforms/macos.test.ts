@@ -125,6 +125,6 @@ test('the fast tests that use processes, temporary files or other loopback addre
     .flatMap(({ files }) => files)
     .filter(({ path, text }) => path.endsWith('.test.ts') && !slow.test(path) && usesSystem.test(text))
     .map(({ path }) => path);
-  const runner = startNode(['--conditions=conclave-source', 'packages/tooling/bin/start-tests.mjs', ...paths]);
+  const runner = startNode(['--conditions=conclave-source', 'packages/tooling/bin/run-tests.mjs', ...paths]);
   await succeed(runner, fastTestsTimeoutMs);
 });

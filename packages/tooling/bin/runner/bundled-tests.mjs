@@ -6,8 +6,10 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, stop } from 'esbuild';
 
-/** Tests of these packages import TypeScript files by a computed path, which only tsx can load. */
-const unbundledPackages = /^packages\/(protocol|tooling)\//;
+/** Returns true for a test that imports TypeScript files by a computed path, which a bundle cannot contain. */
+export function runsFromSource(path) {
+  return /^packages\/(protocol\/src\/documents\.|tooling\/)/.test(path);
+}
 
 /**
  * Bundles each run and each program as `FOLDER/ABSOLUTE_PATH.mjs`. Returns the runs with their bundles as files.
@@ -17,7 +19,7 @@ const unbundledPackages = /^packages\/(protocol|tooling)\//;
  * @returns {Promise<import('./test-processes.mjs').TestRun[]>}
  */
 export async function bundleTests(runs, { programs, root, folder }) {
-  const bundled = runs.filter(({ testFiles }) => !unbundledPackages.test(relative(root, testFiles[0])));
+  const bundled = runs.filter(({ testFiles }) => !runsFromSource(relative(root, testFiles[0])));
   if (bundled.length === 0) return [...runs];
   const entries = [...bundled.map(({ file }) => file), ...programs];
   await build({

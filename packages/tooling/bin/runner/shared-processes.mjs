@@ -3,7 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { stageOf } from './stages.mjs';
+import { runsFromSource } from './bundled-tests.mjs';
+import { isSlow } from './groups.mjs';
 
 /** Packages whose tests start long-lived processes, or change signals, the environment or the working directory. */
 const separatePackages = new Set(['cli', 'e2e']);
@@ -30,14 +31,14 @@ const topLevelHook = /^(before|after)(Each)?\(/m;
 export function inSharedProcesses(files, root, folder) {
   const packageOf = (file) => relative(join(root, 'packages'), file).split(/[/\\]/)[0];
   const canShare = (file) => {
-    if (separatePackages.has(packageOf(file)) || stageOf(relative(root, file)) !== 'fast') return false;
+    if (separatePackages.has(packageOf(file)) || isSlow(relative(root, file))) return false;
     const text = readFileSync(file, 'utf8');
     return ownTest.test(text) && !conformanceSuite.test(text) && !topLevelHook.test(text);
   };
   const sharing = files.filter(canShare);
   const runs = files.filter((file) => !sharing.includes(file)).map((file) => ({ file, testFiles: [file] }));
-  for (const name of new Set(sharing.map(packageOf))) {
-    const packageFiles = sharing.filter((file) => packageOf(file) === name);
+  const nameOf = (file) => packageOf(file) + (runsFromSource(relative(root, file)) ? '-source' : '');
+  for (const [name, packageFiles] of Map.groupBy(sharing, nameOf)) {
     const processes = Math.ceil(packageFiles.length / maxFilesTogether);
     for (let shard = 0; shard < processes; shard++) {
       // Distribute round-robin, because slow files tend to be neighbors.

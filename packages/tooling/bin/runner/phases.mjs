@@ -1,46 +1,7 @@
-// Sorts the test files into stages, shards and phases. Paths are relative to the root.
+// Decides which test processes run side by side, and for how long. Paths are relative to the root.
 import { availableParallelism } from 'node:os';
 import { crc32 } from 'node:zlib';
-
-/** These tests boot container runtimes and servers. */
-const deployFolder = 'packages/e2e/src/deploy/';
-/** Every other test in these folders is slow. Elsewhere, a slow test is named `*.slow.test.ts`. */
-const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];
-
-/**
- * `npm test` runs the fast stage, and `npm run test:all` all three.
- *
- * @returns {'fast' | 'slow' | 'deploy'}
- */
-export function stageOf(path) {
-  if (path.startsWith(deployFolder)) return 'deploy';
-  return path.endsWith('.slow.test.ts') || slowFolders.some((folder) => path.startsWith(folder)) ? 'slow' : 'fast';
-}
-
-const inEveryShard = {
-  simulator: 'packages/sim/src/members/run.slow.test.ts',
-  cost: 'packages/e2e/src/sdk/cost.test.ts',
-  P1: 'packages/e2e/src/failures/kill-members.test.ts',
-  P2: 'packages/e2e/src/failures/stopped-leader.test.ts',
-  P3: 'packages/e2e/src/failures/paused-holder.test.ts',
-  P4: 'packages/e2e/src/failures/storm.test.ts',
-  P5: 'packages/e2e/src/watches/compacted-watches.test.ts',
-  P6: 'packages/e2e/src/overload/same-address.test.ts',
-  P7: 'packages/storage/testing/torture/processes.test.ts',
-};
-
-/**
- * Returns the files of a shard, whose `index` starts at 1. Neighbors take about equally long, so each shard gets its
- * share of every folder.
- *
- * @param {readonly string[]} paths
- * @param {{ index: number, total: number }} shard
- */
-export function selectShard(paths, { index, total }) {
-  const required = Object.values(inEveryShard);
-  const others = paths.filter((path) => !required.includes(path));
-  return [...required, ...others.filter((_, i) => i % total === index - 1)];
-}
+import { isSlow } from './groups.mjs';
 
 const cores = availableParallelism();
 
@@ -63,7 +24,7 @@ const heavy = [
 ];
 
 function phaseOf(path) {
-  return (stageOf(path) !== 'fast' && heavy.find(({ files }) => files.test(path))) || ordinary;
+  return (isSlow(path) && heavy.find(({ files }) => files.test(path))) || ordinary;
 }
 
 /**
@@ -90,5 +51,5 @@ const longSoaks = /storage\/testing\/sweep\/|e2e\/src\/(?:repair\/(?:sweep|super
 /** Returns the time after which a test process counts as hanging. It leaves room for a machine that is much slower. */
 export function timeLimitSecondsOf(path) {
   if (process.env.CONCLAVE_TEST_SOAK && longSoaks.test(path)) return 5 * 3_600;
-  return (stageOf(path) === 'fast' ? 5 : 25) * 60;
+  return (isSlow(path) ? 25 : 5) * 60;
 }

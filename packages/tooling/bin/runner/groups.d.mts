@@ -1,0 +1,2 @@
+export const prefixesByGroup: Readonly<Record<string, readonly string[]>>;
+export function groupOf(path: string): string;

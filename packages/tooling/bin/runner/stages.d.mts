@@ -1,1 +1,0 @@
-export function selectShard(paths: readonly string[], shard: { index: number; total: number }): string[];
