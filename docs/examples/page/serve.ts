@@ -1,6 +1,6 @@
 // Bundles follow.ts for browsers and serves the page.
 //
-//   npx tsx docs/examples/page/serve.ts   (prints its address)
+//   node docs/examples/page/serve.ts   (prints its address)
 //   npm start
 //
 // `conclave dev` accepts pages from localhost. Other members reject a page unless --allow-origin lists its origin, so

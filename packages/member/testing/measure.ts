@@ -1,5 +1,5 @@
 // Measures the time and memory that many leases take. Run it from the repository root:
-//   node --import tsx --conditions=conclave-source --expose-gc packages/member/testing/measure.ts [leases]
+//   node --conditions=conclave-source --expose-gc packages/member/testing/measure.ts [leases]
 import { encodeMetadata, encodeOperation, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
 import { command } from '@conclave/state-machine/testing/member.ts';

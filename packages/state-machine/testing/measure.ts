@@ -1,5 +1,5 @@
 // Measures apply, checkpoint and load times. Run from the repository root:
-//   node --import tsx --conditions=conclave-source --expose-gc packages/state-machine/testing/measure.ts [keys]
+//   node --conditions=conclave-source --expose-gc packages/state-machine/testing/measure.ts [keys]
 import { StateLoader } from '../src/checkpoint/load.ts';
 import { StateMachine } from '../src/state-machine.ts';
 import { command, RecordStore } from './member.ts';

@@ -1,6 +1,6 @@
 // Searches for lock entries that take long to apply. It queues random groups of requests behind one holder, and then
 // ends that holder and some of them.
-//   node --import tsx --conditions=conclave-source packages/state-machine/testing/slow-entries.ts [scenarios] [seed]
+//   node --conditions=conclave-source packages/state-machine/testing/slow-entries.ts [scenarios] [seed]
 import { type LockClaim, limits, type Operation } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { MachineMember } from './member.ts';

@@ -1,5 +1,5 @@
 // Measures how long the most expensive entries take to apply. Run from the repository root:
-//   node --import tsx --conditions=conclave-source packages/state-machine/testing/worst-entries.ts [part of a name]
+//   node --conditions=conclave-source packages/state-machine/testing/worst-entries.ts [part of a name]
 import { readFileSync } from 'node:fs';
 import { clusterQuotas, type LockClaim, limits, type Operation, type TxnOperation } from '@conclave/protocol';
 import { maxComparedBytes, maxContendedNotifications } from '../src/bounds.ts';

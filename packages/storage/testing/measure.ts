@@ -1,8 +1,8 @@
 // Measures snapshot throughput and its effect on log latency, for docs/internals/durability.md. Each command takes
 // about 30 s. Use an idle machine.
 //
-//     node --import tsx --conditions=conclave-source testing/measure.ts fill DIRECTORY [KEYS]
-//     node --import tsx --conditions=conclave-source testing/measure.ts run DIRECTORY
+//     node --conditions=conclave-source testing/measure.ts fill DIRECTORY [KEYS]
+//     node --conditions=conclave-source testing/measure.ts run DIRECTORY
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { argv, stdout } from 'node:process';

@@ -17,7 +17,7 @@ import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { createNamespace } from '@conclave/operator';
 import { root } from '@conclave/tooling/workspace';
-import { type BuildOptions, build, stop as stopEsbuild, transform } from 'esbuild';
+import { type BuildOptions, build, stop as stopEsbuild } from 'esbuild';
 import { readNamedSamples } from '../packaging/samples.ts';
 
 const namespace = 'shop/';
@@ -79,10 +79,9 @@ function readSample(name: string, options: object = {}): string {
   return samples[name]?.replace('connect()', `connect(${JSON.stringify({ namespace, ...options })})`) ?? '';
 }
 
-async function start(sample: string): Promise<Child> {
-  const { code } = await transform(readSample(sample), { loader: 'ts', target: 'es2022' });
-  const options = ['--import', 'tsx', '--conditions=conclave-source', '--input-type=module'];
-  return new Child([...options, '--eval', code], { cwd: import.meta.dirname, env });
+function start(sample: string): Child {
+  const options = ['--conditions=conclave-source', '--input-type=module-typescript'];
+  return new Child([...options, '--eval', readSample(sample)], { cwd: import.meta.dirname, env });
 }
 
 async function bundle(contents: string, options: BuildOptions = {}): Promise<string> {
@@ -100,7 +99,7 @@ async function bundle(contents: string, options: BuildOptions = {}): Promise<str
 }
 
 test('the server prints what the guide says, and exits', async () => {
-  await using server = await start('checkout.ts');
+  await using server = start('checkout.ts');
   assert.equal((await server.waitForExit(timeoutMs)).code, 0, server.output());
   assert.equal(server.lines.map(({ text }) => `${text}\n`).join(''), block('text'));
 });

@@ -16,7 +16,7 @@ import { root } from '@conclave/tooling/workspace';
 const quote = (words: readonly string[]): string => words.map((word) => `'${word}'`).join(' ');
 const prelude = `
 conclave() { ${quote([process.execPath, ...conclaveArguments([])])} "$@"; }
-tsx() { ${quote([process.execPath, '--import', import.meta.resolve('tsx'), '--conditions=conclave-source'])} "$@"; }
+node() { ${quote([process.execPath, '--conditions=conclave-source'])} "$@"; }
 npx() { "$@"; }
 `;
 
@@ -53,7 +53,7 @@ test('docs/guides/environment-variables.md moves settings into a document', asyn
 test('an editor can run the examples in docs/guides/configuration.md', async (context) => {
   const examples = readGuide('configuration').matchAll(/```ts\n([^]*?)```\s+prints\s+(```text\n[^]*?```)/g);
   const steps = Array.from(examples, ([, code, output]) => {
-    return `${fence('ts', `// example.ts\n${code}`)}${fence('sh', 'npx tsx example.ts\n')}${output}\n`;
+    return `${fence('ts', `// example.ts\n${code}`)}${fence('sh', 'node example.ts\n')}${output}\n`;
   });
   assert.ok(steps.length > 0, 'the guide has no examples');
   await follow(setup + steps.join(''), context);

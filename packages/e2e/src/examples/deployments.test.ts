@@ -96,7 +96,7 @@ function installShop(project: string): Programs {
     cpSync(join(root, 'docs/examples', name), join(project, name), { recursive: true });
   return {
     command: [join(project, 'node_modules/@conclave/cli/bin/conclave.js')],
-    nodeArguments: ['--import', 'tsx'],
+    nodeArguments: [],
     service: join(project, 'shop/service.ts'),
   };
 }

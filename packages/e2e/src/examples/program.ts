@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { Child } from '@conclave/harness/processes/child';
 import { root } from '@conclave/tooling/workspace';
 
-/** Programs run from the packages' sources, as the tests do. */
-export const fromSource: readonly string[] = ['--import', 'tsx', '--conditions=conclave-source'];
+/** Programs run without a loader, as users run them, but on the packages' sources. */
+export const fromSource: readonly string[] = ['--conditions=conclave-source'];
 
 const printTimeoutMs = 30_000;
 

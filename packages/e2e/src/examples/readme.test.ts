@@ -15,7 +15,7 @@ const readme = readFileSync(join(root, 'README.md'), 'utf8');
 
 const node = (args: readonly string[]): string => [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
 const conclave = node(conclaveArguments([]));
-const nodeOnSources = node(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source']);
+const nodeOnSources = node(['--conditions=conclave-source']);
 
 const textOf = (child: Child): string => child.lines.map(({ text }) => text).join('\n');
 

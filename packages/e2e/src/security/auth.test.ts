@@ -154,10 +154,7 @@ test('every command and program in docs/operations/quotas.md and docs/operations
     if (language === 'ts') writeFileSync(join(cwd, 'example.mts'), code);
     await using child =
       language === 'ts'
-        ? new Child(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', 'example.mts'], {
-            cwd,
-            env,
-          })
+        ? new Child(['--conditions=conclave-source', 'example.mts'], { cwd, env })
         : conclaveScript(code, { cwd, env });
     assert.equal((await child.waitForExit(waitTimeoutMs)).code, 0, `${code}\n${readOutput(child, 'stderr')}`);
   }

@@ -1,4 +1,4 @@
-// Checks a history file: `node --import tsx --conditions=conclave-source packages/harness/src/history/check.ts FILE`.
+// Checks a history file: `node --conditions=conclave-source packages/harness/src/history/check.ts FILE`.
 // Exits with 0 if it is valid, 1 on a violation, and 2 on bad input or an undecided search.
 import { parseArgs } from 'node:util';
 import { type CheckOptions, checkHistory } from './checkers.ts';
