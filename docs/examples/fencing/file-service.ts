@@ -6,13 +6,13 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { text } from 'node:stream/consumers';
-import wasm from 'node-sqlite3-wasm';
 import { fenced } from './http.ts';
 import { claimFence, createFences } from './sqlite.ts';
 
 const [folder = '.', port = '8091'] = process.argv.slice(2);
-const database = new wasm.Database(join(folder, 'fences.db'));
+const database = new DatabaseSync(join(folder, 'fences.db'));
 createFences(database);
 
 const nameOf = ({ url = '/' }: IncomingMessage): string => encodeURIComponent(url.slice(1));

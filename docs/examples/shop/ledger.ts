@@ -1,5 +1,5 @@
 // The shop's database, which all instances share. Every write carries a fence.
-import sqlite from 'node-sqlite3-wasm';
+import { DatabaseSync, type SQLTagStore } from 'node:sqlite';
 import { createFences, withFence } from '../fencing/sqlite.ts';
 import type { FencedBy } from '../fencing/stale-fence.ts';
 
@@ -10,45 +10,50 @@ export interface Payment {
   readonly cents: number;
 }
 
+/** How long a statement waits for the transaction of another instance. */
+const busyTimeoutMs = 5_000;
+
 export class Ledger implements Disposable {
-  readonly #database: sqlite.Database;
+  readonly #database: DatabaseSync;
+  /** Binds the values in a template as parameters. */
+  readonly #sql: SQLTagStore;
 
   constructor(file: string) {
-    this.#database = new sqlite.Database(file);
+    this.#database = new DatabaseSync(file, { timeout: busyTimeoutMs });
     this.#database.exec(`
-      PRAGMA busy_timeout = 5000;
       CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY, paid_cents INTEGER NOT NULL);
       CREATE TABLE IF NOT EXISTS payments (id TEXT PRIMARY KEY, order_id INTEGER NOT NULL, cents INTEGER NOT NULL);
       CREATE TABLE IF NOT EXISTS shipments (order_id INTEGER PRIMARY KEY)`);
     createFences(this.#database);
+    this.#sql = this.#database.createTagStore();
   }
 
   /** Stores the fence before it reads, so that no earlier holder can change the order afterward. */
   readPaidCents(lock: FencedBy, order: number): number {
-    const row = withFence(this.#database, lock, () => this.#database.get('SELECT * FROM orders WHERE id = ?', order));
+    const row = withFence(this.#database, lock, () => this.#sql.get`SELECT * FROM orders WHERE id = ${order}`);
     return Number(row?.['paid_cents'] ?? 0);
   }
 
   has(paymentId: string): boolean {
-    return this.#database.get('SELECT 1 FROM payments WHERE id = ?', paymentId) !== null;
+    return this.#sql.get`SELECT 1 FROM payments WHERE id = ${paymentId}` !== undefined;
   }
 
   /** Throws `StaleFence` if a later holder has read the order. */
   record(lock: FencedBy, { cents, id, order }: Payment, paidCents: number): void {
     withFence(this.#database, lock, () => {
-      this.#database.run('INSERT INTO payments VALUES (?, ?, ?)', [id, order, cents]);
-      this.#database.run('REPLACE INTO orders VALUES (?, ?)', [order, paidCents]);
+      this.#sql.run`INSERT INTO payments VALUES (${id}, ${order}, ${cents})`;
+      this.#sql.run`REPLACE INTO orders VALUES (${order}, ${paidCents})`;
     });
   }
 
   shipOrders(leadership: FencedBy): void {
     withFence(this.#database, leadership, () => {
-      this.#database.run('INSERT OR IGNORE INTO shipments SELECT id FROM orders');
+      this.#sql.run`INSERT OR IGNORE INTO shipments SELECT id FROM orders`;
     });
   }
 
   totalCents(): number {
-    return Number(this.#database.get('SELECT total(paid_cents) AS cents FROM orders')?.['cents']);
+    return Number(this.#sql.get`SELECT total(paid_cents) AS cents FROM orders`?.['cents']);
   }
 
   [Symbol.dispose](): void {

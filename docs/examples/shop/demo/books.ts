@@ -1,4 +1,4 @@
-import sqlite from 'node-sqlite3-wasm';
+import { DatabaseSync } from 'node:sqlite';
 import type { Payment } from '../ledger.ts';
 
 /** What the customers of one order were told. */
@@ -41,19 +41,15 @@ export class Books {
 
   /** Returns a summary, or throws if the ledger has lost or invented a payment. The instances must have stopped. */
   checkLedger(file: string): string {
-    const database = new sqlite.Database(file, { readOnly: true });
-    const read = (query: string): number => Number(database.get(`SELECT (${query}) AS value`)?.['value']);
-    try {
-      for (const [order, { confirmedCents, uncertainCents }] of this.orders) {
-        const paid = read(`SELECT paid_cents FROM orders WHERE id = ${order}`);
-        const sum = read(`SELECT sum(cents) FROM payments WHERE order_id = ${order}`);
-        if (paid === sum && paid >= confirmedCents && paid <= confirmedCents + uncertainCents) continue;
-        throw new Error(`order ${order} has ${paid} cents, with ${sum} in payments and ${confirmedCents} confirmed`);
-      }
-      const count = (table: string): string => `${read(`SELECT count(*) FROM ${table}`)} ${table}`;
-      return `The ledger is right: ${['payments', 'orders', 'shipments'].map(count).join(', ')}.`;
-    } finally {
-      database.close();
+    using database = new DatabaseSync(file, { readOnly: true });
+    const read = (query: string): number => Number(database.prepare(`SELECT (${query}) AS value`).get()?.['value']);
+    for (const [order, { confirmedCents, uncertainCents }] of this.orders) {
+      const paid = read(`SELECT paid_cents FROM orders WHERE id = ${order}`);
+      const sum = read(`SELECT sum(cents) FROM payments WHERE order_id = ${order}`);
+      if (paid === sum && paid >= confirmedCents && paid <= confirmedCents + uncertainCents) continue;
+      throw new Error(`order ${order} has ${paid} cents, with ${sum} in payments and ${confirmedCents} confirmed`);
     }
+    const count = (table: string): string => `${read(`SELECT count(*) FROM ${table}`)} ${table}`;
+    return `The ledger is right: ${['payments', 'orders', 'shipments'].map(count).join(', ')}.`;
   }
 }

@@ -87,11 +87,7 @@ test('deployments and restarts cost the shop no request, lock or firing', { skip
 /** Copies the service into a project of its own, as its README says. */
 function installShop(project: string): Programs {
   installPacked(project);
-  for (const name of ['zod', 'node-sqlite3-wasm'])
-    cpSync(join(root, 'node_modules', name), join(project, 'node_modules', name), {
-      recursive: true,
-      dereference: true,
-    });
+  cpSync(join(root, 'node_modules/zod'), join(project, 'node_modules/zod'), { recursive: true, dereference: true });
   for (const name of ['shop', 'fencing'])
     cpSync(join(root, 'docs/examples', name), join(project, name), { recursive: true });
   return {

@@ -1,6 +1,7 @@
 // One interface over all recipes in docs/examples/fencing. An account is a single string in a store.
+
+import { DatabaseSync } from 'node:sqlite';
 import { createClient } from '@redis/client';
-import wasm from 'node-sqlite3-wasm';
 import { Pool } from 'pg';
 import { objectStoreAt, updateFenced } from '../../../../docs/examples/fencing/object-store.ts';
 import * as postgres from '../../../../docs/examples/fencing/postgres.ts';
@@ -36,10 +37,10 @@ export async function openAccount(kind: Kind, location: string): Promise<Account
 }
 
 function sqliteAccount(file: string): Account {
-  const database = new wasm.Database(file);
+  const database = new DatabaseSync(file);
   database.exec('CREATE TABLE IF NOT EXISTS accounts (id INTEGER PRIMARY KEY, text TEXT NOT NULL) STRICT');
   sqlite.createFences(database);
-  const put = (text: string): void => void database.run('INSERT OR REPLACE INTO accounts VALUES (1, ?)', [text]);
+  const put = (text: string): void => void database.prepare('INSERT OR REPLACE INTO accounts VALUES (1, ?)').run(text);
   return {
     write: async (lock, text, beforeWrite) =>
       sqlite.withFence(database, lock, () => {
@@ -47,7 +48,7 @@ function sqliteAccount(file: string): Account {
         put(text);
       }),
     overwrite: async (text) => put(text),
-    read: async () => (database.get('SELECT text FROM accounts')?.['text'] ?? null) as string | null,
+    read: async () => (database.prepare('SELECT text FROM accounts').get()?.['text'] ?? null) as string | null,
     [Symbol.asyncDispose]: async () => database.close(),
   };
 }
