@@ -41,7 +41,7 @@ export async function runExamples(context: TestContext, name: string, examples: 
     return `await import('./${index}.ts');\nconsole.log(${JSON.stringify(separator)});`;
   });
   writeFileSync(join(directory, 'all.ts'), `${modules.join('\n')}\nexport {};`);
-  const child = spawn(process.execPath, [...process.execArgv, join(directory, 'all.ts')], {
+  const child = spawn(process.execPath, ['--conditions=conclave-source', join(directory, 'all.ts')], {
     env: { ...process.env, CONCLAVE_ENDPOINTS: cluster.endpoints[1] },
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -13,7 +13,7 @@ test('the README example prints the documented output', () => {
   assert.ok(example !== undefined && output !== undefined);
   const { stdout, stderr } = spawnSync(
     process.execPath,
-    [...process.execArgv, '--input-type=module', '--eval', example],
+    ['--conditions=conclave-source', '--input-type=module', '--eval', example],
     { encoding: 'utf8', cwd: folder },
   );
   assert.equal(stdout, output, stderr);

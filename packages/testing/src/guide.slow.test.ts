@@ -29,7 +29,7 @@ async function run(name: string, code = ''): Promise<{ readonly exitCode: unknow
   writeFileSync(join(place, name), code);
   // Keep the child from reporting to this test runner.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  const child = spawn(process.execPath, [...process.execArgv, join(place, name)], { env });
+  const child = spawn(process.execPath, ['--conditions=conclave-source', join(place, name)], { env });
   const [output, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
   assert.match(output, /tests 1$/m);
   return { exitCode, output };

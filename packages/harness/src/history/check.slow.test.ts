@@ -16,7 +16,9 @@ function check(content: string, ...options: readonly string[]): { status: number
   using directory = temporaryDirectory();
   const path = join(directory.path, 'history.jsonl');
   writeFileSync(path, content);
-  const run = spawnSync(process.execPath, [...process.execArgv, program, path, ...options], { encoding: 'utf8' });
+  const run = spawnSync(process.execPath, ['--conditions=conclave-source', program, path, ...options], {
+    encoding: 'utf8',
+  });
   return { status: run.status, output: run.stdout + run.stderr };
 }
 
