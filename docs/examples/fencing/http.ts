@@ -57,10 +57,9 @@ export function fenced<Request extends IncomingMessage, Response extends ServerR
     if (fence === null) return sendError(response, 403, { error: 'the proof is not valid for this resource', lock });
     if (!Number.isSafeInteger(fence))
       return sendError(response, 400, { error: 'Conclave-Fence must be a positive integer' });
-    const queue = queues.get(lock) ?? { waiting: 0, last: Promise.resolve() };
+    const queue = queues.getOrInsert(lock, { waiting: 0, last: Promise.resolve() });
     if (queue.waiting === maxWaiting) return sendError(response, 503, { error: 'too many queued requests', lock });
     queue.waiting += 1;
-    queues.set(lock, queue);
     const turn = queue.last.then(async () => {
       if (fences.claim(lock, fence)) await handler(request, response);
       else sendError(response, 409, { error: 'stale fence', lock, fence });

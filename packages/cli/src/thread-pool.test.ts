@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -11,14 +11,13 @@ process.exit(0);`;
 
 test('the executable enlarges the thread pool before Node.js starts it', {
   skip: process.platform !== 'linux',
-}, (context) => {
-  const copy = mkdtempSync(join(tmpdir(), 'conclave-bin-'));
-  context.after(() => rmSync(copy, { recursive: true }));
+}, () => {
+  using copy = mkdtempDisposableSync(join(tmpdir(), 'conclave-bin-'));
   for (const name of ['bin', 'package.json'])
-    cpSync(join(import.meta.dirname, '..', name), join(copy, name), { recursive: true });
-  mkdirSync(join(copy, 'bundle'));
-  writeFileSync(join(copy, 'bundle/main.js'), countThreads);
+    cpSync(join(import.meta.dirname, '..', name), join(copy.path, name), { recursive: true });
+  mkdirSync(join(copy.path, 'bundle'));
+  writeFileSync(join(copy.path, 'bundle/main.js'), countThreads);
   const threadsWith = (env: NodeJS.ProcessEnv): number =>
-    Number(execFileSync(process.execPath, [join(copy, 'bin/conclave.js')], { env, encoding: 'utf8' }));
+    Number(execFileSync(process.execPath, [join(copy.path, 'bin/conclave.js')], { env, encoding: 'utf8' }));
   assert.equal(threadsWith({}) - threadsWith(Object.fromEntries([['UV_THREADPOOL_SIZE', '4']])), 4);
 });

@@ -66,7 +66,7 @@ export function readGolden(name: string): Sample[] {
 export function fromJson(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(fromJson);
   if (value === null || typeof value !== 'object') return value;
-  if ('$hex' in value) return new Uint8Array(Buffer.from(value.$hex as string, 'hex'));
+  if ('$hex' in value) return Uint8Array.fromHex(value.$hex as string);
   if ('$metadata' in value) return encodeMetadata(value.$metadata as Record<string, string>);
   if ('$utf8' in value) return new Uint8Array(Buffer.from(value.$utf8 as string));
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, fromJson(inner)]));

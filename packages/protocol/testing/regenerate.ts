@@ -11,7 +11,7 @@ if (!process.argv.includes('--write')) {
 
 for (const [file, { encode }] of Object.entries(goldenFiles)) {
   const samples = readGolden(file).map(({ name, value }) => {
-    return { name, value, hex: Buffer.from(encode(fromJson(value))).toString('hex') };
+    return { name, value, hex: encode(fromJson(value)).toHex() };
   });
   writeFileSync(join(goldenFolder, `${file}.json`), `${JSON.stringify(samples, null, 2)}\n`);
 }

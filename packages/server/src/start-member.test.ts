@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,11 +17,10 @@ import { type RunningMember, startMember } from './start-member.ts';
 test('a fatal error during startup rejects startMember and releases the directory', {
   timeout: 20_000,
 }, async (context) => {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-starting-'));
-  context.after(async () => rm(directory, { recursive: true, force: true }));
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-starting-'));
   const tryStart = async (): Promise<string> => {
     const starting = startMember({
-      directory: join(directory, 'member'),
+      directory: join(directory.path, 'member'),
       id: 1,
       cluster: 'starting',
       members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
@@ -99,9 +98,8 @@ for (const [who, subprotocol] of [
   test(`${who} that connects while a member stops does not keep it from stopping`, {
     timeout: 20_000,
   }, async (context) => {
-    const directory = await mkdtemp(join(tmpdir(), 'conclave-closing-'));
-    context.after(async () => rm(directory, { recursive: true, force: true }));
-    const running = await start(directory);
+    await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-closing-'));
+    const running = await start(directory.path);
     const port = who === 'a client' ? running.clientPort : running.peerPort;
     const early = new UnresponsiveClient(port, subprotocol);
     const half = new UnresponsiveClient(port, subprotocol);
@@ -126,9 +124,8 @@ for (const [who, portOf, subprotocol] of [
   test(`a rejected ${who} is disconnected and does not keep a member from stopping`, {
     timeout: 20_000,
   }, async (context) => {
-    const directory = await mkdtemp(join(tmpdir(), 'conclave-closing-'));
-    context.after(async () => rm(directory, { recursive: true, force: true }));
-    const running = await start(directory);
+    await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-closing-'));
+    const running = await start(directory.path);
     const more = 'Origin: http://elsewhere.example\r\n';
     const refused = new UnresponsiveClient(running[portOf], subprotocol, { allowHalfOpen: true, more });
     context.after(() => refused.socket.destroy());
@@ -161,14 +158,13 @@ test('a connection that is being upgraded when a port closes is closed with it',
 test('the scrub of a sole member reports a damaged key file, and the member keeps running', {
   timeout: 60_000,
 }, async (context) => {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-scrub-'));
-  context.after(async () => rm(directory, { recursive: true, force: true }));
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-scrub-'));
   const open = Member.open.bind(Member);
   context.mock.method(Member, 'open', async (...[settings, ...rest]: Parameters<typeof open>) =>
     open({ ...settings, tuning: { scrubIntervalMs: 100 } }, ...rest),
   );
   await using running = await startMember({
-    directory,
+    directory: directory.path,
     id: 1,
     cluster: 'scrub',
     members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
@@ -176,7 +172,7 @@ test('the scrub of a sole member reports a damaged key file, and the member keep
     listenPeer: '127.0.0.1:0',
     logLevel: 'silent',
   });
-  await writeFile(join(directory, 'identity.key'), 'garbage');
+  await writeFile(join(directory.path, 'identity.key'), 'garbage');
   const alarm = () => running.member.stats.alarms.find(({ kind }) => kind === 'diskDamaged');
   while (alarm() === undefined) await sleep(50);
   assert.match(alarm()?.detail ?? '', /^The file identity\.key is damaged/);

@@ -2,11 +2,11 @@
 import type { KeyEvent, RevisionEvents } from '@conclave/protocol';
 
 export function hex(input: Uint8Array): string {
-  return Array.from(input, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return input.toHex();
 }
 
 export function fromHex(input: string): Uint8Array {
-  return Uint8Array.from(input.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  return Uint8Array.fromHex(input);
 }
 
 export function bytes(input: string): Uint8Array {

@@ -109,8 +109,7 @@ export class IntentWriter {
   }
 
   #sessionCommand(intent: Intent, session: number, header: Header): Uint8Array {
-    const sent = this.#sent.get(session) ?? [];
-    this.#sent.set(session, sent);
+    const sent = this.#sent.getOrInsert(session, []);
     // Late commands carry the previous epoch. Their retries may carry the current one.
     const currentEpoch = this.#model.session(session)?.epoch ?? 0;
     const epoch = intent.isLate ? Math.max(0, currentEpoch - 1) : currentEpoch;

@@ -20,14 +20,13 @@ export class Books {
 
   /** `status` is `null` if there was no response. */
   note({ cents, order }: Payment, status: number | null): void {
-    const counts = this.orders.get(order) ?? {
+    const counts = this.orders.getOrInsert(order, {
       grants: 0,
       busy: 0,
       unavailable: 0,
       confirmedCents: 0,
       uncertainCents: 0,
-    };
-    this.orders.set(order, counts);
+    });
     if (status === 200 || status === 402 || status === 500) counts.grants++;
     if (status === 409) counts.busy++;
     if (status === 503) counts.unavailable++;

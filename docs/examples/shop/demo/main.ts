@@ -1,5 +1,5 @@
 // npm run demo [-- --stage INCIDENT …]
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,22 +34,18 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => s
 const stopping = new Promise((resolve) => shutdown.signal.addEventListener('abort', resolve));
 void stopping.then(() => console.log('\nStopping after the current step…'));
 
-const directory = mkdtempSync(join(tmpdir(), 'conclave-demo-'));
-try {
-  await run();
-} finally {
-  rmSync(directory, { recursive: true, force: true });
-}
+await run();
 
 async function run(): Promise<void> {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-demo-'));
   console.log('Starting a cluster and three instances of the shop…');
   const command = [fileURLToPath(new URL('bin/conclave.js', import.meta.resolve('@conclave/cli/package.json')))];
-  await using cluster = new Cluster({ directory, command, ports: await findFreePorts(6), log });
+  await using cluster = new Cluster({ directory: directory.path, command, ports: await findFreePorts(6), log });
   const { dashboardUrl, endpoints } = cluster;
   await using owner = await connect({ endpoints, namespace, author: 'ann', timeoutMs: startTimeoutMs });
   await cluster.run('namespace', 'create', namespace);
   const variables = { CONCLAVE_ENDPOINTS: endpoints.join(), CONCLAVE_NAMESPACE: namespace };
-  const ledgerFile = join(directory, 'ledger.db');
+  const ledgerFile = join(directory.path, 'ledger.db');
   const program = { nodeArguments: process.execArgv, service: '../service.ts' };
   await using shop = new Shop({ ...program, owner, instances, variables, ledgerFile, log });
   await shop.open();

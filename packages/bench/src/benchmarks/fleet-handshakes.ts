@@ -28,8 +28,7 @@ export function limitHandshakes(open: OpenSocket): OpenSocket {
     }
   };
   return (url, events, trust) => {
-    const queue = queues.get(url) ?? { waiting: new Set(), running: new Set() };
-    queues.set(url, queue);
+    const queue = queues.getOrInsertComputed(url, () => ({ waiting: new Set(), running: new Set() }));
     let socket: Socket | null = null;
     const leave = (): void => {
       queue.waiting.delete(handshake);

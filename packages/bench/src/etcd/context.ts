@@ -1,5 +1,5 @@
 // The context that all parts of the comparison with etcd share.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConclaveCluster } from '../harness/conclave-cluster.ts';
 import type { RunResult, RunSize } from '../harness/load.ts';
@@ -56,12 +56,8 @@ export async function withClusters(
   options: Pick<Context, 'directory' | 'etcd'> & { readonly etcdApi?: boolean },
   work: (clusters: Clusters) => Promise<void>,
 ): Promise<void> {
-  const directory = await mkdtemp(join(options.directory, 'clusters-'));
-  try {
-    await using etcd = await EtcdCluster.start(options.etcd, directory, { secure: true });
-    await using ours = await ConclaveCluster.start(directory, { secure: true, etcd: options.etcdApi ?? false });
-    await work({ ours, etcd });
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  await using directory = await mkdtempDisposable(join(options.directory, 'clusters-'));
+  await using etcd = await EtcdCluster.start(options.etcd, directory.path, { secure: true });
+  await using ours = await ConclaveCluster.start(directory.path, { secure: true, etcd: options.etcdApi ?? false });
+  await work({ ours, etcd });
 }

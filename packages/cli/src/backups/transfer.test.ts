@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -9,16 +9,15 @@ import { openDirectory } from './directory-store.ts';
 import { encryptTo } from './encryption.ts';
 import { storeBackup, withBackup } from './transfer.ts';
 
-test('an encrypted backup opens only with its key, and a damaged or forged copy is refused', async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'conclave-transfer-'));
-  context.after(() => rmSync(directory, { recursive: true }));
-  const path = (name: string): string => join(directory, name);
+test('an encrypted backup opens only with its key, and a damaged or forged copy is refused', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-transfer-'));
+  const path = (name: string): string => join(directory.path, name);
   const key = await generateIdentity();
   for (const [name, content] of Object.entries({ key, spare: await generateIdentity(), plain: 'state' }))
     writeFileSync(path(name), content, { mode: 0o600 });
   const encrypt = await encryptTo([await identityToRecipient(key)]);
   const save = async (name: string): Promise<string> =>
-    storeBackup(openDirectory(directory), name, () => encrypt(path('plain')), 1);
+    storeBackup(openDirectory(directory.path), name, () => encrypt(path('plain')), 1);
   const open = async (name: string, identity?: string, sha256?: string): Promise<string> =>
     withBackup(path(name), { identity: identity && path(identity), sha256 }, undefined, async (file) =>
       readFileSync(file, 'utf8'),

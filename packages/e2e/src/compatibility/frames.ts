@@ -16,18 +16,14 @@ export function listFrames(): (Sample & { readonly kind: string })[] {
       kind,
       name,
       value: toJson(value),
-      hex: toHex(encode(value as never)),
+      hex: encode(value as never).toHex(),
     })),
   );
   return [...ofClients, ...ofPeers];
 }
 
-export function toHex(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('hex');
-}
-
 function toJson(value: unknown): unknown {
   return JSON.parse(
-    JSON.stringify(value, (_, part: unknown) => (part instanceof Uint8Array ? { $hex: toHex(part) } : part)),
+    JSON.stringify(value, (_, part: unknown) => (part instanceof Uint8Array ? { $hex: part.toHex() } : part)),
   );
 }

@@ -10,7 +10,7 @@ import { exportData, verifyData } from '@conclave/server';
 import { root } from '@conclave/tooling/workspace';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { runJson } from './cluster-access.ts';
-import { listFrames, toHex } from './frames.ts';
+import { listFrames } from './frames.ts';
 import {
   lastingQueries,
   otherQueries,
@@ -106,7 +106,7 @@ async function describeFiles(credentials: Credentials): Promise<void> {
   const expected: Expected = {
     credentials,
     verified,
-    digest: toHex(head.digest),
+    digest: head.digest.toHex(),
     backup: await runJson(['snapshot', 'inspect', draft.backup]),
     started: await started.answer(credentials.admin, [...lastingQueries, ...otherQueries, ...level2Queries]),
     restored: await restored.answer(credentials.admin, lastingQueries),

@@ -19,7 +19,7 @@ import { exportData, migrateData, verifyData } from '@conclave/server';
 import { root } from '@conclave/tooling/workspace';
 import { assertContains } from './assert-contains.ts';
 import { runJson } from './cluster-access.ts';
-import { codecs, toHex } from './frames.ts';
+import { codecs } from './frames.ts';
 import { approve, password } from './frozen-contents.ts';
 import { FrozenRelease, listFrozenReleases, rc3, readLines } from './frozen-release.ts';
 import { LoneMember } from './lone-member.ts';
@@ -111,7 +111,7 @@ for (const release of releases.filter(({ version }) => version !== rc3.version))
     const before = hashFiles(directory.path);
     assertContains(await verifyData(directory.path), expected.verified, 'verified');
     const { head } = await exportData(directory.path, join(scratch.path, 'export'));
-    assert.equal(toHex(head.digest), expected.digest);
+    assert.equal(head.digest.toHex(), expected.digest);
     assert.deepEqual(hashFiles(directory.path), before);
   });
 
@@ -131,7 +131,7 @@ for (const release of releases.filter(({ version }) => version !== rc3.version))
 
   test(`${version}: its client and peer frames decode to the same values`, () => {
     for (const { hex, kind, name, value } of release.frames) {
-      const decoded = codecs[kind]?.decode(new Uint8Array(Buffer.from(hex, 'hex')));
+      const decoded = codecs[kind]?.decode(Uint8Array.fromHex(hex));
       assertContains(decoded, fromJson(value), `${kind}: ${name}`);
     }
   });
@@ -141,7 +141,7 @@ for (const release of releases.filter(({ version }) => version !== rc3.version))
       ['client-frames', 'operations', 'stats-queries'].includes(kind),
     );
     for (const { hex, kind, name, value } of requests)
-      assert.equal(toHex(codecs[kind]!.encode(fromJson(value) as never)), hex, `${kind}: ${name}`);
+      assert.equal(codecs[kind]!.encode(fromJson(value) as never).toHex(), hex, `${kind}: ${name}`);
     assert.equal(negotiateVersion(1, 1), 1);
   });
 

@@ -70,7 +70,7 @@ test('members restored separately from one backup share their state and cluster 
     assert.equal(memberId, id);
     stores.add(storeUuid);
     const state = {
-      digest: Buffer.from(digest).toString('hex'),
+      digest: digest.toHex(),
       position: meta.position,
       configuration: meta.configuration,
     };

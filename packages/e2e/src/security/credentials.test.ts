@@ -116,7 +116,7 @@ test('revoked-token: every member closes the idle connections of a revoked token
   for (const endpoint of cluster.endpoints) {
     const client = await connect({ endpoints: [endpoint], ca, credentials: token, preferLeader: false });
     context.after(async () => client.close());
-    client.on('state', (_state, error) => reasons.has(endpoint) || reasons.set(endpoint, error?.code));
+    client.on('state', (_state, error) => reasons.getOrInsert(endpoint, error?.code));
   }
   bystander.on('state', () => reasons.set('bystander', undefined));
   await revokeToken(admin, id);

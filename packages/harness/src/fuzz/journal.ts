@@ -45,8 +45,6 @@ export class Journal {
   }
 
   #countsOf({ operation }: SentRequest): { sent: number; accepted: number } {
-    const counts = this.counts.get(operation) ?? { sent: 0, accepted: 0 };
-    this.counts.set(operation, counts);
-    return counts;
+    return this.counts.getOrInsert(operation, { sent: 0, accepted: 0 });
   }
 }

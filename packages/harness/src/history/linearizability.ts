@@ -46,8 +46,7 @@ function groupByKey(records: readonly HistoryRecord[]): Map<string, KeyHistory> 
   const histories = new Map<string, KeyHistory>();
   for (const record of records) {
     if (record.op !== 'init' && !isKeyRecord(record)) continue;
-    const history = histories.get(record.key) ?? { init: null, records: [] };
-    histories.set(record.key, history);
+    const history = histories.getOrInsert(record.key, { init: null, records: [] });
     if (record.op === 'init') history.init = record.in.value;
     else history.records.push(record);
   }

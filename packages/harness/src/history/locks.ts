@@ -207,7 +207,7 @@ function explain(
   for (const record of shortestFailingPrefix(records, fails)) {
     const hold = isAcquired(record) ? { owner: record.in.owner, token: record.out.token } : provenHold(record);
     const group = hold === undefined ? groupOf(record) : holdId(hold.owner, hold.token);
-    groups.set(group, [...(groups.get(group) ?? []), record]);
+    groups.getOrInsert(group, []).push(record);
   }
   const shown = shrink([...groups.values()], (subset) => fails(subset.flat())).flat();
   const rule = shown.filter(isAcquired).length > 1 ? 'two-holders' : 'not-a-lock';

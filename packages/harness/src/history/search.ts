@@ -158,7 +158,7 @@ class Effects {
     for (const [effect, group] of this.groups.entries()) {
       const from = group[0]?.onlyFrom;
       if (from === undefined) this.#fromAny.push(effect);
-      else this.#fromOne.set(from, [...(this.#fromOne.get(from) ?? []), effect]);
+      else this.#fromOne.getOrInsert(from, []).push(effect);
     }
   }
 

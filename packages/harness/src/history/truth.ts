@@ -20,9 +20,7 @@ export function collectDumps(records: readonly HistoryRecord[]): Dump[] {
   const byName = new Map<string, EventRecord[]>();
   for (const record of records) {
     if (record.op !== 'event') continue;
-    const events = byName.get(record.client ?? '') ?? [];
-    byName.set(record.client ?? '', events);
-    events.push(record);
+    byName.getOrInsert(record.client ?? '', []).push(record);
   }
   return [...byName].map(([name, events]) => ({ name, events }));
 }

@@ -26,11 +26,8 @@ export class FencedResource {
 
   /** Returns the resource of all contenders that share this recorder and lock name. */
   static of(recorder: HistoryRecorder, lock: string): FencedResource {
-    const resources = FencedResource.#shared.get(recorder) ?? new Map<string, FencedResource>();
-    FencedResource.#shared.set(recorder, resources);
-    const resource = resources.get(lock) ?? new FencedResource();
-    resources.set(lock, resource);
-    return resource;
+    const resources = FencedResource.#shared.getOrInsertComputed(recorder, () => new Map());
+    return resources.getOrInsertComputed(lock, () => new FencedResource());
   }
 
   use(token: number): { readonly accepted: boolean; readonly seq: number } {

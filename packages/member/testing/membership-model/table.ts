@@ -70,8 +70,7 @@ function command(apply: (table: Table, context: ApplyContext, member: number) =>
     let key = 1;
     for (const row of cluster) key = key * 12 + roles.indexOf(row.role) * 4 + 2 * +row.hasKey + +row.isSuccessor;
     key = key * 16 + index;
-    if (!results.has(key)) results.set(key, run(cluster, index));
-    const rows = results.get(key);
+    const rows = results.getOrInsertComputed(key, () => run(cluster, index));
     if (!rows) return null;
     return rows.map(({ hasKey, isSuccessor, role }, i) => {
       const { health = 'behind', place = 'none' } = cluster[i] ?? {};

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { createServer as createProxy, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import { type AddressInfo, connect, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, afterEach, test } from 'node:test';
+import { afterEach, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { Issuer } from '@conclave/protocol';
 import { createAuthority, issueCertificate } from '../tls/certificates.ts';
@@ -162,9 +162,8 @@ test('the limit counts every byte of the connection, whichever layer it belongs 
 });
 
 test('the bearer file must hold a JWT, which goes only to the server of the key URL', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'conclave-bearer-'));
-  after(() => rmSync(directory, { recursive: true }));
-  const bearerFile = join(directory, 'token');
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-bearer-'));
+  const bearerFile = join(directory.path, 'token');
   setProxy('ana:p%40ss');
   requests.length = 0;
   writeFileSync(bearerFile, certificate.key);

@@ -1,7 +1,7 @@
 // Each stand-in accepts only what its chat documents. None of them is the real service.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -55,8 +55,8 @@ function bodyOf(summary: string, page = 'config?key=a&show=release'): string {
 
 /** Returns the JSON that arrives at `path`. */
 async function receive(path: string, body: string, secret?: string): Promise<unknown> {
-  const directory = mkdtempSync(join(tmpdir(), 'conclave-chat-'));
-  const [urlFile, secretFile] = [join(directory, 'url'), join(directory, 'secret')];
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-chat-'));
+  const [urlFile, secretFile] = [join(directory.path, 'url'), join(directory.path, 'secret')];
   let received: unknown;
   const server = createServer((request, response) => {
     received = json(request).finally(() => response.end());
@@ -69,7 +69,6 @@ async function receive(path: string, body: string, secret?: string): Promise<unk
     return await received;
   } finally {
     server.close();
-    rmSync(directory, { recursive: true });
   }
 }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import promises, { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import promises, { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,9 +8,8 @@ import { RepairFiles } from './repair.ts';
 import { findUnreadableFile } from './unreadable.ts';
 
 test('a database that the disk cannot list needs a repair, and does not hold it up', async (context) => {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-unreadable-'));
-  context.after(async () => rm(directory, { recursive: true }));
-  const state = join(directory, 'state');
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-unreadable-'));
+  const state = join(directory.path, 'state');
   await mkdir(state);
   await writeFile(join(state, 'CURRENT'), '');
   const { readdir } = promises;
@@ -20,9 +19,9 @@ test('a database that the disk cannot list needs a repair, and does not hold it 
   );
   syncBuiltinESMExports();
 
-  const unreadable = await findUnreadableFile(directory);
+  const unreadable = await findUnreadableFile(directory.path);
   assert.equal(unreadable?.problem, 'The disk cannot read state: EIO: i/o error, scandir');
-  assert.equal(await new RepairFiles(directory).findObstacle(), null);
+  assert.equal(await new RepairFiles(directory.path).findObstacle(), null);
   assert.equal(await unreadable.hasRecovered(), false);
   isFailing = false;
   assert.equal(await unreadable.hasRecovered(), true);

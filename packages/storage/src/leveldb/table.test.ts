@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -8,17 +8,13 @@ import { findTableDamage } from './table.ts';
 
 /** Has LevelDB write a table of several blocks. */
 async function realTable(): Promise<Buffer> {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-table-'));
-  try {
-    const level = new ClassicLevel(directory, { compression: false });
-    for (let i = 0; i < 200; i++) await level.put(`key ${i}`, `value ${i} `.repeat(10));
-    await level.compactRange('', '~');
-    await level.close();
-    const name = (await readdir(directory)).find((fileName) => fileName.endsWith('.ldb'))!;
-    return await readFile(join(directory, name));
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-table-'));
+  const level = new ClassicLevel(directory.path, { compression: false });
+  for (let i = 0; i < 200; i++) await level.put(`key ${i}`, `value ${i} `.repeat(10));
+  await level.compactRange('', '~');
+  await level.close();
+  const name = (await readdir(directory.path)).find((fileName) => fileName.endsWith('.ldb'))!;
+  return await readFile(join(directory.path, name));
 }
 
 test('a real table verifies, and any flipped byte, truncation or gap is detected', async () => {

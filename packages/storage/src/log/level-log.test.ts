@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, mkdtempDisposable, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -100,10 +100,9 @@ test('a read during a compaction waits for the new base', async (context) => {
   await write;
 });
 
-test('close rejects new calls and waits for the in-flight write', async (context) => {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-log-'));
-  context.after(async () => rm(directory, { recursive: true }));
-  const { log } = await gatedLog(directory);
+test('close rejects new calls and waits for the in-flight write', async () => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'conclave-log-'));
+  const { log } = await gatedLog(directory.path);
   const write = log.persist([job({ term: 1, entries: entries(1, 2, 1) })]);
   const closed = log.close();
   await assert.rejects(log.read(index(1), index(1), 1), hasCode('closed'));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { constants, createReadStream } from 'node:fs';
-import { mkdtemp, open, rm } from 'node:fs/promises';
+import { mkdtempDisposable, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
@@ -15,10 +15,9 @@ test('appending to /dev/stdout works if it is a socket, as under systemd', () =>
   assert.equal(execFileSync(process.execPath, ['--import', 'tsx', '-e', script], { encoding: 'utf8' }), 'line');
 });
 
-test('appending to a full pipe waits for a slow reader, but not for one that has stalled', async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), 'conclave-output-'));
-  context.after(async () => rm(folder, { recursive: true }));
-  const [path, text] = [join(folder, 'pipe'), 'x'.repeat(200_000)];
+test('appending to a full pipe waits for a slow reader, but not for one that has stalled', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'conclave-output-'));
+  const [path, text] = [join(folder.path, 'pipe'), 'x'.repeat(200_000)];
   execFileSync('mkfifo', [path]);
   await using _stalled = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const slowReader = createReadStream(path, { highWaterMark: 1_024 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import dns from 'node:dns/promises';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,17 +32,16 @@ test('a server that moves to IPv6 listens there, unless the operator has chosen 
   assert.deepEqual([listen, listenPeer], ['[::]:7400', '192.168.0.3:7500']);
 });
 
-test('a certificate stays for as long as it is valid for the host', async (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'conclave-service-'));
-  context.after(() => rmSync(directory, { recursive: true }));
+test('a certificate stays for as long as it is valid for the host', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-service-'));
   const authority = await createAuthority(cluster, 1);
   for (const [name, hosts] of Object.entries({ shared: ['db1', 'db2'], db2: ['db2'], db3: ['db3'] })) {
     const { cert, key } = await issueCertificate(authority, hosts, 1);
-    writeFileSync(join(directory, `${name}.crt`), cert);
-    writeFileSync(join(directory, `${name}.key`), key);
+    writeFileSync(join(directory.path, `${name}.crt`), cert);
+    writeFileSync(join(directory.path, `${name}.key`), key);
   }
   const moveTo = async (host: string) =>
-    withValidCertificate({ tlsCert: 'shared.crt', tlsKey: 'shared.key' }, host, directory);
+    withValidCertificate({ tlsCert: 'shared.crt', tlsKey: 'shared.key' }, host, directory.path);
   assert.equal((await moveTo('db2'))['tlsCert'], 'shared.crt');
   assert.deepEqual(await moveTo('db3'), { tlsCert: 'db3.crt', tlsKey: 'db3.key' });
   await assert.rejects(moveTo('db4'), /shared\.crt does not cover db4.*, and .*db4\.crt/);

@@ -115,7 +115,7 @@ test('no value of a parameter gives a blank or broken page', options, async () =
       for (const value of ['', '__proto__', '-1e99 \0<(\\%\u202e/']) {
         const changed = new URLSearchParams({ ...Object.fromEntries(query), [name]: value });
         const what = `${page} ${name} ${value}`;
-        if (!hashes.has(what)) hashes.set(what, `#/${page}?${changed.toString()}`);
+        hashes.getOrInsert(what, `#/${page}?${changed.toString()}`);
       }
     }
   }
