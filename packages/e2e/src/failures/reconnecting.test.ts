@@ -47,7 +47,7 @@ test(`${count} clients keep their sessions and locks when their member dies, and
     waitTimeoutMs,
     () => 'not every write was applied',
   );
-  // Reset before the kill: Node 20 spins forever at exit if a socket is reset while it is shutting down.
+  // Reset before the kill: Node.js never exits by itself after a socket is reset while it is shutting down.
   proxy.drop({ refuse: true });
   await cluster.kill(member);
   cluster.run(member);
