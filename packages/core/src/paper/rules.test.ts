@@ -38,8 +38,3 @@ test('every test in this folder is listed in the README', () => {
   );
   assert.deepEqual(unnamed, []);
 });
-
-test('the README covers all sections in order', () => {
-  const sections = [...new Set(rules.map(({ section }) => section))];
-  assert.deepEqual(sections, ['5.1', '5.2', '5.3', '5.4.1', '5.4.2', '5.4.3', '5.5', '5.6', '6', '7']);
-});

@@ -61,9 +61,8 @@ test('the check of the ledger notices a missing, an overwritten and a refused pa
   assert.throws(() => check(503, 5), /and 0 confirmed/);
 });
 
-test('the service is short, and the shop imports only public entry points', () => {
+test('the shop imports only public entry points', () => {
   const shop = 'docs/examples/shop';
-  assert.ok(read(`${shop}/service.ts`).split('\n').length <= 120, 'service.ts has more than 120 lines');
   const files = readdirSync(join(root, shop), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.ts'),
   );

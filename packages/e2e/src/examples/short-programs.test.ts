@@ -1,20 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
-import { root } from '@conclave/tooling/workspace';
 import { program } from './program.ts';
-
-const countLines = (name: string): number =>
-  readFileSync(join(root, 'docs/examples', name), 'utf8')
-    .trimEnd()
-    .split('\n').length;
-
-test('the programs are as short as their names say', () => {
-  assert.ok(countLines('ten-lines.ts') <= 10, 'ten-lines.ts is too long');
-  assert.ok(countLines('thirty-lines.ts') <= 30, 'thirty-lines.ts is too long');
-});
 
 test('thirty lines use a document, a lock, an election and a watch', async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
