@@ -1,5 +1,5 @@
 // The shop's database, which all instances share. Every write carries a fence.
-import { DatabaseSync, type SQLTagStore } from 'node:sqlite';
+import { DatabaseSync } from 'node:sqlite';
 import { createFences, withFence } from '../fencing/sqlite.ts';
 import type { FencedBy } from '../fencing/stale-fence.ts';
 
@@ -15,8 +15,6 @@ const busyTimeoutMs = 5_000;
 
 export class Ledger implements Disposable {
   readonly #database: DatabaseSync;
-  /** Binds the values in a template as parameters. */
-  readonly #sql: SQLTagStore;
 
   constructor(file: string) {
     this.#database = new DatabaseSync(file, { timeout: busyTimeoutMs });
@@ -25,35 +23,35 @@ export class Ledger implements Disposable {
       CREATE TABLE IF NOT EXISTS payments (id TEXT PRIMARY KEY, order_id INTEGER NOT NULL, cents INTEGER NOT NULL);
       CREATE TABLE IF NOT EXISTS shipments (order_id INTEGER PRIMARY KEY)`);
     createFences(this.#database);
-    this.#sql = this.#database.createTagStore();
   }
 
   /** Stores the fence before it reads, so that no earlier holder can change the order afterward. */
   readPaidCents(lock: FencedBy, order: number): number {
-    const row = withFence(this.#database, lock, () => this.#sql.get`SELECT * FROM orders WHERE id = ${order}`);
+    const select = this.#database.prepare('SELECT * FROM orders WHERE id = ?');
+    const row = withFence(this.#database, lock, () => select.get(order));
     return Number(row?.['paid_cents'] ?? 0);
   }
 
   has(paymentId: string): boolean {
-    return this.#sql.get`SELECT 1 FROM payments WHERE id = ${paymentId}` !== undefined;
+    return this.#database.prepare('SELECT 1 FROM payments WHERE id = ?').get(paymentId) !== undefined;
   }
 
   /** Throws `StaleFence` if a later holder has read the order. */
   record(lock: FencedBy, { cents, id, order }: Payment, paidCents: number): void {
     withFence(this.#database, lock, () => {
-      this.#sql.run`INSERT INTO payments VALUES (${id}, ${order}, ${cents})`;
-      this.#sql.run`REPLACE INTO orders VALUES (${order}, ${paidCents})`;
+      this.#database.prepare('INSERT INTO payments VALUES (?, ?, ?)').run(id, order, cents);
+      this.#database.prepare('REPLACE INTO orders VALUES (?, ?)').run(order, paidCents);
     });
   }
 
   shipOrders(leadership: FencedBy): void {
     withFence(this.#database, leadership, () => {
-      this.#sql.run`INSERT OR IGNORE INTO shipments SELECT id FROM orders`;
+      this.#database.prepare('INSERT OR IGNORE INTO shipments SELECT id FROM orders').run();
     });
   }
 
   totalCents(): number {
-    return Number(this.#sql.get`SELECT total(paid_cents) AS cents FROM orders`?.['cents']);
+    return Number(this.#database.prepare('SELECT total(paid_cents) AS cents FROM orders').get()?.['cents']);
   }
 
   [Symbol.dispose](): void {
