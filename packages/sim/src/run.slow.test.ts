@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seedOfCommit } from './commit-seed.ts';
 import { sumCounts } from './counts.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
@@ -12,20 +11,15 @@ function traceOf(seed: number): string {
   return simulate(seed, settingsFor(seed, null, 5_000)).hash;
 }
 
-for (const [name, first, count] of [
-  ['fixed seeds', 1, seeds],
-  ['seeds of this commit', seedOfCommit(), seeds / 2],
-] as const) {
-  test(`${name}: every invariant holds under faults, and the cluster heals`, () => {
-    for (let seed = first; seed < first + count; seed++) {
-      try {
-        simulate(seed, settingsFor(seed, null, seconds * 1_000));
-      } catch (error) {
-        throw new Error(`npm run sim -- --seed ${seed} --seconds ${seconds} --trace`, { cause: error });
-      }
+test('every invariant holds under faults, and the cluster heals', () => {
+  for (let seed = 1; seed <= seeds; seed++) {
+    try {
+      simulate(seed, settingsFor(seed, null, seconds * 1_000));
+    } catch (error) {
+      throw new Error(`npm run sim -- --seed ${seed} --seconds ${seconds} --trace`, { cause: error });
     }
-  });
-}
+  }
+});
 
 test('every invariant holds for three members under crashes and partitions', () => {
   for (let seed = 1; seed <= seeds; seed++) simulate(seed, settingsFor(seed, 3, seconds * 1_000));

@@ -72,7 +72,7 @@ async function storeApplicationData(): Promise<void> {
 }
 
 test('the cluster accepts or refuses each extreme value', async (context) => {
-  const seed = Date.now();
+  const seed = process.env['CONCLAVE_TEST_SOAK'] ? Date.now() : 1;
   context.diagnostic(`seed ${seed}`);
   await storeApplicationData();
   await setPrincipal(admin, 'app', []);
