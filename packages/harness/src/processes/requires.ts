@@ -58,8 +58,7 @@ export type Facility =
   | 'ssh'
   | 'strace'
   | 'systemd-nspawn'
-  | 'traefik'
-  | 'wine';
+  | 'traefik';
 
 const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   actionlint: ['actionlint'],
@@ -110,7 +109,6 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   strace: ['strace'],
   'systemd-nspawn': ['systemd-nspawn'],
   traefik: ['traefik'],
-  wine: ['wine'],
 };
 
 /** Returns the reason to skip, or false. With CONCLAVE_TEST_REQUIRE=all, the runner counts a skip as a failure. */
