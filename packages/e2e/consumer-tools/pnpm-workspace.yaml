@@ -1,5 +1,4 @@
 # Tools that users combine with the SDK. Only the tests in src/packaging install them, so a fresh clone does not wait for
 # their 300 packages. After changing a version, run `pnpm install --lockfile-only` in this folder.
-# TypeScript and Vitest stay at the oldest major versions that the docs promise, and @types/node at one that they read.
 minimumReleaseAge: 4320
 nodeLinker: hoisted

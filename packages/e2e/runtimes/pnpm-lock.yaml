@@ -17,10 +17,6 @@ importers:
       wrangler:
         specifier: 4.178.0
         version: 4.178.0(@types/node@26.6.12)
-    optionalDependencies:
-      bun-oldest:
-        specifier: npm:@oven/bun-linux-x64@1.3.14
-        version: '@oven/bun-linux-x64@1.3.14'
 
 packages:
 
@@ -494,11 +490,6 @@ packages:
     os: [linux]
     libc: [musl]
 
-  '@oven/bun-linux-x64@1.3.14':
-    resolution: {integrity: sha512-7OVTAKvwfPmSbIV1HpdOoVVx5VRc427GuPPne93N6vk4eQBPId9nXmZDh9/zGaKPdbVjVtQSZafWQoUjx38Utw==}
-    cpu: [x64]
-    os: [linux]
-
   '@oven/bun-linux-x64@1.5.0':
     resolution: {integrity: sha512-D42dKQKqEJGGJ7ECSHkF8BV2M/nTP6ZJPr1p1ph3LHo79R4WPicLRDewd9O7yLRnExExNmr033YebWE8INHAPg==}
     cpu: [x64]
@@ -945,9 +936,6 @@ snapshots:
     optional: true
 
   '@oven/bun-linux-x64-musl@1.5.0':
-    optional: true
-
-  '@oven/bun-linux-x64@1.3.14':
     optional: true
 
   '@oven/bun-linux-x64@1.5.0':

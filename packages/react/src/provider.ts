@@ -36,7 +36,7 @@ export function ConclaveProvider(props: ConclaveProviderProps): ReactElement {
   const [connection] = useState(() => new SharedClient(connect));
   // Keeps the connection open on pages that use no hook.
   useEffect(() => connection.store.subscribe(() => {}), [connection]);
-  return createElement(context.Provider, { value: connection }, children);
+  return createElement(context, { value: connection }, children);
 }
 
 /** Returns the provider's client, for writes and other calls, or `null` until it has connected. Do not close it. */

@@ -60,7 +60,7 @@ function secureContextFor(ca: string | undefined, source: string): SecureContext
 class CaError extends Error {}
 
 /** Returns PEM text. Reads `$CONCLAVE_CA` for each connection, so that a running process picks up a new authority. */
-export function trustedCa({ ca }: Trust): string | undefined {
+function trustedCa({ ca }: Trust): string | undefined {
   const path = process.env['CONCLAVE_CA'] ?? '';
   return ca ?? (path === '' ? undefined : readText('$CONCLAVE_CA', path));
 }

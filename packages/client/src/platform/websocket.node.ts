@@ -5,7 +5,7 @@ import { labelSession } from '#process';
 import { loadWs } from '#ws';
 import { isConfidential } from '../link/credentials.ts';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
-import { explainTlsError, openTransport, trustedCa, unixScheme } from './transport.node.ts';
+import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 
 /** Uses `ws`, because the global WebSocket takes neither a certificate authority nor a Unix socket. */
 export const openSocket: OpenSocket = (url, events, trust = {}, metadata = {}) => {
@@ -18,11 +18,7 @@ export const openSocket: OpenSocket = (url, events, trust = {}, metadata = {}) =
   }
 };
 
-/** Before 1.5, Bun replaces `ws` with a client that ignores `createConnection` and has no `unexpected-response`. */
-const isOldBun = /^1\.[0-4]\./.test(process.versions['bun'] ?? '');
-
 function open(url: string, events: SocketEvents, trust: Trust, metadata: SessionMetadata): Socket {
-  if (isOldBun && url.startsWith(unixScheme)) throw new Error('a unix: endpoint needs Bun 1.5 or later');
   const { WebSocket } = loadWs();
   let isProgressing = true;
   const socket = new WebSocket(url.startsWith(unixScheme) ? 'ws://localhost' : url, subprotocol, {
@@ -32,7 +28,6 @@ function open(url: string, events: SocketEvents, trust: Trust, metadata: Session
       isProgressing = !/^wss?:\/\/(?:[\d.]+|\[.*\])(?:[:/]|$)/i.test(url);
       return transport.on('lookup', () => (isProgressing = false)).on('connect', () => (isProgressing = true));
     },
-    ...(isOldBun && url.startsWith('wss:') && { tls: { ca: trustedCa(trust) } }),
     // A client that only reads has no session to carry its labels.
     headers: { 'conclave-labels': new URLSearchParams(labelSession?.(metadata)).toString() },
     perMessageDeflate: false,
@@ -56,14 +51,12 @@ function open(url: string, events: SocketEvents, trust: Trust, metadata: Session
     if (!isBinary) return end('received a text frame');
     events.received(data as Buffer);
   });
-  if (!isOldBun) {
-    socket.on('unexpected-response', (_, response) => {
-      void readReason(response).then((reason) => {
-        end(reason, permanentStatuses.has(response.statusCode ?? 0));
-        socket.terminate();
-      });
+  socket.on('unexpected-response', (_, response) => {
+    void readReason(response).then((reason) => {
+      end(reason, permanentStatuses.has(response.statusCode ?? 0));
+      socket.terminate();
     });
-  }
+  });
   socket.on('error', (error) => {
     // If a host name has several addresses, Node.js reports an AggregateError without a message.
     const { message }: Error = (error as Partial<AggregateError>).errors?.[0] ?? error;

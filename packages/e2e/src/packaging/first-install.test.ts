@@ -98,8 +98,8 @@ describe('a new user', { skip: requires('linux', 'git', 'setpriv', 'node26') }, 
     assert.match(await user.run('npm ls @conclave/client', gitProject), /\(git\+file:\S+#[\da-f]{40}\)/);
 
     for (const file of ['all.mts', 'all.cts']) writeFileSync(join(gitProject, file), useAllPackages);
-    const tsc = `npx --yes --package typescript@5 tsc --strict --target es2022 --lib es2023,esnext.disposable,dom`;
-    await user.run(`${tsc} --skipLibCheck --module nodenext all.mts all.cts`, gitProject);
+    const tsc = `npx --yes --package typescript@7 tsc --strict --target es2022 --lib es2023,esnext.disposable,dom`;
+    await user.run(`${tsc} --skipLibCheck --types node --module nodenext all.mts all.cts`, gitProject);
     for (const file of ['all.mjs', 'all.cjs']) assert.equal(await user.run(`node ${file}`, gitProject), '1');
   });
 

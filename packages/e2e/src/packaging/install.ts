@@ -56,13 +56,13 @@ export function installPacked(folder: string): void {
   run('npm', ['install', ...tarballs.values(), ...peers, ...options], folder);
 }
 
-/** Installs Fastify, Jest, Vitest, their DOMs and TypeScript 5 in `folder`. */
+/** Installs Fastify, Jest, Vitest, their DOMs and TypeScript in `folder`. */
 export function installConsumerTools(folder: string): void {
   installLocked('consumer-tools', folder);
 }
 
 /** Installs Bun, Deno and Wrangler, which includes workerd, in `folder`. Returns the path of each program. */
-export function installRuntimes(folder: string): Readonly<Record<'bun' | 'deno' | 'oldestBun' | 'wrangler', string>> {
+export function installRuntimes(folder: string): Readonly<Record<'bun' | 'deno' | 'wrangler', string>> {
   installLocked('runtimes', folder);
   const modules = join(folder, 'node_modules');
   // The install scripts, which do not run, would copy the executables from these packages.
@@ -70,7 +70,6 @@ export function installRuntimes(folder: string): Readonly<Record<'bun' | 'deno' 
   return {
     bun: join(modules, `@oven/bun-${platform}-${arch === 'arm64' ? 'aarch64' : arch}/bin/bun`),
     deno: join(modules, `@deno/${platform}-${arch}${platform === 'linux' ? '-glibc' : ''}/deno`),
-    oldestBun: join(modules, 'bun-oldest/bin/bun'),
     wrangler: join(modules, 'wrangler/wrangler-dist/cli.js'),
   };
 }

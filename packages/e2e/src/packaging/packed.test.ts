@@ -51,7 +51,6 @@ function npx(...args: string[]): Child {
   return new Child(['conclave', ...args], { program: 'npx', cwd: project });
 }
 
-const tsc = (name: string): string => join(directory.path, 'node_modules', name, 'bin/tsc');
 const installed = (name: string): string => join(project, 'node_modules/@conclave', name);
 const entriesOf = (name: string): string[] => {
   const { exports } = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as {
@@ -177,13 +176,6 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
     // OpenFeature's own declarations do not compile with those of Node.js 26.
     assert.equal(stdout.replace(/^node_modules\/@openfeature\/server-sdk\/.*\n( .*\n)*/m, ''), '');
   }
-  const oldest = {
-    compilerOptions: { types: ['node'] },
-    extends: './tsconfig.bundler.json',
-    files: ['uses.ts', 'all.ts'],
-  };
-  writeFileSync(join(project, 'tsconfig.oldest.json'), JSON.stringify(oldest));
-  run(process.execPath, [tsc('typescript-oldest'), '--project', 'tsconfig.oldest.json'], project);
 });
 
 test('Vite bundles the whole client into one file', async () => {
@@ -221,7 +213,11 @@ test('publint finds nothing in any package, and attw nothing in the client', asy
   const checked = await checkPackage(createPackageFromTarballData(readFileSync(join(tarballs, tarball))));
   assert.ok(checked.types !== false, 'it has types');
   // attw assumes Node.js 16, which cannot require an ES module. The tests below compile and run CommonJS projects.
-  const problems = checked.problems.filter(({ kind }) => kind !== 'CJSResolvesToESM');
+  // It also tries the resolution `node10`, which TypeScript no longer has.
+  const problems = checked.problems.filter(
+    (problem) =>
+      problem.kind !== 'CJSResolvesToESM' && !(problem.kind === 'NoResolution' && problem.resolutionKind === 'node10'),
+  );
   assert.deepEqual(problems, []);
 });
 
@@ -266,22 +262,18 @@ const application = `
 const expected = '1 1 null';
 const programFiles = { 'main.ts': `${application}\nvoid main().then(console.log);` };
 
-for (const [type, module, resolution] of [
-  ['module', 'nodenext', 'nodenext'],
-  ['commonjs', 'nodenext', 'nodenext'],
-  ['commonjs', 'commonjs', 'node10'],
-] as const) {
-  test(`TypeScript 5 compiles a ${type} project with ${resolution} resolution, and it runs`, () => {
-    const app = createApp(`tsc-${type}-${resolution}`, type, programFiles);
-    const options = ['--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node'];
-    // An earlier test has checked the declaration files with modern resolution.
-    if (resolution !== 'node10') options.push('--skipLibCheck');
-    run(
-      process.execPath,
-      [tsc('typescript'), ...options, '--module', module, '--moduleResolution', resolution, 'main.ts'],
-      app,
-    );
+for (const type of ['module', 'commonjs'] as const) {
+  test(`TypeScript compiles a ${type} project, and it runs`, () => {
+    const app = createApp(`tsc-${type}`, type, programFiles);
+    const options = ['--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node', '--module', 'nodenext'];
+    // An earlier test has checked the declaration files.
+    run(tool('tsc'), [...options, '--skipLibCheck', 'main.ts'], app);
     assert.equal(run(process.execPath, ['main.js'], app).trim(), expected);
+  });
+
+  test(`tsx runs a ${type} project`, () => {
+    const app = createApp(`tsx-${type}`, type, programFiles);
+    assert.equal(run(process.execPath, ['--import', import.meta.resolve('tsx'), 'main.ts'], app).trim(), expected);
   });
 }
 
@@ -323,12 +315,12 @@ test('if fake timers are installed before the import, connect says so', () => {
   assert.match(output, /fake timers were installed before the SDK was loaded/);
 });
 
-test('the docs name the oldest TypeScript and runtimes that are tested', () => {
+test('the docs name the versions of the tools and runtimes that are tested', () => {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const pins = read('packages/e2e/consumer-tools/package.json') + read('packages/e2e/runtimes/package.json');
   const patterns = {
-    TypeScript: /typescript@(\d+\.\d+)/,
-    Bun: /bun-linux-x64@([\d.]+)/,
+    TypeScript: /"typescript": "(\d+\.\d+)/,
+    Bun: /"bun": "(\d+\.\d+)/,
     Deno: /"deno": "(\d+\.\d+)/,
     Jest: /"jest": "(\d+)/,
     Vitest: /"vitest": "(\d+)/,
@@ -346,10 +338,10 @@ test('the CLI, the npm scripts and the SDK name the Node.js version that they ne
   };
   const message = /needs Node\.js 26 or later/;
   const cli = [join(installed('cli'), 'bin/conclave.js'), 'version'];
-  for (const version of ['20.20.2', '24.17.0', '25.9.0']) assert.throws(() => runAs(version, ...cli), message);
-  for (const version of ['26.0.0', '27.0.0']) runAs(version, ...cli);
-  assert.throws(() => runAs('24.17.0', join(root, 'packages/tooling/bin/prepare.mjs')), message);
-  assert.throws(() => runAs('20.20.2', '--input-type=module', '--eval', 'import "@conclave/client"'), message);
+  const sdk = ['--input-type=module', '--eval', 'import "@conclave/client"'];
+  for (const args of [cli, sdk, [join(root, 'packages/tooling/bin/prepare.mjs')]]) {
+    for (const version of ['20.20.2', '24.17.0', '25.9.0']) assert.throws(() => runAs(version, ...args), message);
+  }
 });
 
 async function waitUntilGone(child: Child): Promise<void> {
@@ -402,8 +394,7 @@ test('a command that was started in the background outlives npm, and keeps its u
 
 test('on SIGTERM, the Fastify server in servers.md hands over at once, finishes its request, and exits', async () => {
   const cwd = createApp('fastify', 'module', readNamedSamples('docs/guides/servers.md'));
-  const args = ['--import', import.meta.resolve('tsx'), 'server.ts'];
-  const start = (): Child => new Child(args, { cwd, env: { PORT: '0' } });
+  const start = (): Child => new Child(['server.ts'], { cwd, env: { PORT: '0' } });
   await using client = await connect();
   await using first = start();
   const url = /http:[^"]+/.exec(await first.line(/listening at http:\/\/127/, readyTimeoutMs))?.[0];
@@ -450,9 +441,8 @@ function runCommands(guide: string, part: string, cwd: string): string {
 test('the programs in getting-started.md do what the page says', async () => {
   const guide = 'docs/guides/getting-started.md';
   const shop = createApp('shop', 'module', readNamedSamples(guide));
-  const tsx = ['--import', import.meta.resolve('tsx')];
-  const start = (file: string): Child => new Child([...tsx, file], { cwd: shop });
-  assert.equal(run(process.execPath, [...tsx, 'hello.ts'], shop), 'hello\n');
+  const start = (file: string): Child => new Child([file], { cwd: shop });
+  assert.equal(run(process.execPath, ['hello.ts'], shop), 'hello\n');
 
   await using paused = start('deploy.ts');
   await paused.line(/^deploying with fence \d+$/, readyTimeoutMs);

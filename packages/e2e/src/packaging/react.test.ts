@@ -13,7 +13,7 @@ import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
-import { build, context as createBundler, stop as stopEsbuild } from 'esbuild';
+import { context as createBundler, stop as stopEsbuild } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { installLocked, pack, run } from './install.ts';
 import { namedSamples, readNamedSamples } from './samples.ts';
@@ -56,7 +56,7 @@ function next(env: Environment, ...args: string[]): Child {
 }
 
 function startWorker(env: Environment): Child {
-  return new Child(['--import', import.meta.resolve('tsx'), 'worker.mts'], { cwd: shop, env });
+  return new Child(['worker.mts'], { cwd: shop, env });
 }
 
 async function succeeds(child: Child): Promise<void> {
@@ -80,24 +80,6 @@ async function rendersSale(server: Child, url: string): Promise<void> {
   const hasSale = async (): Promise<boolean> => (await download(url)).includes('<h1>Sale: $80</h1>');
   await waitFor(hasSale, timeoutMs, () => server.output(), 200);
 }
-
-test('the tests of the hooks also pass with React 18', async () => {
-  const outfile = join(shop, 'react-18.test.mjs');
-  await build({
-    entryPoints: [join(root, 'packages/react/src/hooks.test.ts')],
-    outfile,
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    target: 'node26',
-    conditions: ['conclave-source'],
-    alias: { react: 'react-18', 'react-dom': 'react-dom-18' },
-    absWorkingDir: directory.path,
-    banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
-  });
-  assert.match(readFileSync(outfile, 'utf8'), /ReactVersion = "18\./);
-  await succeeds(new Child([outfile], { env: { NODE_TEST_CONTEXT: undefined } }));
-});
 
 test('the application in react.md type-checks, and does what the page says', { skip }, async (context) => {
   await using cluster = await ProcessCluster.start({ members: 1, allowOrigin: 'http://localhost:*' });

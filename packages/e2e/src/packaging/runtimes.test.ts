@@ -88,11 +88,6 @@ const commands: Readonly<Record<string, () => readonly string[]>> = {
   'Node.js': () => [process.execPath],
   Deno: () => [programs.deno, 'run', '--allow-net', '--allow-env', '--allow-read'],
   Bun: () => [programs.bun],
-  'the oldest Bun': () => [programs.oldestBun],
-};
-
-const skips: Readonly<Record<string, string | false>> = {
-  'the oldest Bun': `${process.platform} ${process.arch}` !== 'linux x64' && 'it is pinned for Linux on x64',
 };
 
 for (const [name, command] of Object.entries(commands)) {
@@ -105,7 +100,7 @@ for (const [name, command] of Object.entries(commands)) {
     return JSON.parse(readOutput(child, 'stdout'));
   };
 
-  describe(name, { skip: skips[name] ?? false }, () => {
+  describe(name, () => {
     commonTests(tour);
 
     test('a private CA and a token work as options and as environment variables', async () => {
@@ -117,17 +112,9 @@ for (const [name, command] of Object.entries(commands)) {
     test('a certificate from another CA or for another host is refused with a remedy', async () => {
       const { adminToken: credentials, ca, endpoints } = secure;
       const other = await createAuthority('other', 1);
-      // An old Bun does not say why a handshake failed.
-      const remedy = (specific: RegExp): RegExp => (name === 'the oldest Bun' ? /certificates are right/ : specific);
-      assert.match(
-        JSON.stringify(await tour({ endpoints, ca: other.cert, credentials })),
-        remedy(/Trust the cluster's/),
-      );
+      assert.match(JSON.stringify(await tour({ endpoints, ca: other.cert, credentials })), /Trust the cluster's/);
       const misnamed = endpoints.map((url) => url.replace('127.0.0.1', 'localhost'));
-      assert.match(
-        JSON.stringify(await tour({ endpoints: misnamed, ca, credentials })),
-        remedy(/Connect under one of/),
-      );
+      assert.match(JSON.stringify(await tour({ endpoints: misnamed, ca, credentials })), /Connect under one of/);
     });
   });
 }

@@ -86,7 +86,7 @@ describe('a rehearsed release', { skip: requires(...ociFacilities) }, () => {
     assert.equal(endpoints.length, 3);
 
     writeFileSync(join(project, 'hello.mts'), readNamedSamples('docs/guides/getting-started.md')['hello.ts'] ?? '');
-    const hello = [process.execPath, '--import', import.meta.resolve('tsx'), 'hello.mts'];
+    const hello = [process.execPath, 'hello.mts'];
     assert.equal(await execute(hello, { cwd: project, env: { CONCLAVE_ENDPOINTS: endpoints.join() } }), 'hello');
 
     // The dashboard and the validator are separate files of the package.

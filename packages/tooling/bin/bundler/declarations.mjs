@@ -28,8 +28,7 @@ export function copyDeclarations({ exported, isExternal }, output) {
     });
     const path = join(output, 'types', `${module}.d.ts`);
     mkdirSync(dirname(path), { recursive: true });
-    // The compiler spells out this default type argument, which TypeScript before 5.7 rejects.
-    writeFileSync(path, text.replaceAll('Uint8Array<ArrayBufferLike>', 'Uint8Array'));
+    writeFileSync(path, text);
   }
 }
 

@@ -27,7 +27,7 @@ export function deriveRootManifest(): object {
     ...readManifest('.'),
     version: client.version,
     ...relocateFields(cli, cliFolder, ['bin']),
-    ...relocateFields(client, clientFolder, ['main', 'types', 'typesVersions', 'exports']),
+    ...relocateFields(client, clientFolder, ['main', 'types', 'exports']),
     files: [...filesOf(client, clientFolder), ...filesOf(cli, cliFolder)],
     dependencies: resolveCatalog({ ...client.peerDependencies, ...client.dependencies, ...cli.dependencies }),
   };
