@@ -67,6 +67,7 @@ catalog:
   redlock: 5.0.0-beta.2
   reflect-metadata: 0.2.2
   rolldown: 1.6.0
+  rolldown-plugin-dts: 0.31.3
   sorted-btree: 2.1.0
   standardwebhooks: 1.4.2
   tsx: 4.23.18

@@ -6,7 +6,7 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleCode, bundleCommonJs } from './bundler/code.mjs';
-import { copyDeclarations } from './bundler/declarations.mjs';
+import { bundleDeclarations } from './bundler/declarations.mjs';
 import { findLibraries, readViteLibraries, writeLicenses, writeSbom } from './bundler/libraries.mjs';
 import { readPackage } from './bundler/package.mjs';
 
@@ -15,9 +15,12 @@ const output = join(published.folder, 'bundle');
 
 rmSync(output, { recursive: true, force: true });
 const libraries = findLibraries(await bundleCode(published, output));
-copyDeclarations(published, output);
-if (published.isCommand) libraries.push(...copyDashboard(join(output, 'dashboard')));
-else libraries.push(...findLibraries(await bundleCommonJs(published, output)));
+if (published.isCommand) {
+  libraries.push(...copyDashboard(join(output, 'dashboard')));
+} else {
+  await bundleDeclarations(published, output);
+  libraries.push(...findLibraries(await bundleCommonJs(published, output)));
+}
 writeLicenses(output, libraries);
 writeSbom(output, JSON.parse(readFileSync('package.json', 'utf8')), libraries);
 

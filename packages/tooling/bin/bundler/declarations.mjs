@@ -1,46 +1,18 @@
-// Bundlers for declarations need a newer Node.js than we support, or the JavaScript API that TypeScript 7 lacks.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, posix, relative, sep } from 'node:path';
-
-const packages = join(import.meta.dirname, '../../..');
-const specifiers = /(?<=^import |^(?:import|export) .* from |\bimport\()(['"])([^'"]+)\1/gm;
+import { writeFileSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { build } from 'rolldown';
+import { dts } from 'rolldown-plugin-dts';
 
 /**
- * Copies the declarations that the entry points need into `types/PACKAGE`, and makes the imports between them relative.
+ * Bundles the declarations that `tsc -b` has written for the entry points, for both `import` and `require`.
  *
  * @param {import('./package.mjs').PublishedPackage} published
- * @param {string} output
+ * @param {string} dir
  */
-export function copyDeclarations({ exported, isExternal }, output) {
-  const modules = new Set(exported.map(moduleOf));
-  for (const module of modules) {
-    for (const extension of ['d.ts', 'd.cts'])
-      writeFileSync(join(output, `${basename(module)}.${extension}`), `export * from './types/${module}.js';\n`);
-  }
-  // The set grows while the loop runs.
-  for (const module of modules) {
-    const original = readFileSync(join(packages, `${module.replace('/', '/dist/')}.d.ts`), 'utf8');
-    const text = original.replace(/^\/\/# sourceMappingURL=.*/m, '').replaceAll(specifiers, (quoted, _, specifier) => {
-      if (isExternal(specifier)) return quoted;
-      const target = resolve(specifier, module);
-      modules.add(target);
-      return `'./${posix.relative(posix.dirname(module), target)}.js'`;
-    });
-    const path = join(output, 'types', `${module}.d.ts`);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-  }
-}
-
-/** Returns the name of a source file without `src` and its extension, such as `client/lock/handle`. */
-function moduleOf(path) {
-  return relative(packages, path).replaceAll(sep, '/').replace('/src/', '/').replace(/\.ts$/, '');
-}
-
-function resolve(specifier, importer) {
-  if (specifier.startsWith('.')) return posix.join(posix.dirname(importer), specifier).replace(/\.[jt]s$/, '');
-  const [, name, subpath] = /^@conclave\/([^/]+)(.*)/.exec(specifier) ?? [];
-  if (name === undefined) throw new Error(`the types of ${importer} need ${specifier}, which is not a dependency`);
-  const { exports } = JSON.parse(readFileSync(join(packages, name, 'package.json'), 'utf8'));
-  return moduleOf(join(packages, name, exports[`.${subpath}`]['conclave-source']));
+export async function bundleDeclarations({ exported, folder, isExternal }, dir) {
+  const compiled = (path) => join(folder, 'dist', relative(join(folder, 'src'), path)).replace(/\.ts$/, '.d.ts');
+  const input = Object.fromEntries(exported.map((path) => [basename(path, '.ts'), compiled(path)]));
+  const plugins = [dts({ dtsOnly: true, generator: 'oxc', tsconfig: false })];
+  await build({ cwd: folder, input, external: isExternal, plugins, output: { dir } });
+  for (const name of Object.keys(input)) writeFileSync(join(dir, `${name}.d.cts`), `export * from './${name}.js';\n`);
 }
