@@ -327,9 +327,6 @@ catalogs:
     msgpackr:
       specifier: 2.1.6
       version: 2.1.6
-    node-sqlite3-wasm:
-      specifier: 0.8.62
-      version: 0.8.62
     oauth4webapi:
       specifier: 3.8.11
       version: 3.8.11
@@ -381,9 +378,6 @@ catalogs:
     standardwebhooks:
       specifier: 1.4.2
       version: 1.4.2
-    tsx:
-      specifier: 4.23.18
-      version: 4.23.18
     typescript:
       specifier: 7.1.2
       version: 7.1.2
@@ -457,9 +451,6 @@ importers:
       knip:
         specifier: 6.61.0
         version: 6.61.0
-      node-sqlite3-wasm:
-        specifier: 'catalog:'
-        version: 0.8.62
       oxlint:
         specifier: 1.101.0
         version: 1.101.0(oxlint-tsgolint@7.1.2001)
@@ -470,7 +461,7 @@ importers:
         specifier: 'catalog:'
         version: 8.23.1
       tsx:
-        specifier: 'catalog:'
+        specifier: 4.23.18
         version: 4.23.18
       turbo:
         specifier: 2.11.19
@@ -870,9 +861,6 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
-      node-sqlite3-wasm:
-        specifier: 'catalog:'
-        version: 0.8.62
       oidc-provider:
         specifier: 'catalog:'
         version: 9.17.0
@@ -1139,9 +1127,6 @@ importers:
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.6
-      tsx:
-        specifier: 'catalog:'
-        version: 4.23.18
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
@@ -3615,9 +3600,6 @@ packages:
     resolution: {integrity: sha512-LA4ZjwlnUblHVgq0oBF3Jl/6h/Nvs5fzBLwdEF4nuxnFdsfajde4WfxtJr3CaiH+F6ewcIB/q4jQ4UzPyid+CQ==}
     hasBin: true
 
-  node-sqlite3-wasm@0.8.62:
-    resolution: {integrity: sha512-oAJjfAnllhH55zDrT/wtjG+iX/zAROWwAQWlNSYPWbBYVmzLM6cvhG9A2cyIQ66PqjSZKTfl7h7VejERfoXQSg==}
-
   nth-check@3.0.1:
     resolution: {integrity: sha512-GX0gsdbGVCgnRgbeGaubfjpBXyYRWOOCVeYh08bSQvDZqxz5ndXs1OTfAt/h36G1xvI94YIspsI0sVFqAV9+RQ==}
     engines: {node: '>=20.19.0'}
@@ -6084,8 +6066,6 @@ snapshots:
     optional: true
 
   node-gyp-build@4.8.4: {}
-
-  node-sqlite3-wasm@0.8.62: {}
 
   nth-check@3.0.1:
     dependencies:

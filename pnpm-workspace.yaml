@@ -52,7 +52,6 @@ catalog:
   lru-cache: 11.6.10
   marked: 18.4.6
   msgpackr: 2.1.6
-  node-sqlite3-wasm: 0.8.62
   oauth4webapi: 3.8.11
   oidc-provider: 9.17.0
   pg: 8.23.1
@@ -70,7 +69,6 @@ catalog:
   rolldown-plugin-dts: 0.31.3
   sorted-btree: 2.1.0
   standardwebhooks: 1.4.2
-  tsx: 4.23.18
   typescript: 7.1.2
   uplot: 1.6.32
   unhomoglyph: 1.0.6
