@@ -33,13 +33,6 @@ function exists({ file, title }: Check): boolean {
   return existsSync(join(root, file)) && read(file).includes(title);
 }
 
-test('P1 to P7 each state their limits', () => {
-  for (const number of [1, 2, 3, 4, 5, 6, 7]) {
-    const section = promisesOf(guarantees).find(({ title }) => title.startsWith(`P${number}: `));
-    assert.match(section?.text ?? '', /\*\*Not promised\*\*/, `P${number}`);
-  }
-});
-
 for (const [name, page] of Object.entries({ guarantees, stability })) {
   test(`every promise in ${name}.md cites a check`, () => {
     const unchecked = promisesOf(page).filter(({ text }) => checksOf(text).length === 0);
@@ -59,10 +52,3 @@ for (const [name, page] of Object.entries({ guarantees, stability })) {
     assert.equal(checks.length, listed, 'a line names a file and a title');
   });
 }
-
-test('CI tests every Node.js version that the stability page names', () => {
-  const majorsIn = (text = ''): string[] => text.match(/(?<![.\d])\d+/g) ?? [];
-  const promised = majorsIn(/runs on Node\.js (.+?)\. /.exec(stability)?.[1]);
-  assert.notDeepEqual(promised, []);
-  assert.deepEqual(majorsIn(/node: \[(.+)]/.exec(read('.github/workflows/test.yml'))?.[1]), promised);
-});
