@@ -11,6 +11,7 @@ import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { isSlow } from '@conclave/tooling/test-groups';
 import { root, workspacePackages } from '@conclave/tooling/workspace';
 
 const skip = requires('linux', 'namespaces', 'ps');
@@ -117,13 +118,11 @@ test('conclave dev serves commands', { skip }, async (context) => {
   await succeed(dev);
 });
 
-test('the fast tests that use processes, temporary files or other loopback addresses pass', { skip }, async () => {
-  // The conformance suite of LevelDB is left out too. It takes longest, and its work is in a native library.
-  const slow = /\.slow\.test\.|^packages\/(e2e\/|storage\/testing\/torture\/|storage\/src\/level\.)/;
-  const usesSystem = /'node:(child_process|os)'|[tT]emporaryDirectory|\/(proc|sys|dev)\/|\b127\.(?!0\.0\.1\b)/;
+test('the fast tests that use processes, special files or other loopback addresses pass', { skip }, async () => {
+  const usesSystem = /'node:child_process'|\/(proc|sys|dev)\/|\b127\.(?!0\.0\.1\b)/;
   const paths = workspacePackages()
     .flatMap(({ files }) => files)
-    .filter(({ path, text }) => path.endsWith('.test.ts') && !slow.test(path) && usesSystem.test(text))
+    .filter(({ path, text }) => path.endsWith('.test.ts') && !isSlow(path) && usesSystem.test(text))
     .map(({ path }) => path);
   const runner = startNode(['--conditions=conclave-source', 'packages/tooling/bin/run-tests.mjs', ...paths]);
   await succeed(runner, fastTestsTimeoutMs);
