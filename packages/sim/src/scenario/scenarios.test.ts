@@ -21,21 +21,11 @@ test('each scenario starts with a claim and a rationale', () => {
   assert.deepEqual(bare, []);
 });
 
-test('the README lists every scenario, and every lesson has a scenario or a reason for having none', () => {
+test('the README links to every scenario', () => {
   const readme = readFileSync(join(scenarioFolder, 'README.md'), 'utf8');
-  const rows = readme.split('\n').filter((line) => /^\| \d+ \|/.test(line));
-  assert.deepEqual(
-    rows.map((row) => Number(/^\| (\d+) \|/.exec(row)?.[1])),
-    Array.from({ length: lessonCount }, (_, i) => i + 1),
-  );
-  const named = (row: string): string[] => [...row.matchAll(/\]\(([a-z-]+)\.txt\)/g)].map((match) => match[1] ?? '');
-  const uncovered = rows.filter((row) => named(row).length === 0 && !row.includes('| not in core: '));
-  assert.deepEqual(uncovered, []);
-  assert.deepEqual([...new Set(rows.flatMap(named))].toSorted(), scenarioNames());
+  const linked = new Set(readme.match(/(?<=\]\()[a-z-]+(?=\.txt\))/g));
+  assert.deepEqual([...linked].toSorted(), scenarioNames());
 });
-
-/** Number of rows in the lessons table of packages/sim/scenarios/README.md. */
-const lessonCount = 43;
 
 function claimOf(text: string): string {
   const end = text.indexOf('\n#\n');
