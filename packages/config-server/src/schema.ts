@@ -174,7 +174,7 @@ export function readSchema(root: unknown): Subschemas {
 
   const identify = (url: URL, path: string): string => {
     const uri = url.href.replace(/#$/, '');
-    pointersByUri.set(uri, [...(pointersByUri.get(uri) ?? []), path]);
+    pointersByUri.getOrInsert(uri, []).push(path);
     return uri;
   };
   const visit = (source: unknown, path: string, parentUri: string): Schema => {

@@ -44,9 +44,7 @@ export class Meters {
   readonly failingTasks: FailingTasks = new FailingTasks();
 
   deliveriesTo(webhook: string): DeliveryCounts {
-    const counts = this.deliveries.get(webhook) ?? { delivered: 0, failed: 0, dropped: 0 };
-    this.deliveries.set(webhook, counts);
-    return counts;
+    return this.deliveries.getOrInsertComputed(webhook, () => ({ delivered: 0, failed: 0, dropped: 0 }));
   }
 
   /** Counts the error if a quota caused it. Only those errors name a `resource`. */

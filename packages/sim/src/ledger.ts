@@ -65,13 +65,12 @@ export class Ledger implements Observer {
   }
 
   #record(host: Driver, chain: number[], written: readonly Entry[]): void {
-    const diskEntries = this.#diskEntries.get(host.id) ?? [];
+    const diskEntries = this.#diskEntries.getOrInsert(host.id, []);
     diskEntries.length = chain.length;
     for (const entry of written) {
       diskEntries.push(entry);
       chain.push(extendChain(chain.at(-1) ?? 0, entry));
     }
-    this.#diskEntries.set(host.id, diskEntries);
   }
 
   memoryOf(id: MemberId): number[] {

@@ -73,7 +73,5 @@ export function deleteIncidents({ incidents, tracker }: IncidentState, prefix: s
 }
 
 function recordOf({ incidents }: IncidentState, kind: string): IncidentsRecord {
-  const record = incidents.get(kind) ?? { table: 'incidents', checksum: null, kind, incidents: [] };
-  incidents.set(kind, record);
-  return record;
+  return incidents.getOrInsertComputed(kind, () => ({ table: 'incidents', checksum: null, kind, incidents: [] }));
 }

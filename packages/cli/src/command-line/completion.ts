@@ -22,7 +22,7 @@ export function collectCompletions(program: Command): Completions {
   const flagsWithValue = new Set<string>();
   const contexts = new Map<string, [string, string][]>();
   const offer = (context: string, word: string, description: string): void => {
-    contexts.set(context, [...(contexts.get(context) ?? []), [word, description]]);
+    contexts.getOrInsert(context, []).push([word, description]);
   };
   for (const [name, { flags = {}, subcommands = {} }] of commands) {
     for (const [word, { summary }] of Object.entries(subcommands)) offer(name, word, summary);

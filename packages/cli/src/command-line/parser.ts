@@ -100,7 +100,7 @@ export function parse(line: CommandLine): Invocation {
   const texts = new Map<string, string[]>();
   for (const key of Object.keys(node.flags ?? {})) {
     // Commander's own values would hide a repeated flag, and read `--no-repair` as the negation of `--repair`.
-    commander.on(`option:${flagName(key).slice(2)}`, (text = '') => texts.set(key, [...(texts.get(key) ?? []), text]));
+    commander.on(`option:${flagName(key).slice(2)}`, (text = '') => texts.getOrInsert(key, []).push(text));
   }
   runCommander(commander, child === null ? line : { ...line, words: words.slice(0, separator) });
   const flags = readFlags(node.flags ?? {}, texts);

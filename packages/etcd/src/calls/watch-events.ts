@@ -42,14 +42,11 @@ export function encodeFields(fields: WatchResponse): Uint8Array {
 }
 
 export function transcodeEvents(call: Pick<Call, 'cluster'>, bytes: Uint8Array): EncodedEvents {
-  let encoded = cache.get(bytes);
-  if (encoded === undefined) {
+  return cache.getOrInsertComputed(bytes, () => {
     const { events, revision } = decodeEvents(bytes);
     const groups = splitBySize(events.map((event) => toEvent(call, event, revision)));
-    encoded = { revision, fragments: groups.map((group) => encodeFields({ events: group })) };
-    cache.set(bytes, encoded);
-  }
-  return encoded;
+    return { revision, fragments: groups.map((group) => encodeFields({ events: group })) };
+  });
 }
 
 function toEvent(call: Pick<Call, 'cluster'>, event: KeyEvent, revision: Revision): Event {

@@ -63,9 +63,7 @@ const issuerTexts = new WeakMap<Issuer, string>();
 export function describeIssuer(credential: Credential, rules: AccessRules): string | null {
   const issuer = credential.kind === 'jwt' ? rules.issuers.get(credential.issuer.name) : undefined;
   if (issuer === undefined) return null;
-  const text = issuerTexts.get(issuer) ?? JSON.stringify(issuer);
-  issuerTexts.set(issuer, text);
-  return text;
+  return issuerTexts.getOrInsertComputed(issuer, () => JSON.stringify(issuer));
 }
 
 /** Each flag with the claim that it vouches for. `xms_edov` is the one of Entra ID. */

@@ -39,10 +39,10 @@ export class Policy {
     this.#compiledRules = rules;
     const names = [...new Set(roles)].toSorted();
     const key = names.join(' ');
-    const permissions =
-      this.#compiled.get(key) ?? new Permissions(names.flatMap((name) => rules.findRole(name)?.grants ?? []));
-    this.#compiled.set(key, permissions);
-    return permissions;
+    return this.#compiled.getOrInsertComputed(
+      key,
+      () => new Permissions(names.flatMap((name) => rules.findRole(name)?.grants ?? [])),
+    );
   }
 
   /** Returns what a client with the `granted` permissions may do in the current mode. */

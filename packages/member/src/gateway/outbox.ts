@@ -148,9 +148,7 @@ export class OutboxFlusher implements Corkable {
     const { bytes, more, watches } = message;
     if (this.#encoded?.bytes !== bytes) this.#encoded = { bytes, messages: new Map() };
     const key = `${more} ${watches.join()}`;
-    const encoded = this.#encoded.messages.get(key) ?? encodeMemberMessage(message);
-    this.#encoded.messages.set(key, encoded);
-    return encoded;
+    return this.#encoded.messages.getOrInsertComputed(key, () => encodeMemberMessage(message));
   }
 
   cork(): void {

@@ -99,8 +99,7 @@ export class VirtualTime {
         soon: (run) => void this.after(0, run),
       },
       carry: (name, deliver, frame) => {
-        const path = paths.get(name) ?? this.path(...endsOf(name));
-        paths.set(name, path);
+        const path = paths.getOrInsertComputed(name, () => this.path(...endsOf(name)));
         path(deliver, frame);
       },
       prng: (id) => new Random(this.random.uint32()).fork(`member ${id}`),

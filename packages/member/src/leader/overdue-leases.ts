@@ -13,7 +13,7 @@ export class OverdueLeases {
   /** The lease must not be in the queue. */
   add(lease: LeaseId, owner: string | null): void {
     this.#owners.set(lease, owner);
-    this.#byOwner.set(owner, (this.#byOwner.get(owner) ?? new Set<LeaseId>()).add(lease));
+    this.#byOwner.getOrInsertComputed(owner, () => new Set()).add(lease);
   }
 
   delete(lease: LeaseId): void {

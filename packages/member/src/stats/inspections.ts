@@ -159,11 +159,9 @@ export class Inspections {
 
   async #request(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
     const query = `${type} ${member}`;
-    const result =
-      this.#shared.get(query) ??
-      this.#send(member, (request) => ({ type, request })).finally(() => this.#shared.delete(query));
-    this.#shared.set(query, result);
-    return result;
+    return this.#shared.getOrInsertComputed(query, () =>
+      this.#send(member, (request) => ({ type, request })).finally(() => this.#shared.delete(query)),
+    );
   }
 
   async #send(member: MemberId, build: (request: PeerRequestId) => Inspection): Promise<StatsResult> {

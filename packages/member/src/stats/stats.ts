@@ -329,7 +329,6 @@ function appendSample(
   sample: MemberSample,
   max: number,
 ): void {
-  const samples = byMember.get(member) ?? { minutes: [], hours: [], day: [] };
-  byMember.set(member, samples);
+  const samples = byMember.getOrInsertComputed(member, () => ({ minutes: [], hours: [], day: [] }));
   if (samples[span].push(sample) > max) samples[span].shift();
 }

@@ -37,7 +37,7 @@ export class LargeRevisions {
   }
 
   add(watch: Watch): void {
-    this.#waiting.set(watch.client, (this.#waiting.get(watch.client) ?? new Set<Watch>()).add(watch));
+    this.#waiting.getOrInsertComputed(watch.client, () => new Set()).add(watch);
     this.wake();
   }
 

@@ -160,9 +160,7 @@ export class UnsyncedWatches {
     const group = [...this.#waiting].filter((watch) => watch === first || (isInPage(watch) && this.#isReady(watch)));
     const byFilter = new Map<WatchFilter, Watch[]>();
     for (const watch of group) {
-      const sameFilter = byFilter.get(watch.filter);
-      if (sameFilter === undefined) byFilter.set(watch.filter, [watch]);
-      else sameFilter.push(watch);
+      byFilter.getOrInsert(watch.filter, []).push(watch);
     }
     const nowMs = this.#context.clock.nowMs();
     let [bytes, workBytes, checks, resumeAt] = [0, 0, 0, next];

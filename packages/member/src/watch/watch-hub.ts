@@ -203,9 +203,7 @@ export class WatchHub implements Component {
       this.#prune(filter.selectors.length);
       for (const range of filter.selectors) this.#live.add(range, filter);
     }
-    const watches = filter.live.get(client);
-    if (watches === undefined) filter.live.set(client, new Set([watch]));
-    else watches.add(watch);
+    filter.live.getOrInsertComputed(client, () => new Set()).add(watch);
   }
 
   /** Keeps a watch out of the index. Every revision would visit it there, and no budget could cut it off. */

@@ -102,8 +102,10 @@ export class ConnectionTable implements HostConnections {
   /** Adds a connection until it closes. Returns the connection that was closed because the port is full, or `null`. */
   add(socket: Socket): Socket | null {
     const client = clientIdentity(socket.remoteAddress);
-    const connections = this.#clients.get(client) ?? { pending: new Set(), established: new Set() };
-    this.#clients.set(client, connections);
+    const connections = this.#clients.getOrInsertComputed(client, () => ({
+      pending: new Set(),
+      established: new Set(),
+    }));
     connections.pending.add(socket);
     this.#pending.set(socket, client);
     socket.once('close', () => this.#remove(client, socket));

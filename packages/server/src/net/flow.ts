@@ -26,13 +26,11 @@ let unnumbered = 0;
 
 /** Returns who pays for a connection. All its layers share the object, so authentication names the client for all. */
 export function flowOf(socket: Socket): ClientTransport['flow'] {
-  const flow = flows.get(socket) ?? {
+  return flows.getOrInsertComputed(socket, () => ({
     client: clientIdentity(socket.remoteAddress),
     // A Unix socket has no port.
     connection: socket.remotePort ?? 1 + (unnumbered++ % 0xffff),
-  };
-  flows.set(socket, flow);
-  return flow;
+  }));
 }
 
 /** Gives `wrapper`, which carries the plain text of `socket`, the same flow. */

@@ -86,8 +86,7 @@ export class PeerDialer {
     }
     for (const route of peers) {
       const { id } = route;
-      const connections = this.#connections.get(id) ?? this.#createConnections(id);
-      this.#connections.set(id, connections);
+      const connections = this.#connections.getOrInsertComputed(id, () => this.#createConnections(id));
       for (const channel of channels) connections[channel].setRoute(route);
     }
   }

@@ -42,8 +42,9 @@ export class PeerLocator {
   async locate(url: string): Promise<PeerLocation> {
     if (this.#found?.url === url) return this.#found.location;
     const { host } = parseEndpoint(url);
-    const addresses = this.#lookups.get(host) ?? lookUp(host).finally(() => this.#lookups.delete(host));
-    this.#lookups.set(host, addresses);
+    const addresses = this.#lookups.getOrInsertComputed(host, () =>
+      lookUp(host).finally(() => this.#lookups.delete(host)),
+    );
     return { addresses: await addresses, isSource: false };
   }
 

@@ -32,9 +32,7 @@ const known = new WeakMap<Socket, Presented>();
 
 /** Returns what the client of an open connection has presented. Logs why a certificate identifies nobody. */
 export function readClientCertificate(transport: Socket, log: Pick<Logger, 'warn'>): Presented {
-  const presented = known.get(transport) ?? identify(transport, log);
-  known.set(transport, presented);
-  return presented;
+  return known.getOrInsertComputed(transport, () => identify(transport, log));
 }
 
 function identify(transport: Socket, log: Pick<Logger, 'warn'>): Presented {

@@ -21,7 +21,7 @@ const configuration = {
     noUnusedLocals: false,
     noUnusedParameters: false,
     allowUnreachableCode: true,
-    lib: ['ES2025', 'ESNext.Disposable', 'DOM'],
+    lib: ['ES2026', 'ESNext.Disposable', 'DOM'],
     types: ['node'],
   },
   include: ['packages/*/src'],

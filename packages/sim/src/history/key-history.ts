@@ -52,10 +52,9 @@ export class KeyHistory {
   /** Adds the next revision, and derives the previous value of each change. */
   append(revision: number, changes: readonly Change[], author: string | null = null): void {
     const withPrevious = changes.map(({ key, value }): Change => {
-      const versions = this.#versions.get(key) ?? [];
+      const versions = this.#versions.getOrInsert(key, []);
       const last = versions.at(-1);
       versions.push({ revision, value });
-      this.#versions.set(key, versions);
       return last === undefined && !this.#isWhole ? { key, value } : { key, value, previous: last?.value ?? null };
     });
     this.#revisions.push({ revision, changes: withPrevious, author });

@@ -67,11 +67,6 @@ export class CausalResponses implements Observer {
 
   #between(from: MemberId, to: MemberId, term: number): Responses {
     const key = (term * maxMembers + from) * maxMembers + to;
-    let responses = this.#responses.get(key);
-    if (responses === undefined) {
-      responses = { match: 0, readSequence: 0, readRequests: new Set() };
-      this.#responses.set(key, responses);
-    }
-    return responses;
+    return this.#responses.getOrInsertComputed(key, () => ({ match: 0, readSequence: 0, readRequests: new Set() }));
   }
 }

@@ -104,10 +104,6 @@ export class DurableBeforeSent implements Observer {
   }
 
   #reportedBy(host: Driver): Reported {
-    const existing = this.#reported.get(host.id);
-    if (existing !== undefined) return existing;
-    const initial = { term: 0, acknowledgedTerm: 0, acknowledgedIndex: 0 };
-    this.#reported.set(host.id, initial);
-    return initial;
+    return this.#reported.getOrInsertComputed(host.id, () => ({ term: 0, acknowledgedTerm: 0, acknowledgedIndex: 0 }));
   }
 }

@@ -10,9 +10,8 @@ export class ElectionSafety implements Observer {
 
   onOutput(host: Driver, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
-    const other = this.#leaders.get(leadership.term) ?? host.id;
+    const other = this.#leaders.getOrInsert(leadership.term, host.id);
     assertInvariant(other === host.id, this.name, () => `${other} and ${host.id} both led term ${leadership.term}`);
-    this.#leaders.set(leadership.term, host.id);
   }
 }
 
@@ -28,12 +27,11 @@ export class OneVotePerTerm implements Observer {
 
   #cast(voter: number, term: number, candidate: number): void {
     const key = `${voter}@${term}`;
-    const earlier = this.#votes.get(key) ?? candidate;
+    const earlier = this.#votes.getOrInsert(key, candidate);
     assertInvariant(
       earlier === candidate,
       this.name,
       () => `${voter} voted for ${earlier} and for ${candidate} in term ${term}`,
     );
-    this.#votes.set(key, candidate);
   }
 }

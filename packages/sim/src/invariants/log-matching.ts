@@ -19,13 +19,12 @@ export class LogMatching implements Observer {
     const chain = this.#ledger.memoryOf(host.id);
     for (const { index, term } of persist?.entries ?? []) {
       const byTerm = (this.#chains[index] ??= new Map<number, number>());
-      const expected = byTerm.get(term) ?? chain[index];
+      const expected = byTerm.getOrInsert(term, chain[index] as number);
       assertInvariant(
         expected === chain[index],
         this.name,
         () => `entry ${index} of term ${term} has a different prefix on ${host.id}`,
       );
-      byTerm.set(term, chain[index] as number);
     }
   }
 }

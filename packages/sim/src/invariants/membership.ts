@@ -77,9 +77,7 @@ export class Configurations implements Observer {
   }
 
   #format(configuration: Configuration): string {
-    const text = this.#formatted.get(configuration) ?? JSON.stringify(configuration);
-    this.#formatted.set(configuration, text);
-    return text;
+    return this.#formatted.getOrInsertComputed(configuration, () => JSON.stringify(configuration));
   }
 
   #checkCurrent(host: Driver, history: readonly LoggedConfiguration[]): void {
@@ -106,9 +104,7 @@ export class ElectedByVoters implements Observer {
   onSend(_host: Driver, message: Message): void {
     if (message.type !== 'voteResponse' || !message.granted) return;
     const key = `${message.to}@${message.term}`;
-    const granted = this.#granted.get(key) ?? new Set([message.to]);
-    granted.add(message.from);
-    this.#granted.set(key, granted);
+    this.#granted.getOrInsertComputed(key, () => new Set([message.to])).add(message.from);
   }
 
   onOutput(host: Driver, { leadership }: Output): void {

@@ -193,7 +193,7 @@ export class LockHistory {
       request.state = 'over';
     }
     if (response.state !== 'held' && response.state !== 'queued') return;
-    this.#bySession.set(session, (this.#bySession.get(session) ?? new Set()).add(request));
+    this.#bySession.getOrInsertComputed(session, () => new Set()).add(request);
     if (response.state === 'held') return this.#grant(request, response.fence);
     request.state = 'waiting';
     this.#step('queued', request);
@@ -242,11 +242,7 @@ export class LockHistory {
   }
 
   #session(id: number): LoggedSession {
-    const existing = this.sessions.get(id);
-    if (existing !== undefined) return existing;
-    const session = { epoch: 0, alive: true };
-    this.sessions.set(id, session);
-    return session;
+    return this.sessions.getOrInsertComputed(id, () => ({ epoch: 0, alive: true }));
   }
 
   #grant(request: LoggedRequest | null, fence: number): void {

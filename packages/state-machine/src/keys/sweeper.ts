@@ -124,11 +124,10 @@ export class Sweeper {
   #expireOrDefer(version: Version): number {
     const owner = this.#ownerOf(version);
     if (owner === null) return this.#expire(version);
-    let deferred = this.#deferred.get(owner);
-    if (deferred === undefined) {
-      deferred = { versions: new VersionQueue((item) => this.#keys.revision(item)), bytes: 0 };
-      this.#deferred.set(owner, deferred);
-    }
+    const deferred = this.#deferred.getOrInsertComputed(owner, () => ({
+      versions: new VersionQueue((item) => this.#keys.revision(item)),
+      bytes: 0,
+    }));
     deferred.versions.push(version);
     deferred.bytes += this.#bytesFreedBy(version);
     return 0;

@@ -137,8 +137,7 @@ export class WritePlan {
     const lease = leases.get(id);
     if (lease === undefined) throw new ProtocolError('NOT_FOUND', `there is no lease ${id}`);
     this.#growth ??= new Map();
-    const growth = this.#growth.get(id) ?? { keys: 0, eventBytes: 0 };
-    this.#growth.set(id, growth);
+    const growth = this.#growth.getOrInsertComputed(id, () => ({ keys: 0, eventBytes: 0 }));
     if (current === null || keys.lease(current) !== id) {
       growth.keys += 1;
       growth.eventBytes += deletionBytes(key);

@@ -74,8 +74,7 @@ class DeadlockDetector {
   *#blockers(request: LockRequest, { lock, mode }: Claim, scans: Map<Lock, LockScan>): Generator<LockRequest, void> {
     if (mode === 'permits') return;
     if (request.isUpgrading) return yield* this.#blockingHolders(lock, request);
-    const scan = scans.get(lock) ?? new LockScan(lock);
-    scans.set(lock, scan);
+    const scan = scans.getOrInsertComputed(lock, () => new LockScan(lock));
     // A pending upgrade makes the lock exclusive before any queued request is granted.
     const conflicts = mode === 'exclusive' || lock.isExclusive || lock.upgrading !== null;
     if (conflicts && !scan.visitedHolders) {

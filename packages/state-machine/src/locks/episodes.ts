@@ -93,7 +93,10 @@ function sizeOf({ holder, lock, pattern }: ContentionEpisode): number {
 }
 
 function recordOf({ episodes }: EpisodeState, namespace: string): EpisodesRecord {
-  const record = episodes.get(namespace) ?? { table: 'episodes', checksum: null, namespace, episodes: [] };
-  episodes.set(namespace, record);
-  return record;
+  return episodes.getOrInsertComputed(namespace, () => ({
+    table: 'episodes',
+    checksum: null,
+    namespace,
+    episodes: [],
+  }));
 }

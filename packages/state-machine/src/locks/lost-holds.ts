@@ -72,8 +72,7 @@ export class LostHolds {
   readonly #groups = new Map<string, Group>();
 
   add(record: LostHoldRecord): LostHoldRecord {
-    const group = this.#groups.get(record.namespace) ?? new Group();
-    this.#groups.set(record.namespace, group);
+    const group = this.#groups.getOrInsertComputed(record.namespace, () => new Group());
     for (const { records } of [this, group]) records.push(record);
     group.charge(record.hold, sizeOf(record));
     this.bytes += sizeOf(record);

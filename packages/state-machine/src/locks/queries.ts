@@ -191,8 +191,7 @@ export class HoldCheck {
     if (holder !== null) return findHolds(this.#state, name, fence, holder).length > 0;
     const lock = this.#state.locks.get(lockKey(name));
     if (lock === undefined) return false;
-    const fences = this.#fences.get(lock) ?? activeFences(lock);
-    this.#fences.set(lock, fences);
+    const fences = this.#fences.getOrInsertComputed(lock, () => activeFences(lock));
     return fences.has(fence);
   }
 }

@@ -136,10 +136,9 @@ async function findAffected(
     const { kind, nameBytes, owner } = request;
     const roles = possibleRoles(rules, owner);
     if (!concerns(owner, roles)) continue;
-    const allows =
-      allowsByOwner.get(owner) ??
-      compileGrants(rules.roles.flatMap(({ grants, name }) => (roles.includes(name) ? grants : [])));
-    allowsByOwner.set(owner, allows);
+    const allows = allowsByOwner.getOrInsertComputed(owner, () =>
+      compileGrants(rules.roles.flatMap(({ grants, name }) => (roles.includes(name) ? grants : []))),
+    );
     if (lost === 'credentials' || !allows(`${kind}s hold`, nameBytes)) affected.push(request);
   }
   return affected;

@@ -79,7 +79,6 @@ export function isSame(a: string | null, b: string | null): boolean {
 function sharesChange(base: string | null, a: string, b: string): boolean {
   const resultOf = (change: Difference): string | null => ('valueText' in change ? change.valueText : null);
   const results = new Map<string, (string | null)[]>();
-  for (const change of differences(base, a))
-    results.set(change.path, [...(results.get(change.path) ?? []), resultOf(change)]);
+  for (const change of differences(base, a)) results.getOrInsert(change.path, []).push(resultOf(change));
   return differences(base, b).some((change) => results.get(change.path)?.some((one) => isSame(one, resultOf(change))));
 }

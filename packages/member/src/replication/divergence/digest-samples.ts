@@ -57,8 +57,7 @@ export class DigestSamples {
   }
 
   receive(peer: MemberId, samples: readonly Sample[]): void {
-    const digests = this.#received.get(peer) ?? new Map<number, Sample>();
-    this.#received.set(peer, digests);
+    const digests = this.#received.getOrInsertComputed(peer, () => new Map());
     for (const sample of samples) digests.set(sample.index, sample);
     for (const index of digests.keys()) {
       if (digests.size <= bounds.retainedDigests) break;

@@ -68,7 +68,7 @@ export class JoinedSessions {
 
   #listen(keys: readonly string[], listener: () => void): Cancel {
     const listeners = this.#listeners;
-    for (const key of keys) listeners.set(key, (listeners.get(key) ?? new Set()).add(listener));
+    for (const key of keys) listeners.getOrInsertComputed(key, () => new Set()).add(listener);
     return () => {
       for (const key of keys) {
         listeners.get(key)?.delete(listener);

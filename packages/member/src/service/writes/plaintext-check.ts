@@ -91,7 +91,7 @@ function* carriedByBranch(keys: Keys, branch: Txn['then']): Generator<Carried, v
   for (const { name, value } of puts) {
     const isRelease = name.startsWith(configKeys.release);
     const key = isRelease ? name.slice(configKeys.release.length) : name;
-    documents.set(key, [...(documents.get(key) ?? []), { value, isRelease }]);
+    documents.getOrInsert(key, []).push({ value, isRelease });
   }
   for (const [key, values] of documents) {
     const name = configKeys.policy + key;

@@ -48,8 +48,7 @@ export class WriteQueue {
   add(mutation: Mutation, position?: number): void {
     const { origin } = mutation;
     const lane = laneOf(origin);
-    const queue = this.#lanes.get(lane) ?? new FairQueue<Mutation>(({ bytes }) => bytes);
-    this.#lanes.set(lane, queue);
+    const queue = this.#lanes.getOrInsertComputed(lane, () => new FairQueue<Mutation>(({ bytes }) => bytes));
     queue.add(origin.from === 'client' ? origin.client : origin.from, mutation, position);
     this.length++;
     this.bytes += mutation.bytes;

@@ -53,10 +53,9 @@ export class BoundedTable<T extends Usage> {
 
   /** Adds a row, and records its first transition. */
   add(usage: T, namespace: string, transition: LockTransition): void {
-    const group = this.#groups.get(namespace) ?? { namespace, rows: new Set(), floorMs: 0 };
+    const group = this.#groups.getOrInsertComputed(namespace, () => ({ namespace, rows: new Set(), floorMs: 0 }));
     const row = { usage, group, bytes: 0, weightMs: 0 };
     group.rows.add(row);
-    this.#groups.set(namespace, group);
     this.#rows.set(usage.key, row);
     this.record(usage.key, transition);
   }

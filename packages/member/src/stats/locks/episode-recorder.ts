@@ -141,12 +141,11 @@ export class EpisodeRecorder {
     const byRequest = new Map<number, Blamed<T>>();
     for (const wait of waits) {
       const { atMs, key, request } = wait;
-      if (!longest.has(key)) {
+      const holder = longest.getOrInsertComputed(key, () => {
         const holds = locks.holds(key, lockStatsLimits.maxHolders, atMs);
         const oldest = holds.reduce(older, ended.get(key) ?? null);
-        longest.set(key, oldest && describeHolder(oldest));
-      }
-      const holder = longest.get(key) ?? null;
+        return oldest && describeHolder(oldest);
+      });
       const previous = byRequest.get(request)?.[1];
       if (previous === undefined || isLonger(holder, previous)) byRequest.set(request, [wait, holder]);
     }
@@ -185,9 +184,7 @@ export class EpisodeRecorder {
   }
 
   #episodesOf(namespace: string): Map<string, OpenEpisode> {
-    const episodes = this.#open.get(namespace) ?? new Map<string, OpenEpisode>();
-    this.#open.set(namespace, episodes);
-    return episodes;
+    return this.#open.getOrInsertComputed(namespace, () => new Map());
   }
 }
 

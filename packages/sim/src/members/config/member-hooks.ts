@@ -34,7 +34,5 @@ export function configHooks(
 async function validateOnce(validation: Validation): Promise<Problem | null> {
   const { schema, value } = validation;
   const key = JSON.stringify([schema, value && withoutId(textOf(value))]);
-  const result = validations.get(key) ?? validate(validation);
-  validations.set(key, result);
-  return result;
+  return validations.getOrInsertComputed(key, () => validate(validation));
 }

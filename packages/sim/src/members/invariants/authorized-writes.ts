@@ -27,7 +27,7 @@ export class AuthorizedWrites implements WireObserver {
   onReceived({ token }: TappedConnection, message: ClientMessage): void {
     if (message.type !== 'mutate') return;
     const key = fingerprintOf(message.operation);
-    this.#senders.set(key, (this.#senders.get(key) ?? new Set<string | null>()).add(token));
+    this.#senders.getOrInsertComputed(key, () => new Set()).add(token);
   }
 
   onApply(logged: AppliedCommand): void {

@@ -67,11 +67,11 @@ export class BlockedPrincipals implements WireObserver {
   }
 
   #recordOf(member: Member): MemberRecord {
-    let record = this.#members.get(member);
-    if (record === undefined) {
-      record = { rules: noRules, installed: Number.POSITIVE_INFINITY, applied: -1, connections: new Set() };
-      this.#members.set(member, record);
-    }
-    return record;
+    return this.#members.getOrInsertComputed(member, () => ({
+      rules: noRules,
+      installed: Number.POSITIVE_INFINITY,
+      applied: -1,
+      connections: new Set(),
+    }));
   }
 }

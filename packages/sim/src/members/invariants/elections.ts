@@ -76,12 +76,8 @@ export class Elections implements MemberObserver {
   }
 
   #statesOf(election: string): ElectionState[] {
-    const existing = this.#states.get(election);
-    if (existing !== undefined) return existing;
     // An election starts without a leader.
-    const states: ElectionState[] = [null];
-    this.#states.set(election, states);
-    return states;
+    return this.#states.getOrInsertComputed(election, () => [null]);
   }
 
   #last(election: string): ElectionState {

@@ -25,8 +25,7 @@ export class InspectionChecker implements MemberObserver {
 
   onLockChange({ entry, touched }: LockEntry): void {
     for (const lock of touched) {
-      const versions = this.#versions.get(lock.name) ?? [];
-      this.#versions.set(lock.name, versions);
+      const versions = this.#versions.getOrInsert(lock.name, []);
       versions.push({ index: entry.index, text: formatLoggedLock(lock) });
       if (versions.length > 2 * maxVersions) versions.splice(0, maxVersions);
     }

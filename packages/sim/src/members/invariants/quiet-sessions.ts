@@ -20,8 +20,7 @@ export class QuietSessions implements MemberObserver {
   onApply({ applied: { deadlines, response }, command }: AppliedCommand): void {
     if (command?.identity.by === 'session' && response !== null) {
       const { acknowledgedBelow, sequence, session } = command.identity;
-      const kept = this.#kept.get(session) ?? new Map<number, number>();
-      this.#kept.set(session, kept);
+      const kept = this.#kept.getOrInsertComputed(session, () => new Map());
       for (const old of kept.keys()) if (old < acknowledgedBelow) kept.delete(old);
       if (sequence !== unnumbered && response.type !== 'error') kept.set(sequence, encodeResult(response).length);
     }

@@ -10,8 +10,7 @@ export class WaysOut implements WireObserver {
   readonly #pending = new WeakMap<TappedConnection, Map<number, Mutate>>();
 
   onReceived(from: TappedConnection, message: ClientMessage): void {
-    if (message.type === 'mutate')
-      this.#pending.set(from, (this.#pending.get(from) ?? new Map()).set(message.id, message));
+    if (message.type === 'mutate') this.#pending.getOrInsertComputed(from, () => new Map()).set(message.id, message);
   }
 
   onSent(to: TappedConnection, message: MemberMessage): void {

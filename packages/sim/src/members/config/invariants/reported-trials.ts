@@ -34,7 +34,7 @@ export class ReportedTrials implements ConfigObserver {
     for (const { after } of documents) {
       if (after.record?.step === undefined) continue;
       const release = nameOf(after.record);
-      this.#steps.set(release, [...(this.#steps.get(release) ?? []), after.record.step]);
+      this.#steps.getOrInsert(release, []).push(after.record.step);
     }
     for (const key of keys) {
       this.#written.add(key);
