@@ -80,7 +80,7 @@ async function createKeyFile(directory: string): Promise<void> {
 /** Returns the compressed point (SEC 1) in base64url, or `null` if the certificate has no P-256 key. */
 export function encodePublicKey(certificate: X509Certificate | null): string | null {
   try {
-    // `asymmetricKeyDetails` would abort Node.js if the point is at infinity.
+    // The prefix includes the length, so it also rules out the point at infinity.
     const der = certificate?.publicKey.export({ type: 'spki', format: 'der' });
     if (der?.subarray(0, keyPrefix.length).equals(keyPrefix) !== true) return null;
     return ECDH.convertKey(der.subarray(keyPrefix.length), curve, undefined, 'base64url', 'compressed');
