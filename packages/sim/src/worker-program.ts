@@ -20,7 +20,7 @@ const nodeFlags = [
 export type StartWorker = (task: object, stdio?: ForkOptions['stdio']) => ChildProcess;
 
 /**
- * Bundles a program that runs seeds. Under tsx, naming each new closure takes a fifth of the run time.
+ * Bundles a program that runs seeds. Loading the sources instead would cost each worker about two seconds.
  *
  * @param directory The simulator's package, or a copy of it.
  * @param program The path of the program within `src`.

@@ -7,7 +7,7 @@ interface LocalClock {
   trueTime(local: number): number;
 }
 
-/** Kinds of callbacks, in the order in which they run after a pause (measured on Node.js 20 with SIGSTOP). */
+/** Kinds of callbacks, in the order in which they run after a pause (measured on Node.js 26 with SIGSTOP). */
 const kinds = ['timers', 'arrivals', 'immediates'] as const;
 type Kind = (typeof kinds)[number];
 

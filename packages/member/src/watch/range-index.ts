@@ -39,9 +39,7 @@ export class RangeIndex<T> {
 
   /** The range must not be in the index yet. */
   insert(span: Span, value: T): void {
-    // In Node.js 20, nodes that are built by spreading `span` make the whole tree about ten times slower.
-    const { end, start } = span;
-    this.#root = insertNode(this.#root, { start, end, value, left: null, right: null, height: 1, maxEnd: end });
+    this.#root = insertNode(this.#root, { ...span, value, left: null, right: null, height: 1, maxEnd: span.end });
   }
 
   remove(span: Span): void {

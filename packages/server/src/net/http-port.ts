@@ -196,7 +196,7 @@ export class HttpPort {
     request.toOriginForm();
     const stream = request.socket as unknown as HttpStream;
     await stream.waitForTurn(request, response);
-    // Node.js refuses some requests by itself. In Node.js 20, a response that waits behind one may never emit `close`.
+    // Node.js 26 refuses some requests by itself and may then close the connection. A request behind one must not run.
     if (response.socket === null) await new Promise((resolve) => response.once('socket', resolve));
     await this.#admission.scheduler.inTurn(stream.flow, 0, async () => this.#handle(request, response));
   }

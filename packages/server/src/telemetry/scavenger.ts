@@ -23,7 +23,7 @@ function v8Heap(): Heap {
  * Collects the young generation whenever buffers have grown by `maxGrowthBytes`.
  *
  * V8 schedules a scavenge by the size of young objects, and a buffer of any length is a small object. Under a load of
- * large values, Node.js 24 would free dead buffers only in full collections, which take many times as long.
+ * large values, Node.js 26 would free dead buffers only in full collections, which take many times as long.
  */
 export function scavengeBuffers(heap: Heap = v8Heap()): Disposable {
   let previousBytes = heap.bufferBytes();

@@ -4,7 +4,7 @@ import { duplexPair } from 'node:stream';
 import { connect, createSecureContext, createServer } from 'node:tls';
 import type { KeyedCertificate } from './certificates.ts';
 
-/** The default of Node.js 24 and of most Linux distributions. It rejects RSA keys below 2048 bits, and SHA-1. */
+/** The default of Node.js 26 and of most Linux distributions. It rejects RSA keys below 2048 bits, and SHA-1. */
 const ciphers = 'DEFAULT:@SECLEVEL=2';
 
 /**

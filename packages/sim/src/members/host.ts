@@ -291,7 +291,7 @@ export class MemberHost {
     this.#isReliable = true;
   }
 
-  /** After SIGSTOP timers run first, and then the sockets are read (measured on Node 20). */
+  /** After SIGSTOP timers run first, and then the sockets are read (measured on Node.js 26). */
   #resume(): void {
     if (this.isPaused) return;
     const { arrivals, timers } = this.#deferred;
