@@ -183,7 +183,7 @@ function spawnChild(heapMib: number): ChildProcess {
       ? ['/bin/sh', '-c', 'ulimit -c 0; echo 1000 >/proc/self/oom_score_adj; exec "$0" "$@"']
       : []),
     process.execPath,
-    ...(isSource ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
+    ...(isSource ? ['--conditions=conclave-source'] : []),
     `--max-old-space-size=${heapMib}`,
     // The young generation is not part of that limit. It takes three times this size.
     '--max-semi-space-size=4',
