@@ -13,11 +13,7 @@ export function jsonBytes(
   encoding: string = `${field}Encoding`,
 ): Readonly<Record<string, string>> {
   const text = toExactText(bytes);
-  return text === null ? { [field]: toBase64(bytes), [encoding]: 'base64' } : { [field]: text };
-}
-
-function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('base64');
+  return text === null ? { [field]: bytes.toBase64(), [encoding]: 'base64' } : { [field]: text };
 }
 
 /** Matches a backslash that could be mistaken for the start of an escape sequence. */
@@ -26,7 +22,7 @@ const ambiguousBackslash = /\\(?=[\\ntu\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}])/gu;
 /** Formats a key or name unambiguously: as text with control characters escaped, or as `base64:…`. */
 export function formatKey(bytes: Uint8Array): string {
   const text = toExactText(bytes);
-  if (text === null) return `base64:${toBase64(bytes)}`;
+  if (text === null) return `base64:${bytes.toBase64()}`;
   return escapeControls(text.replace(ambiguousBackslash, String.raw`\\`)).replace(/^base64:/, String.raw`base64\u003a`);
 }
 
@@ -36,7 +32,7 @@ export function formatCount(count: number, noun: string): string {
 
 /** Formats a value as text or `base64:…`. Does not escape control characters. */
 export function formatValue(bytes: Uint8Array): string {
-  return toExactText(bytes) ?? `base64:${toBase64(bytes)}`;
+  return toExactText(bytes) ?? `base64:${bytes.toBase64()}`;
 }
 
 export function jsonEntry({ createRevision, keyBytes, modRevision, value, version }: Entry): JsonFields {

@@ -82,5 +82,5 @@ export async function readVersions(client: Client, name: string, options: DiffOp
 function toComparableText(entry: Entry | null): string | null {
   if (entry === null) return null;
   const { value } = entry;
-  return toExactText(value) ?? `data:;base64,${btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join(''))}`;
+  return toExactText(value) ?? `data:;base64,${value.toBase64()}`;
 }

@@ -129,7 +129,7 @@ export class EtcdConnection implements LoginEvents {
   /** Closes the oldest login without calls, or else the new one. */
   #displaceOneExcept(newest: Login): void {
     const busy = new Set([...this.#calls].map(({ login }) => login));
-    this.#close([...this.#logins.values()].find((login) => login.wasOpened && !busy.has(login)) ?? newest, displaced);
+    this.#close(this.#logins.values().find((login) => login.wasOpened && !busy.has(login)) ?? newest, displaced);
   }
 
   #close(login: Login, status: StatusError): void {

@@ -1,5 +1,6 @@
 import { ProtocolError } from './error.ts';
 import { isPlainSecret, joinSecretBytes } from './join-secret.ts';
+import { fromLatin1, toLatin1 } from './latin1.ts';
 import { memberUrlProblem } from './member-url.ts';
 
 /** Everything a new member needs to join. Keep it secret: until it is used, anyone can join with it. */
@@ -21,18 +22,14 @@ export interface JoinToken {
   }[];
 }
 
-// Globals of both Node.js and browsers, declared here so that this package needs the typings of neither.
-declare const btoa: (binary: string) => string;
-declare const atob: (base64: string) => string;
-
 const maxTokenLength = 65_536;
 
 /** Encodes the token as a JSON array in base64url. Its version is the level that introduced its kind of secret. */
 export function encodeJoinToken({ clientUrl, clusterId, member, members, peerUrl, secret }: JoinToken): string {
   const peers = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl, peer.key]);
   const version = isPlainSecret(secret) ? 1 : 2;
-  const fields = [version, clusterId, member, toBase64url(String.fromCharCode(...secret)), clientUrl, peerUrl, peers];
-  return toBase64url(escapeNonAscii(JSON.stringify(fields)));
+  const fields = [version, clusterId, member, toBase64url(secret), clientUrl, peerUrl, peers];
+  return toBase64url(fromLatin1(escapeNonAscii(JSON.stringify(fields))));
 }
 
 /** Throws INVALID_ARGUMENT. */
@@ -50,7 +47,7 @@ export function decodeJoinToken(token: string): JoinToken {
 function parse(token: string): unknown[] {
   if (token.length > maxTokenLength) throw malformedToken();
   try {
-    const fields: unknown = JSON.parse(fromBase64url(token.trim()));
+    const fields: unknown = JSON.parse(toLatin1(fromBase64url(token.trim())));
     if (Array.isArray(fields)) return fields as unknown[];
   } catch {
     throw malformedToken();
@@ -84,21 +81,22 @@ function invalidToken(problem: string): ProtocolError {
 /** Returns an empty array if the secret is malformed. */
 function parseSecret(secret: unknown): Uint8Array {
   try {
-    return Uint8Array.from(typeof secret === 'string' ? fromBase64url(secret) : '', (char) => char.charCodeAt(0));
+    return fromBase64url(typeof secret === 'string' ? secret : '');
   } catch {
     return new Uint8Array(0);
   }
 }
 
-/** `btoa` accepts only single-byte characters. */
+/** A token is decoded with one character for each byte. */
 function escapeNonAscii(json: string): string {
   return json.replaceAll(/[\u007f-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-function toBase64url(binary: string): string {
-  return btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+function toBase64url(bytes: Uint8Array): string {
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
-function fromBase64url(text: string): string {
-  return atob(text.replaceAll('-', '+').replaceAll('_', '/'));
+/** Accepts both alphabets. */
+function fromBase64url(text: string): Uint8Array {
+  return Uint8Array.fromBase64(text.replaceAll('-', '+').replaceAll('_', '/'));
 }

@@ -70,7 +70,7 @@ export function unknownRecord(key: Uint8Array, problem: string, options?: ErrorO
 }
 
 function nameRecord(key: Uint8Array): string {
-  return `record ${Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+  return `record ${key.toHex()}`;
 }
 
 /** Throws `DamagedStateError` if loaded records contradict each other. */

@@ -67,8 +67,7 @@ const inspect = command({
     await withClient(flags, async ({ call, client }) => {
       const info = await inspectAs('lease', { call, client }, id);
       if (info === null) throw new NegativeResult(`lease ${id} not found`);
-      const attached: Uint8Array[] = [];
-      for await (const key of listLeaseKeys(client, id, call)) attached.push(key);
+      const attached = await Array.fromAsync(listLeaseKeys(client, id, call));
       const { keys, remainingMs, ttlMs } = info;
       report(flags, { id, ttlMs, remainingMs, keys, attached: attached.map(jsonKey) }, [
         ['lease', id],

@@ -14,10 +14,7 @@ const list = command({
   json: '{sessions:[{id,ttlMs,keys,holds,owner,metadata}]}',
   flags: clientFlags,
   async run(flags) {
-    const sessions: LeaseInfo[] = [];
-    await withClient(flags, async ({ call, client }) => {
-      for await (const info of listSessions(client, call)) sessions.push(info);
-    });
+    const sessions = await withClient(flags, async ({ call, client }) => Array.fromAsync(listSessions(client, call)));
     const rows = sessions.map(({ holds, id, keys, metadata, owner, ttlMs }) => {
       return [id, ttlMs, keys, holds, owner, formatMetadata(metadata)];
     });

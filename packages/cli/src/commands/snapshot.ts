@@ -203,7 +203,7 @@ function reportContents(flags: OutputFlags, file: string, inspected: InspectedSn
   const { id, position } = meta;
   const { compacted, holds, incarnation, keys, leases, level, revision, sessions } = contents;
   const savedAt = new Date(savedAtMs).toISOString();
-  const digestHex = Buffer.from(digest).toString('hex');
+  const digestHex = digest.toHex();
   const state = { incarnation, level, revision, compacted, keys, leases, sessions, holds, records };
   const source = { clusterId, snapshot: id, savedAt, index: position.index, term: position.term };
   report(flags, { file, intact: true, fileBytes, chunks, ...source, digest: digestHex, ...state }, [

@@ -13,7 +13,6 @@ import {
   type RuleChange,
 } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import {
   array,
   check,
@@ -336,9 +335,9 @@ export async function createToken(
   checkOptions(options, tokenRules);
   const { note = '', roles, ttlMs = 90 * dayMs, ...write } = options;
   if (roles !== undefined) checkRoles('roles', roles);
-  const id = bytesToHex(random.bytes(tokenIdBytes));
+  const id = random.bytes(tokenIdBytes).toHex();
   // Secret scanners can match the prefix, and the ID shows which token to revoke after a leak.
-  const token = `conclave_${id}_${bytesToHex(random.bytes(tokenSecretBytes))}`;
+  const token = `conclave_${id}_${random.bytes(tokenSecretBytes).toHex()}`;
   const expiresAtMs = ttlMs === null ? null : Math.floor(clock.wallMs()) + ttlMs;
   const changes: RuleChange[] =
     roles === undefined ? [] : [{ type: 'principalSet', principal: { name: principal, roles } }];

@@ -1,4 +1,5 @@
-// JSON whose whole numbers keep their digits. Not every browser has `JSON.rawJSON` and source text in a reviver.
+// JSON whose whole numbers keep their digits. The reader uses no reviver, because one overflows the stack on deep
+// input.
 import { withoutByteOrderMark } from './text.ts';
 
 type Container = Record<string, unknown>;
@@ -84,21 +85,14 @@ function toWhole(text: string): bigint | null {
 
 /** Like `JSON.stringify`, but `parseJson` returns each large `number` and each `bigint` as it was. */
 export function stringifyJson(value: unknown, indent?: number | string): string {
-  const found: string[] = [];
-  const takeLarge = (part: unknown): boolean => {
-    if (typeof part === 'bigint') return found.push(String(part)) > 0;
-    const isMisread =
-      typeof part === 'number' && Number.isFinite(part) && typeof toExact(part, String(part)) === 'bigint';
-    return isMisread && found.push(part.toExponential()) > 0;
-  };
-  const print = (digit: number): string =>
-    JSON.stringify(value, (_name, part: unknown) => (takeLarge(part) ? digit : part), indent);
-  const zeros = print(0);
-  if (found.length === 0) return zeros;
-  // The two texts differ exactly where such a number belongs, so no string can pass for a placeholder.
-  const ones = print(1);
-  let next = 0;
-  return zeros.replace(/0/g, (digit, at: number) => (ones[at] === digit ? digit : found[next++]!));
+  return JSON.stringify(value, keepDigits, indent);
+}
+
+function keepDigits(_name: string, part: unknown): unknown {
+  if (typeof part === 'bigint') return JSON.rawJSON(String(part));
+  const isMisread =
+    typeof part === 'number' && Number.isFinite(part) && typeof toExact(part, String(part)) === 'bigint';
+  return isMisread ? JSON.rawJSON(part.toExponential()) : part;
 }
 
 /** Yields each `bigint` in parsed JSON with its path. The caller must have limited the depth. */

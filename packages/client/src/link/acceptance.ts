@@ -19,7 +19,7 @@ export class Acceptance {
   }
 
   isPossible(addressCount: number): boolean {
-    return this.#tried.size < addressCount || [...this.#tried.values()].some((timer) => timer !== null);
+    return this.#tried.size < addressCount || this.#tried.values().some((timer) => timer !== null);
   }
 
   tried(url: string): void {

@@ -2,7 +2,6 @@
 import { ConclaveError } from '@conclave/client';
 import { withoutByteOrderMark } from '@conclave/client/internal';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 
 /** The place of a secret. It is encrypted together with the value, so that ciphertext is useless anywhere else. */
 export interface SecretField {
@@ -62,7 +61,9 @@ export function hashOfField({ key, path }: SecretField): string {
 }
 
 function shortHash(lines: readonly string[]): string {
-  return bytesToHex(sha256(new TextEncoder().encode(lines.join('\n'))).subarray(0, 4));
+  return sha256(new TextEncoder().encode(lines.join('\n')))
+    .subarray(0, 4)
+    .toHex();
 }
 
 export async function encryptSecret(
@@ -85,8 +86,7 @@ export async function encryptSecret(
   const padded = new Uint8Array(Math.ceil(json.length / paddingBytes) * paddingBytes).fill(' '.charCodeAt(0));
   padded.set(json);
   const file = await encrypter.encrypt(padded);
-  const base64 = btoa(Array.from(file, (byte) => String.fromCharCode(byte)).join(''));
-  return `${prefixFor(recipients)}${hashOfField({ key, path })}:${base64}`;
+  return `${prefixFor(recipients)}${hashOfField({ key, path })}:${file.toBase64()}`;
 }
 
 /** The part of age's `Decrypter` that we use. Its own declarations would require a newer TypeScript of our users. */
@@ -114,7 +114,7 @@ export async function createDecrypter(identity: string): Promise<Decrypter> {
 export async function createDecrypt(identity: string): Promise<Decrypt> {
   const decrypter = await createDecrypter(identity);
   const open = async (encrypted: string): Promise<Partial<SecretField> & { readonly value?: unknown }> => {
-    const file = Uint8Array.from(atob(encrypted.slice(encrypted.lastIndexOf(':') + 1)), (byte) => byte.charCodeAt(0));
+    const file = Uint8Array.fromBase64(encrypted.slice(encrypted.lastIndexOf(':') + 1));
     return { ...JSON.parse(await decrypter.decrypt(file, 'text')) };
   };
   return async (field, encrypted) => {

@@ -200,7 +200,7 @@ export class Scheduler {
 
   /** The tasks that are left wait for a token bucket. */
   #retryHeld(): void {
-    if (this.#isRetryScheduled || [...this.#classes.values()].every(({ tasks }) => tasks.length === 0)) return;
+    if (this.#isRetryScheduled || this.#classes.values().every(({ tasks }) => tasks.length === 0)) return;
     this.#isRetryScheduled = true;
     this.#timers.after(retryMs, () => {
       this.#isRetryScheduled = false;

@@ -92,7 +92,7 @@ async function describe(directory: string): Promise<StoppedMember> {
 }
 
 function digestOf({ state }: Storage): string {
-  return Buffer.from(state.checkpointed?.digest ?? []).toString('hex');
+  return state.checkpointed?.digest.toHex() ?? '';
 }
 
 /** Orders logs as an election does. */

@@ -93,7 +93,7 @@ export class LostHolds {
     if (oldest !== undefined && oldest.expiresAtMs <= clusterTimeMs) return oldest;
     const grown = this.#groups.get(namespace);
     if (grown !== undefined && grown.bytes > lostHoldBounds.namespaceBytes) return grown.victim;
-    return this.bytes > lostHoldBounds.totalBytes ? [...this.#groups.values()].reduce(larger).victim : null;
+    return this.bytes > lostHoldBounds.totalBytes ? this.#groups.values().reduce(larger).victim : null;
   }
 }
 

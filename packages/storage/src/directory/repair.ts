@@ -141,7 +141,7 @@ interface HasSecret {
 
 /** Replaces the file atomically and durably. It holds `{ checksum, content }` as JSON. */
 async function writeRecord(path: string, record: HasSecret): Promise<void> {
-  const content = { ...record, joinSecret: record.joinSecret && Buffer.from(record.joinSecret).toString('hex') };
+  const content = { ...record, joinSecret: record.joinSecret && record.joinSecret.toHex() };
   await replaceDataFile(path, `${JSON.stringify({ checksum: checksumOf(content), content }, null, 2)}\n`);
 }
 

@@ -55,7 +55,7 @@ export async function readRecord(level: Level, first: Index): Promise<StoredReco
 
 function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
   const first = parseRecordKey(key);
-  if (first === null) throw corrupt(`unexpected key ${asBuffer(key).toString('hex')}`);
+  if (first === null) throw corrupt(`unexpected key ${key.toHex()}`);
   const value = asBuffer(bytes);
   try {
     return { ...unpackRecord(first, value), first, value };
@@ -166,7 +166,7 @@ async function listRecordsBefore(level: Level, startIndex: Index): Promise<Index
   const firstIndexes: Index[] = [];
   for await (const key of level.keys({ gte: recordKey(0 as Index), lt: recordKey(startIndex) })) {
     const first = parseRecordKey(key);
-    if (first === null) throw corrupt(`unexpected key ${asBuffer(key).toString('hex')}`);
+    if (first === null) throw corrupt(`unexpected key ${key.toHex()}`);
     firstIndexes.push(first);
   }
   return firstIndexes;

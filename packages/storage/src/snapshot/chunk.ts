@@ -110,8 +110,7 @@ export function checkpointOf({ meta, digest }: SnapshotHead): Checkpoint {
 export function encodeHead(head: SnapshotHead): Uint8Array {
   const { clusterId, meta, digest, bytes, savedAtMs } = head;
   const { id, position, configuration } = meta;
-  const digestHex = Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
-  return jsonFrame({ clusterId, id, position, configuration, digest: digestHex, bytes, savedAtMs });
+  return jsonFrame({ clusterId, id, position, configuration, digest: digest.toHex(), bytes, savedAtMs });
 }
 
 export interface ExpectedSnapshot {
@@ -135,7 +134,7 @@ export function decodeHead(payload: Uint8Array, expected: ExpectedSnapshot | nul
     throw badChunk(0, 'invalid digest');
   }
   if (!isCount(bytes) || !isCount(savedAtMs)) throw badChunk(0, 'invalid size or timestamp');
-  const digest = Uint8Array.from(digestHex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  const digest = Uint8Array.fromHex(digestHex);
   return { clusterId, meta, digest, bytes, savedAtMs };
 }
 

@@ -189,7 +189,7 @@ export class BlobFiles {
   /** Returns the live records of the file with the most garbage. Writing them again empties it. */
   async readSparsest(): Promise<readonly StateRecord[]> {
     const liveShare = ({ bytes, liveBytes }: Summary): number => liveBytes / bytes;
-    const summary = [...this.#files.values()].reduce((a, b) => (liveShare(a) <= liveShare(b) ? a : b));
+    const summary = this.#files.values().reduce((a, b) => (liveShare(a) <= liveShare(b) ? a : b));
     const live = [...decodeFile(await this.#readFile(summary))].filter(({ key, offset }) => {
       const pointer = this.#pointerOf(key);
       return pointer?.file === summary.number && pointer.offset === offset;

@@ -52,8 +52,5 @@ export function verifyValue(key: Uint8Array, stored: Uint8Array, seed: number): 
 }
 
 export function damagedValue(key: Uint8Array): StorageError {
-  return new StorageError(
-    'corrupt',
-    `In the state, the value of the key 0x${asBuffer(key).toString('hex')} is damaged`,
-  );
+  return new StorageError('corrupt', `In the state, the value of the key 0x${key.toHex()} is damaged`);
 }

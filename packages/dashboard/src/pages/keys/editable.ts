@@ -66,7 +66,7 @@ function fromHex(text: string): Uint8Array<ArrayBuffer> {
   const invalid = /[^\da-f]/i.exec(digits);
   if (invalid !== null) throw new Error(`"${invalid[0]}" is not a hexadecimal digit.`);
   if (digits.length % 2 !== 0) throw new Error('Enter an even number of hexadecimal digits.');
-  return Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  return Uint8Array.fromHex(digits);
 }
 
 /** Leaves invalid JSON as it is, so that an error names the line that the user sees. */

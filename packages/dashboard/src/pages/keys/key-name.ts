@@ -16,7 +16,7 @@ const ambiguous = /[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?![ \u30
 export function formatKey(key: Uint8Array): string {
   const text = readableText(key);
   if (text !== null) return hexName.test(text) ? `"${text}"` : text;
-  return hexPrefix + Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return hexPrefix + key.toHex();
 }
 
 /** Returns the name of the key that consists of this text. */
@@ -32,8 +32,7 @@ export function textOfName(name: string): string {
 export function parseKey(name: string): Uint8Array {
   if (!hexName.test(name)) return encoder.encode(name);
   if (name.startsWith('"')) return encoder.encode(name.slice(1, -1));
-  const digits = name.slice(hexPrefix.length).match(/../g) ?? [];
-  return Uint8Array.from(digits, (pair) => Number.parseInt(pair, 16));
+  return Uint8Array.fromHex(name.slice(hexPrefix.length));
 }
 
 /** Returns `null` if the bytes are not UTF-8 or could be mistaken for another key. */

@@ -28,8 +28,7 @@ export async function* listAnnouncers(signal: AbortSignal): AsyncGenerator<Lease
 
 /** Finds the covered announcements. A repeat takes one request per 1,000 sessions and one per 1,024 values. */
 export async function listAnnounced(signal: AbortSignal): Promise<Announced[]> {
-  const sessions: LeaseInfo[] = [];
-  for await (const session of listAnnouncers(signal)) sessions.push(session);
+  const sessions = await Array.fromAsync(listAnnouncers(signal));
   const keys = new Map<number, string | null>();
   for (let from = 0; from < sessions.length; from += maxParallelSessions) {
     signal.throwIfAborted();

@@ -83,7 +83,7 @@ export class BoundedTable<T extends Usage> {
   }
 
   #evict(nowMs: number): void {
-    const group = [...this.#groups.values()].reduce((a, b) => (b.rows.size >= a.rows.size ? b : a));
+    const group = this.#groups.values().reduce((a, b) => (b.rows.size >= a.rows.size ? b : a));
     // A wait that has just begun may be the start of a long one, so rows with waiters go last.
     const rows = Array.from(group.rows, (row) => ({ row, waitingMs: currentWaitMs(row.usage, nowMs) })).toSorted(
       (a, b) =>

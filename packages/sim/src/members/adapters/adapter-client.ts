@@ -83,8 +83,7 @@ export abstract class AdapterClient {
   ): Exchange<Request> {
     const requests: Request[] = [];
     const replies: Parameters<typeof onReply>[] = [];
-    let resolveEnded: () => void;
-    const ended = new Promise<void>((resolve) => (resolveEnded = resolve));
+    const { promise: ended, resolve: resolveEnded } = Promise.withResolvers<void>();
     const close = (): void => {
       cancelTimeout();
       socket.close();

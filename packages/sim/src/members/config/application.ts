@@ -97,7 +97,7 @@ export class Application {
   }
 
   #hasUnhealthyValue({ shown }: Run): boolean {
-    return [...shown.values()].some((text) => this.#harmOf(text) === 'unhealthy');
+    return shown.values().some((text) => this.#harmOf(text) === 'unhealthy');
   }
 
   #start(): Run {

@@ -75,6 +75,6 @@ export class ConfigCounts implements ConfigObserver {
   }
 
   onShown(_witness: Witness, texts: Texts): void {
-    if ([...texts.values()].some((text) => !this.#history.wasStable(text))) this.counts.candidatesShown++;
+    if (texts.values().some((text) => !this.#history.wasStable(text))) this.counts.candidatesShown++;
   }
 }

@@ -68,7 +68,7 @@ export class TimelyExpiry implements WireObserver {
   }
 
   hasLeaseWithTtl(ttlMs: number): boolean {
-    return [...this.#leases.values()].some((lease) => lease.ttlMs === ttlMs);
+    return this.#leases.values().some((lease) => lease.ttlMs === ttlMs);
   }
 
   onReceived({ token }: TappedConnection, message: ClientMessage, index: number): void {
