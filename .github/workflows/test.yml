@@ -74,7 +74,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [essential, operations, etcd, browsers, floods, packaging, deployments, tools]
+        group: [essential, operations, configuration, examples, etcd, browsers, floods, packaging, deployments, tools]
     # A release runs the soak, whose disk sweep takes hours.
     timeout-minutes: 360
     # The tests install Debian packages, mount small disks and run containers.
