@@ -1,5 +1,5 @@
 // Entry point of `npm run faults`. See packages/harness/README.md#fault-injection.
-import { formatCommand, formatHelp, parseOptions, type RunOptions } from './options.ts';
+import { formatCommand, formatHelp, parseOptions, readCommitSeed, type RunOptions } from './options.ts';
 import { formatReport, listFailures } from './report.ts';
 import { runFaults } from './runner.ts';
 
@@ -12,7 +12,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   let options: RunOptions;
   try {
-    options = parseOptions(args);
+    options = parseOptions(args, readCommitSeed());
   } catch (error) {
     console.error(`${(error as Error).message}\nRun "npm run faults -- --help" for usage.`);
     return 2;

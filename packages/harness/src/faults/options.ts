@@ -122,7 +122,7 @@ Example: npm run faults -- --workload locks --seconds 120 --seed 7`;
 }
 
 /** Parses the arguments and fills in defaults. Throws an error with a message for the user if they are invalid. */
-export function parseOptions(args: readonly string[]): RunOptions {
+export function parseOptions(args: readonly string[], defaultSeed: number = testSeed()): RunOptions {
   const { values } = parseArgs({ args: [...args], options: flags });
   const workload = parseChoice('--workload', values.workload, workloads);
   const { clients, defaultFaults, hasHolder = false } = workloads[workload];
@@ -139,7 +139,7 @@ export function parseOptions(args: readonly string[]): RunOptions {
     workload,
     faults,
     seconds: parseInteger('--seconds', values.seconds, 1, 86_400),
-    seed: values.seed === undefined ? readCommitSeed() : parseInteger('--seed', values.seed, 0, 2 ** 32 - 1),
+    seed: values.seed === undefined ? defaultSeed : parseInteger('--seed', values.seed, 0, 2 ** 32 - 1),
     members,
     clients: parseInteger('--clients', values.clients ?? `${clients.default}`, clients.min, clients.max),
     keep: values.keep,
@@ -162,6 +162,11 @@ export function parseInteger(flag: string, text: string, min: number, max: numbe
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   throw new Error(`${flag} must be an integer from ${min} to ${max}, got ${JSON.stringify(text)}`);
+}
+
+/** Returns the seed for a test. Only the soak varies it, so that a further commit cannot hide a failure. */
+export function testSeed(): number {
+  return process.env['CONCLAVE_TEST_SOAK'] ? readCommitSeed() : 1;
 }
 
 /** Derives a seed from HEAD, so that each commit tests a new but repeatable plan. Returns 1 outside a repository. */

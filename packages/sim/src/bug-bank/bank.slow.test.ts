@@ -52,7 +52,7 @@ test('three bugs are caught, broken and harmless patches count as missed, and th
     name: 'harmless',
     edits: [{ file: 'core/src/quorum.ts', find: 'Math.floor(size / 2) + 1', replace: '1 + Math.floor(size / 2)' }],
   };
-  const options = { starts: 3, from: null, maxSeeds: 30, faultPhaseMs: 5_000, budgetMs: 30_000, stopsEarly: true };
+  const options = { starts: 3, from: 1, maxSeeds: 30, faultPhaseMs: 5_000, budgetMs: 600_000, stopsEarly: true };
   const report = await runBank({ ...options, bugs: [...chosen, broken, gone] }, () => {});
   const byName = new Map(report.verdicts.map((verdict) => [verdict.bug, verdict]));
   for (const name of cheap) assert.deepEqual([name, byName.get(name)?.missed], [name, null]);

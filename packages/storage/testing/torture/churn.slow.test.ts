@@ -38,12 +38,12 @@ test('kill -9 while blob files are relocated loses no record and leaks no file',
   for (let round = 0; round < rounds; round++) {
     const child = start('./churn.process.ts', [directory, seed]);
     context.after(() => child.kill('SIGKILL'));
-    const killedStep = steps + randomInt(1, 9);
+    const killedStep = steps + 1 + ((Number(seed) + round) % 8);
     let durable = 0;
     for await (const line of linesOf(child)) {
       durable = Number(line);
       // Relocation follows a checkpoint.
-      if (durable === killedStep) setTimeout(() => child.kill('SIGKILL'), randomInt(30));
+      if (durable === killedStep) setTimeout(() => child.kill('SIGKILL'), (Number(seed) + 7 * round) % 30);
     }
     await exited(child);
     assert.equal(child.signalCode, 'SIGKILL');
