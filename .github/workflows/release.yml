@@ -135,6 +135,10 @@ jobs:
         with:
           artifact-ids: ${{ needs.build.outputs.artifact }}
           path: ${{ runner.temp }}/release
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          package-manager-cache: false
       - run: node packages/tooling/bin/release.mjs tag "$RUNNER_TEMP/release"
 
   packages:
@@ -186,7 +190,11 @@ jobs:
       - uses: sigstore/cosign-installer@v4.0.0
         with:
           cosign-release: v3.0.4
-      # Node.js, Helm and skopeo come with the runner. Helm, cosign and skopeo all read Docker's credentials.
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          package-manager-cache: false
+      # Helm and skopeo come with the runner. Helm, cosign and skopeo all read Docker's credentials.
       - name: Publish the image and the chart
         env:
           GH_TOKEN: ${{ github.token }}

@@ -27,12 +27,9 @@ import { runTestProcesses } from './runner/test-processes.mjs';
 /** A run of the fast tests lists the times of only this many processes. */
 const fastProcessesShown = 5;
 
-const { positionals, values } = parseArgs({
-  allowPositionals: true,
-  options: { group: { type: 'string' }, changed: { type: 'boolean' }, 'file-seconds': { type: 'string' } },
-});
+const { positionals, values } = parseCommandLine();
 const { group = 'fast' } = values;
-if (![...groups, 'slow'].includes(group)) refuse(`unknown group "${group}", expected ${groups.join(', ')} or slow`);
+if (![...groups, 'slow'].includes(group)) refuse(`unknown group "${group}"`);
 if (values.group !== undefined && positionals.length > 0) refuse('expected either one group or parts of paths');
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
@@ -74,8 +71,17 @@ function isMatched(path) {
   return group === 'slow' ? isSlow(path) : groupOf(path) === group;
 }
 
+function parseCommandLine() {
+  const options = { group: { type: 'string' }, changed: { type: 'boolean' }, 'file-seconds': { type: 'string' } };
+  try {
+    return parseArgs({ allowPositionals: true, options });
+  } catch (error) {
+    return refuse(error.message);
+  }
+}
+
 function refuse(message) {
-  console.error(message);
+  console.error(`${message}\nThe groups are ${groups.join(', ')}, and slow for all but the first.`);
   process.exit(2);
 }
 

@@ -1,5 +1,5 @@
 // Entry point of `npm run faults`. See packages/harness/README.md#fault-injection.
-import { formatCommand, formatHelp, parseOptions, readCommitSeed, type RunOptions } from './options.ts';
+import { formatCommand, formatHelp, parseOptions, type RunOptions, readCommitSeed } from './options.ts';
 import { formatReport, listFailures } from './report.ts';
 import { runFaults } from './runner.ts';
 
