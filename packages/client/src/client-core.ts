@@ -12,6 +12,7 @@ import {
   encode,
   type ResultOf,
 } from './exchange/exchange.ts';
+import { HistoryCheck } from './exchange/history-check.ts';
 import type { Reply } from './exchange/request.ts';
 import { findNamespaceMistake, type Key } from './keys/key-space.ts';
 import { CredentialSource, type Credentials } from './link/credentials.ts';
@@ -111,6 +112,7 @@ export class ClientCore {
       },
       patienceMs: () => this.#capByTtl(bounds.responseSilenceMs),
       liveSession: () => this.sessions.liveId,
+      answered: (connection, welcome) => history.answered(connection, welcome),
       isOverdue: () => this.sessions.keepalives.isOverdue,
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
@@ -141,7 +143,8 @@ export class ClientCore {
       this.livenessProbe.reschedule(),
     );
     this.watches = new Watches(environment, this.link, this.exchange);
-    for (const listener of [this.livenessProbe, this.sessions, this.exchange, this.watches])
+    const history: HistoryCheck = new HistoryCheck(this.link, this.exchange);
+    for (const listener of [this.livenessProbe, this.sessions, this.exchange, history, this.watches])
       this.link.addListener(listener);
   }
 

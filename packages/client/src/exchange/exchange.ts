@@ -73,6 +73,8 @@ export interface RequestOptions {
 
 interface QueryOptions extends RequestOptions {
   readonly consistency?: Consistency | undefined;
+  /** Default: the newest revision that this client has seen. */
+  readonly minRevision?: Revision;
   /** Whether to use the urgent queue. */
   readonly urgent?: boolean;
 }
@@ -132,6 +134,8 @@ const idempotencyKeyBytes = 16;
 export class Exchange implements LinkListener {
   /** Each function learns of the requests that are made with its signal. */
   readonly observers: WeakMap<AbortSignal, (request: OutgoingRequest) => void> = new WeakMap();
+  /** See `HistoryCheck`. */
+  areWritesPaused = false;
   readonly #environment: Environment;
   readonly #link: Link;
   readonly #onRequest: () => void;
@@ -173,7 +177,7 @@ export class Exchange implements LinkListener {
       retry: true,
       resultType: query.type,
       toMessage: (id, deadlineMs) => {
-        const minRevision = this.#revision;
+        const { minRevision = this.#revision } = options;
         return { type: 'query', id, consistency, minRevision, deadlineMs, operation };
       },
       isHistorical: query.type === 'range' && query.revision !== null,
@@ -391,6 +395,7 @@ export class Exchange implements LinkListener {
   }
 
   #hasRoom(request: OutgoingRequest): boolean {
+    if (this.areWritesPaused && request.spec.mutates) return false;
     if (this.#link.isDraining && request.spec.queue !== this.#urgentQueue) return false;
     return this.#link.isConnected && this.#welcome !== null && this.#inFlight.fits(request, this.#welcome);
   }

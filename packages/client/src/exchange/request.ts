@@ -202,9 +202,10 @@ export class OutgoingRequest {
   timeOut(linkError: ConclaveError | null): void {
     const { label, queue } = this.spec;
     const phase = this.attempts === 0 ? 'before the request could be sent' : 'waiting for a response';
-    this.fail(
-      timeoutError(`${label}: timed out ${phase}`, this.#lastError ?? queue.lastError ?? linkError, this.outcome),
-    );
+    // A refusal of the whole cluster is why the request has waited, whatever an earlier connection said.
+    const cause =
+      linkError?.code === 'INVALID_ARGUMENT' ? linkError : (this.#lastError ?? queue.lastError ?? linkError);
+    this.fail(timeoutError(`${label}: timed out ${phase}`, cause, this.outcome));
   }
 
   fail(error: unknown): void {

@@ -146,6 +146,11 @@ export class Connection {
     this.#socket.close();
   }
 
+  /** Ends the connection as if the member had sent this error. */
+  reject(error: ProtocolError): void {
+    this.end(endByError(error, 0));
+  }
+
   end(end: ConnectionEnd): void {
     if (this.state === 'ended') return;
     this.close(false);

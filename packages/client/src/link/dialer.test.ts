@@ -69,6 +69,7 @@ class Scenario {
       unauthenticated: () => {},
       patienceMs: () => 2_000,
       liveSession: () => null,
+      answered: () => {},
       isOverdue: () => false,
       beforeFrame: () => {},
       stateChanged: () => {},

@@ -23,6 +23,7 @@ const linkDefaults = {
   unauthenticated: () => {},
   patienceMs: () => 2_000,
   liveSession: () => null,
+  answered: () => {},
   isOverdue: () => false,
   beforeFrame: () => {},
   stateChanged: () => {},

@@ -15,9 +15,9 @@ import type { Cancel, Environment } from '../platform/environment.ts';
 import { Acceptance } from './acceptance.ts';
 import { checkCluster, mixedError } from './cluster-check.ts';
 import { Connection, type ConnectionEnd, endByClient, endError } from './connection.ts';
-import type { CredentialSource } from './credentials.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
+import type { LinkOptions } from './link-options.ts';
 import { Move, type MoveListener } from './move.ts';
 import { Standby } from './standby.ts';
 import type { ClientState } from './status.ts';
@@ -36,27 +36,6 @@ export interface LinkListener extends MoveListener {
   foundQuorum?(): void;
   /** Returns true if the message was consumed, which hides it from later listeners. */
   handleMessage?(message: MemberMessage): boolean;
-}
-
-export interface LinkOptions {
-  readonly endpoints: readonly string[];
-  readonly author: string | null;
-  readonly preferLeader?: boolean | undefined;
-  readonly credentials: CredentialSource;
-  /** Called for each refusal of the latest credentials, once every address has been tried. The link keeps trying. */
-  readonly unauthenticated: (error: ConclaveError) => void;
-  /** Returns how long an open connection may take to answer, and an election to end, before the link dials again. */
-  readonly patienceMs: () => number;
-  /** Returns one of the client's sessions, or `null`. */
-  readonly liveSession: () => number | null;
-  readonly isOverdue: () => boolean;
-  readonly beforeFrame: () => void;
-  readonly stateChanged: (state: ClientState, error: ConclaveError | null) => void;
-  /** Called when waiting will not help: every address rejects this client, or they belong to two clusters. */
-  readonly rejected: (error: ConclaveError) => void;
-  /** Called after each failed attempt while every address refuses connections. The link keeps trying. */
-  readonly refused: () => void;
-  readonly lacksQuorum: () => boolean;
 }
 
 export const noQuorum = 'the member has no quorum';
@@ -123,6 +102,10 @@ export class Link {
   /** Whether new requests must wait, because the client is about to replace its connection. */
   get isDraining(): boolean {
     return !this.isAnswering || this.#move?.isDraining === true;
+  }
+
+  get connection(): Connection | null {
+    return this.#connection;
   }
 
   get lastReceivedMs(): number {
@@ -273,6 +256,7 @@ export class Link {
   #answered(connection: Connection, welcome: Welcome, hasQuorum: boolean): void {
     if (!this.#dialer.connections.includes(connection)) return;
     if (this.#cluster !== null) checkCluster(this.#cluster, welcome);
+    this.#options.answered(connection, welcome);
     const { principal } = welcome.access;
     if (this.#options.credentials.isRenewable && principal !== (this.#principal ??= principal)) {
       // The cluster recognizes retries per principal, so a resent write could be applied twice (P4).
