@@ -29,7 +29,7 @@ export type CronRun = FinishedRun | SkippedFirings;
 
 /** Each completes a sentence that ends with "because". */
 export const skipCauses: Readonly<Record<SkippedFirings['cause'], string>> = {
-  'previous-run': 'the previous run was still in progress',
+  'previous-run': 'the previous run was still in progress or being stopped',
   paused: 'the job was paused',
   'new-schedule': 'the schedule has changed',
   'no-instance': 'no instance could start in time',

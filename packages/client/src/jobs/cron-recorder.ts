@@ -12,7 +12,7 @@ import type { CronPlanner } from './cron-planner.ts';
 import { type CronInfo, endRun, readCron, type StoredCron, serializeCron } from './cron-state.ts';
 import { type Missed, type Obstacle, splitByCause } from './missed-firings.ts';
 import type { FinishedRun, Firing, JobOutcome } from './records.ts';
-import type { Turn } from './turn.ts';
+import { retryMs, type Turn } from './turn.ts';
 
 /** Writes the record and the history of a scheduled job during one turn. */
 export class CronRecorder {
@@ -49,7 +49,7 @@ export class CronRecorder {
   /** Returns the history's items for the firings. The planner makes no requests, so this adds the previous run. */
   async describeMissed(missed: Missed): Promise<SkippedFirings[]> {
     const previous = await this.#readLatest();
-    const obstacles = [...missed.obstacles, ...(previous === null ? [] : toObstacles(previous))];
+    const obstacles = [...missed.obstacles, ...(previous === null ? [] : toObstacles(previous, this.#turn.ttlMs))];
     const start = this.#turn.describeStart(1);
     const skipped = { state: 'skipped', ...start, endedAt: start.startedAt } as const;
     return splitByCause({ ...missed, obstacles }).map((part) => ({ ...skipped, ...part }));
@@ -87,8 +87,10 @@ export class CronRecorder {
 }
 
 /** The end of an interrupted run is only the time at which somebody gave up on it. */
-function toObstacles(run: CronRun): Obstacle[] {
+function toObstacles(run: CronRun, ttlMs: number): Obstacle[] {
   if (run.state === 'skipped') return [];
   if (run.state === 'failed' && run.error.startsWith(describeInterruptions(run.attempt))) return [];
-  return [{ cause: 'previous-run', fromMs: run.startedAt.getTime(), untilMs: run.endedAt.getTime() }];
+  // A stopped run keeps the lock for one TTL, and the instances try for it only after each pause.
+  const stoppingMs = run.state === 'failed' && run.stoppedBy !== undefined ? ttlMs + 2 * retryMs : 0;
+  return [{ cause: 'previous-run', fromMs: run.startedAt.getTime(), untilMs: run.endedAt.getTime() + stoppingMs }];
 }

@@ -474,7 +474,7 @@ test('a run that hangs makes the job overdue, and is the cause of the firings th
   const [, skipped, hung] = await listCronRuns(client, 'job');
   assert.ok(skipped?.state === 'skipped' && hung?.state === 'done');
   assert.deepEqual([skipped.cause, hung.heldUp], ['previous-run', skipped.firstFiring]);
-  assert.match(network.warnings.join(), /because the previous run was still in progress$/);
+  assert.match(network.warnings.join(), /because the previous run was still in progress or being stopped$/);
   assert.equal(await status(), 'Succeeded');
 });
 

@@ -159,3 +159,16 @@ test('a one-time job that fails before its lock is revoked does not overwrite th
     { code: 'CANCELLED' },
   );
 });
+
+test('the firings that a stop holds back are not blamed on the instances', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  let runs = 0;
+  await using _job = cron(client, 'job', '* * * * * *', async (run) => ++runs === 1 && untilAborted(run));
+  await until(() => runs === 1);
+  await stopJob(client, job);
+  await until(() => runs === 3);
+  const causes = (await listCronRuns(client, 'job')).flatMap((run) => (run.state === 'skipped' ? [run.cause] : []));
+  assert.deepEqual(causes, ['previous-run']);
+  assert.doesNotMatch(network.warnings.join(), /no instance/);
+});

@@ -67,6 +67,11 @@ export class Turn {
     return `${this.job.kind} ${this.job.name}`;
   }
 
+  /** The TTL of the job's lock. */
+  get ttlMs(): number {
+    return sessionOf(this.#lock)?.ttlMs ?? 0;
+  }
+
   describeStart(attempt: number): RunStart {
     const { session } = this.#lock.guard().holder;
     const { metadata } = getCore(this.#client).sessions.find(session) ?? {};
