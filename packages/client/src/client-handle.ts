@@ -1,5 +1,14 @@
 import { type Announcement, type AnnounceOptions, announce } from './announcement/announcement.ts';
-import { check, checkArgumentCount, checkOptions, type Rule, type Rules, unsupported } from './call/argument.ts';
+import {
+  check,
+  checkArgumentCount,
+  checkOptions,
+  object,
+  type Rule,
+  type Rules,
+  unsupported,
+} from './call/argument.ts';
+import { bindMethods } from './call/bind-methods.ts';
 import { type CallOptions, callRules, shareDeadline, type WriteOptions } from './call/call.ts';
 import type { Unsubscribe } from './call/emitter.ts';
 import { toValue } from './call/text.ts';
@@ -102,6 +111,7 @@ export class ClientHandle implements Client {
   readonly #space: KeySpace;
 
   constructor(core: ClientCore, space: KeySpace) {
+    bindMethods(this);
     this.#core = core;
     this.#space = space;
     internals.set(this, { core, space });
@@ -220,7 +230,7 @@ export class ClientHandle implements Client {
     schemaOrOptions?: StandardSchema<unknown, T> | ConfigSetOptions,
     options: ConfigOptions<T> = {},
   ): Promise<Config<T>> {
-    checkArgumentCount('config', arguments, typeof nameOrDocuments === 'string' ? 3 : 2);
+    checkArgumentCount('config', arguments, object.accepts(nameOrDocuments) ? 2 : 3);
     const owner = { client: this, core: this.#core, space: this.#space };
     if (typeof nameOrDocuments !== 'string')
       return openConfigs(owner, nameOrDocuments, schemaOrOptions as ConfigSetOptions | undefined);

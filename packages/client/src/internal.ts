@@ -79,6 +79,7 @@ export {
   textRecord,
   unsupported,
 } from './call/argument.ts';
+export { bindMethods } from './call/bind-methods.ts';
 export {
   Condition,
   callRules,

@@ -1,6 +1,7 @@
 import type { Client, ConnectOptions } from '@conclave/client';
 import {
   array,
+  bindMethods,
   callback,
   check,
   checkArgumentCount,
@@ -35,6 +36,7 @@ export class TestClusterHandle implements TestCluster {
 
   /** `reviewWrite` lets our own tests delay or skip the review of a write. */
   constructor(options: TestClusterOptions, reviewWrite: Review = async (request) => review(request, validate)) {
+    bindMethods(this);
     const { limitMs = defaultLimitMs, members = 3, seed = 1, tick = null, time = 'virtual' } = options;
     const wallMs = options.startTime?.getTime() ?? defaultStartMs;
     const fail = (error: Error): void => {

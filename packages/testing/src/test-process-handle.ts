@@ -1,5 +1,6 @@
 import type { Client, ConnectOptions } from '@conclave/client';
 import {
+  bindMethods,
   check,
   checkArgumentCount,
   createClient,
@@ -21,6 +22,7 @@ export class TestProcessHandle implements TestProcess {
 
   /** `isCutOffFrom` returns whether a partition separates this process from a member. */
   constructor(virtualTime: VirtualTime, members: MemberCluster, isCutOffFrom: (member: number) => boolean) {
+    bindMethods(this);
     const clock = { now: () => virtualTime.nowMs, trueTime: (localMs: number) => localMs };
     const ignore = (): void => {};
     const virtual = new VirtualProcess(virtualTime.scheduler, ignore, clock, ignore);

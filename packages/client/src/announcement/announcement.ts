@@ -1,5 +1,6 @@
 import type { Relation, Revision, Txn, TxnResult } from '@conclave/protocol';
 import { checkArgumentCount, checkOptions, type Rules } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import {
   type CallOptions,
   Condition,
@@ -101,6 +102,7 @@ class AnnouncementHandle implements Announcement {
   #failure: ConclaveError | null = null;
 
   constructor(core: ClientCore, key: Uint8Array, value: Uint8Array, ttlMs: number | null) {
+    bindMethods(this);
     this.#core = core;
     this.#key = key;
     this.#value = value;

@@ -140,7 +140,10 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.lock('n', { heldLocks: ['m'] }), 'heldLocks must be an array of at most 64 locks, got an array'],
   [(client) => client.withLock('n'), 'work must be a function, got undefined'],
   [(client) => client.lockAll('n'), 'names must be an array, got "n"'],
-  [(client) => client.lockAll(['n', undefined]), 'names[1] must be an object, got undefined'],
+  [
+    (client) => client.lockAll(['n', undefined]),
+    'names[1] must be a string, a Uint8Array or { name, mode }, got undefined',
+  ],
   [(client) => client.lockAll([{ name: undefined }]), 'names[0].name must be a string or a Uint8Array, got undefined'],
   [(client) => client.semaphore('n'), 'options must be an object, got undefined'],
   [(client) => client.semaphore('n', { permits: '3' }), 'permits must be an integer from 1 to 1000000, got "3"'],
@@ -148,7 +151,10 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.election('n').campaign(undefined), 'value must be a string or a Uint8Array, got undefined'],
   [(client) => client.election('n').campaign('', { ttlMs: 1 }), 'ttlMs must be an integer from 1000 to 300000, got 1'],
   [(client) => client.namespace(undefined), 'prefix must be a string or a Uint8Array, got undefined'],
-  [(client) => client.config(undefined, schema), 'documents must be an object, got undefined'],
+  [
+    (client) => client.config(undefined, schema),
+    'name must be a string, or an object with several documents, got undefined',
+  ],
   [(client) => client.config('', schema), 'name must be a string that is not empty, got ""'],
   [(client) => client.config('n'), 'schema must be a Standard Schema such as z.object() from Zod, got undefined'],
   [
@@ -201,7 +207,10 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     'schedule must be a well-formed string of 1 to 1024 bytes, got undefined',
   ],
   [() => once({} as never, 'n', () => {}), 'client must be a client created by connect(), got an object'],
-  [(client) => client.config(undefined, anySchema), 'documents must be an object, got undefined'],
+  [
+    (client) => client.config(undefined, anySchema),
+    'name must be a string, or an object with several documents, got undefined',
+  ],
   [(client) => client.config('', anySchema), 'name must be a string that is not empty, got ""'],
   [(client) => client.config('n', {}), 'schema must be a Standard Schema such as z.object() from Zod, got an object'],
   [

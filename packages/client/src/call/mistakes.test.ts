@@ -65,6 +65,48 @@ test('a token without endpoints: connect dials nothing, because any local progra
   assert.equal(openSocket.mock.callCount(), 0);
 });
 
+test('an empty or missing token file: connect names the variable', async (context) => {
+  const { cluster } = await Harness.start(context, 1);
+  const { environment } = new TestNetwork(cluster);
+  // A path that leads to no file is not shown, because it may be the token.
+  for (const [path, message] of [
+    ['/dev/null', /^cannot read \$CONCLAVE_TOKEN_FILE: the contents of \/dev\/null must be a token/],
+    ['conclave_secret', /^cannot read \$CONCLAVE_TOKEN_FILE: ENOENT$/],
+  ] as const) {
+    Object.assign(process.env, { CONCLAVE_ENDPOINTS: 'ws://127.0.0.1:7401', CONCLAVE_TOKEN_FILE: path });
+    const connecting = createClient(environment, {});
+    for (const name of ['CONCLAVE_ENDPOINTS', 'CONCLAVE_TOKEN_FILE']) delete process.env[name];
+    await assertFails(context, connecting, 'UNAUTHENTICATED', message);
+  }
+});
+
+test('an argument of the wrong type: the error names every form that is accepted', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const wrong = 42 as never;
+  for (const [call, forms] of [
+    [async () => client.withLock(wrong, async () => {}), /a string, a Uint8Array or an array/],
+    [async () => client.lockAll([wrong]), /a string, a Uint8Array or \{ name, mode \}/],
+    [async () => client.config(wrong), /a string, or an object with several documents/],
+    [async () => client.config(wrong, anySchema, {}), /a string, or an object with several documents/],
+    [async () => client.watch(wrong), /a key, .* or an array of them/],
+    [async () => client.mirror(wrong), /a key, .* or an array of them/],
+    [async () => harness.client({ credentials: wrong }), /unless a function, must be a token/],
+  ] as const)
+    await assertFails(context, call(), 'INVALID_ARGUMENT', forms);
+});
+
+test('a TTL that is too short for the network: a job reports that it keeps losing its grant', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  network.roundTripMs = 500;
+  let runs = 0;
+  await using _job = cron(client, 'job', '*/5 * * * * *', () => void runs++, { ttlMs: 1_000 });
+  await harness.sleep(30_000);
+  assert.equal(runs, 0);
+  assert.match(network.errors.join(), /lock jobs\/cron\/job: 4 requests in a row were lost .* longer TTL than 1000 ms/);
+});
+
 test('cluster down: timeoutMs waits for it, and waitForReady: false starts from defaults', async (context) => {
   const harness = await Harness.start(context, 1);
   const { endpoints } = harness.cluster;

@@ -1,6 +1,7 @@
 import type { Revision } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { checkArgumentCount, checkOptions } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { Condition, type Deadline, noDeadline, signalRules, toCallOptions, waitFor } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError, timeoutError } from '../call/error.ts';
@@ -51,6 +52,7 @@ export class ConfigHandle<T> implements Config<T> {
   #deferredEvents: (() => void)[] | null = [];
 
   constructor(core: ClientCore, space: KeySpace, shape: Shape<T>, cache: ConfigCache | null) {
+    bindMethods(this);
     this.#core = core;
     this.#space = space;
     this.#shape = shape;

@@ -72,7 +72,7 @@ export async function openConfigs<T>(
   documents: ConfigDocuments<T>,
   options: ConfigSetOptions = {},
 ): Promise<Config<T>> {
-  check('documents', documents, object);
+  check('name', documents, { ...object, expected: 'a string, or an object with several documents' });
   checkOptions(options, configSetRules);
   const fields = Object.entries<ConfigDocument<unknown>>(documents);
   for (const [field, document] of fields) {

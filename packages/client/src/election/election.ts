@@ -1,5 +1,6 @@
 import { electionKey, type Fence, type LockName, rangeQuery } from '@conclave/protocol';
 import { checkArgumentCount, checkOptions, checkRequestId, limitArguments } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import { makeLoggable } from '../call/loggable.ts';
@@ -101,6 +102,7 @@ export class ElectionHandle implements Election {
   readonly #lock: LockName;
 
   constructor(core: ClientCore, space: KeySpace, given: Key) {
+    bindMethods(this);
     const name = space.lockName(given);
     this.name = toText(name);
     this.#core = core;

@@ -10,6 +10,7 @@ import {
   type Rules,
   shortText,
 } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { onAbort, sleep, waitBriefly } from '../call/call.ts';
 import { callSafely, reportTo } from '../call/callback.ts';
 import { ConclaveError, clientClosedError } from '../call/error.ts';
@@ -167,6 +168,7 @@ class CronInstance implements CronHandle {
     run: (context: CronContext) => unknown,
     options: CronOptions,
   ) {
+    bindMethods(this);
     const { core, space } = getInternals(client);
     this.#client = client;
     this.#job = { kind: 'cron', name };

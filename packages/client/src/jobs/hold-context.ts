@@ -7,7 +7,7 @@ import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Guard, lostError } from '../session/hold.ts';
 import { TimeLimit } from '../session/time-limit.ts';
 
-/** The lock or leadership under which a function runs. It can be destructured. */
+/** The lock or leadership under which a function runs. */
 export interface HoldContext {
   /** Aborts before another instance can take over, when the caller's signal aborts, or after `maxHoldMs`. */
   readonly signal: AbortSignal;

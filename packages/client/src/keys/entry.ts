@@ -1,5 +1,5 @@
 import { type KeyValue, type Revision, toExactText } from '@conclave/protocol';
-import { checkArgumentCount } from '../call/argument.ts';
+import { limitArguments } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
 import { parseJson } from '../call/json.ts';
 import { makeLoggable } from '../call/loggable.ts';
@@ -56,13 +56,16 @@ class EntryView implements Entry {
     return toText(this.keyBytes);
   }
 
-  text(): string {
-    checkArgumentCount('text', arguments, 0);
-    return toText(this.value);
+  // A list has thousands of entries, so these two are bound on demand instead of by `bindMethods`.
+  get text(): () => string {
+    return limitArguments('text', 0, () => toText(this.value));
   }
 
-  json(): unknown {
-    checkArgumentCount('json', arguments, 0);
+  get json(): () => unknown {
+    return limitArguments('json', 0, () => this.#parse());
+  }
+
+  #parse(): unknown {
     const text = toExactText(this.value);
     if (text === null) throw new ConclaveError('INVALID_ARGUMENT', `the value of ${this.key} is not valid UTF-8`);
     try {

@@ -114,14 +114,15 @@ export class KeySpace {
 /** The valid combinations of properties in a selector object, sorted and joined. */
 const selectorShapes: ReadonlySet<string> = new Set(['all', 'from', 'from,to', 'key', 'prefix']);
 
+export const selectorForms = 'a key, { key }, { prefix }, { from }, { from, to } or { all: true }';
+
 /** Validates a selector's shape. An `undefined` property counts as present, or it would silently widen the range. */
 function checkFields(selector: Exclude<Selector, Key>): void {
   const isObject = typeof selector === 'object' && selector !== null && !Array.isArray(selector);
   if (isObject && selectorShapes.has(Object.keys(selector).toSorted().join())) return;
-  const expected = 'a key, { key }, { prefix }, { from }, { from, to } or { all: true }';
-  if (!isObject) throw invalidArgument('selector', expected, selector);
+  if (!isObject) throw invalidArgument('selector', selectorForms, selector);
   const fields = Object.keys(selector).join(', ');
-  throw new ConclaveError('INVALID_ARGUMENT', `selector must be ${expected}, got { ${fields} }`);
+  throw new ConclaveError('INVALID_ARGUMENT', `selector must be ${selectorForms}, got { ${fields} }`);
 }
 
 /** Makes a plain key a prefix, as `conclave list` does. */

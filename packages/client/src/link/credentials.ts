@@ -15,12 +15,15 @@ export function isConfidential(url: string): boolean {
   );
 }
 
-/** Unlike other argument errors, this one must not show the value. */
-function toToken(value: unknown): string {
+/** Unlike other argument errors, this one must not show the value. `name` says where the token came from. */
+export function toToken(value: unknown, name: string): string {
   const token = typeof value === 'string' ? value.trim() : '';
   const limit = wireLimits.maxCredentialsBytes;
   if (token.length <= limit && /^[!-~]+$/.test(token)) return token;
-  throw new ConclaveError('INVALID_ARGUMENT', `credentials must be 1 to ${limit} ASCII characters without spaces`);
+  throw new ConclaveError(
+    'INVALID_ARGUMENT',
+    `${name} must be a token of 1 to ${limit} ASCII characters without spaces`,
+  );
 }
 
 /**
@@ -53,7 +56,7 @@ export class CredentialSource {
     this.#environment = environment;
     this.#authenticate = authenticate;
     if (typeof credentials === 'function') this.#provide = credentials;
-    else if (credentials !== undefined) this.token = toToken(credentials);
+    else if (credentials !== undefined) this.token = toToken(credentials, 'credentials, unless a function,');
   }
 
   get isRenewable(): boolean {
@@ -150,8 +153,9 @@ export class CredentialSource {
     const deadline = toDeadline(this.#environment, { signal: this.#closed.signal }, this.timeoutMs);
     try {
       const options = { label: 'call', deadline, lastError: () => null };
-      return toToken(await waitFor(this.#environment, Promise.resolve(this.#provide?.()), options));
+      return toToken(await waitFor(this.#environment, Promise.resolve(this.#provide?.()), options), 'its result');
     } catch (cause) {
+      if (ConclaveError.is(cause, 'UNAUTHENTICATED')) throw cause;
       const message = `the credentials function failed: ${asConclaveError(cause).message}`;
       throw new ConclaveError('UNAUTHENTICATED', message, { cause });
     }

@@ -1,5 +1,6 @@
 import { limits } from '@conclave/protocol';
 import { checkArgumentCount, checkOptions } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { type CallOptions, callRules } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError } from '../call/error.ts';
@@ -24,6 +25,7 @@ export class EmptyLock implements Lock {
   readonly #close = async (): Promise<void> => this.#end(clientClosed);
 
   constructor(core: ClientCore, maxHoldMs: number | undefined) {
+    bindMethods(this);
     this.#core = core;
     this.#events = new Emitter(core.environment.report, ['contended']);
     this.limit = new TimeLimit(core.environment, maxHoldMs);

@@ -11,6 +11,7 @@ import {
   type Rules,
   shortText,
 } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUntilSent } from '../call/call.ts';
 import type { Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError } from '../call/error.ts';
@@ -182,6 +183,7 @@ export class LockHandle implements Lock {
   #released: Promise<boolean> | null = null;
 
   constructor(core: ClientCore, grant: Grant, name: string, maxHoldMs: number | undefined) {
+    bindMethods(this);
     this.name = name;
     this.core = core;
     this.grant = grant;

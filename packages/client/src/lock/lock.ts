@@ -1,6 +1,7 @@
 // The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
 
 import { type LockAcquire, type LockName, limits, toLatin1 } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import {
   callback,
   check,
@@ -10,7 +11,9 @@ import {
   integer,
   type Rule,
   type Rules,
+  textOrBytes,
 } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { type CallOptions, callRules, waitUntilSent } from '../call/call.ts';
 import { ConclaveError, canceledError, clientClosedError } from '../call/error.ts';
 import { toText } from '../call/text.ts';
@@ -121,6 +124,10 @@ const ownerRule: Rule = {
   expected: 'an object',
   accepts: (value) => (typeof value === 'object' && value !== null) || typeof value === 'function',
 };
+const nameOrListRule: Rule = {
+  expected: 'a string, a Uint8Array or an array of locks',
+  accepts: (value) => Array.isArray(value) || textOrBytes.accepts(value),
+};
 const lockRules: Rules<LockOptions> = { ...holdRules, mode: modeRule, owner: ownerRule };
 
 function checkSessionChoice({ session, ttlMs }: HoldOptions): void {
@@ -143,7 +150,7 @@ export async function acquireHold(
   // Encoding validates the claims. Do it first, so that an invalid request opens no session.
   encode(operation);
   try {
-    for (;;) {
+    for (let losses = 1; ; losses++) {
       core.checkDeadlines();
       const identity = session === undefined ? core.sessions.getImplicit(ttlMs) : getIdentity(core, session);
       const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
@@ -155,11 +162,21 @@ export async function acquireHold(
         const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
         if (session !== undefined || !hasExpired) throw error;
       }
+      // Each power of two, so that a wait without a limit does not flood the log.
+      if (losses >= bounds.reportedLockRequestLosses && Number.isInteger(Math.log2(losses)))
+        core.environment.report(lostRequestsError(label, losses, identity.ttlMs), label);
     }
   } catch (error) {
     await waitUntilSent(core.environment);
     throw error;
   }
+}
+
+function lostRequestsError(label: string, losses: number, ttlMs: number): ConclaveError {
+  const message =
+    `${label}: ${losses} requests in a row were lost before their grant could be used, and the client keeps trying. ` +
+    `If the network or this process is slow, use a longer TTL than ${ttlMs} ms`;
+  return new ConclaveError('LOCK_LOST', message, { details: { cause: 'expired', ttlMs } });
 }
 
 export async function acquireLock<MayWait extends boolean>(
@@ -198,6 +215,7 @@ export async function withLock<T>(
   work: (lock: Lock) => Promise<T>,
   options: LockOptions,
 ): Promise<T> {
+  check('name', name, nameOrListRule);
   check('work', work, callback);
   const lock = isList(name)
     ? await acquireLocks(core, space, name, true, options)
@@ -243,6 +261,7 @@ export class SemaphoreHandle implements Semaphore {
   readonly #lock: LockName;
 
   constructor(core: ClientCore, space: KeySpace, given: Key, options: SemaphoreOptions) {
+    bindMethods(this);
     checkOptions(options, { permits: checkedLater });
     check('permits', options.permits, integer(1, limits.maxPermits));
     const name = space.lockName(given);

@@ -1,6 +1,6 @@
 // Turns the list of names of `lockAll`, `tryLockAll` or `withLock` into the claims of one request.
 import { isBytes, type LockClaim, limits, toLatin1 } from '@conclave/protocol';
-import { array, check, checkedLater, checkPart, oneOf, type Rule, type Rules } from '../call/argument.ts';
+import { array, check, checkedLater, checkPart, object, oneOf, type Rule, type Rules } from '../call/argument.ts';
 import { ConclaveError } from '../call/error.ts';
 import { toText } from '../call/text.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
@@ -36,6 +36,7 @@ function toClaim(space: KeySpace, choice: LockChoice, path: string): LockClaim {
   if (typeof choice === 'string' || isBytes(choice)) {
     return { mode: 'exclusive', name: { kind: 'lock', name: space.lockName(choice, path) } };
   }
+  check(path, choice, { ...object, expected: 'a string, a Uint8Array or { name, mode }' });
   checkPart(path, choice, choiceRules);
   const name = space.lockName(choice.name, `${path}.name`);
   return { mode: choice.mode ?? 'exclusive', name: { kind: 'lock', name } };

@@ -1,6 +1,7 @@
 import { type Revision, toLatin1 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { check, checkArgumentCount, checkOptions, integer, type Rules, revisionNumber } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import {
   type CallOptions,
   Condition,
@@ -116,6 +117,7 @@ export class MirrorHandle implements Mirror {
     maxBytes: number = bounds.mirrorBytes,
     consumer: MirrorConsumer | null = null,
   ) {
+    bindMethods(this);
     const progressMs = bounds.mirrorProgressMs;
     this.#core = core;
     this.#watcher = openWatch(core, space, selectors, { initial: 'snapshot', onCompacted: 'resync', progressMs });

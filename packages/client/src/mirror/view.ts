@@ -1,5 +1,6 @@
 import { type KeyRange, type Revision, toLatin1 } from '@conclave/protocol';
 import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { ConclaveError } from '../call/error.ts';
 import { toBytes } from '../call/text.ts';
 import type { Entry } from '../keys/entry.ts';
@@ -59,6 +60,7 @@ export class View implements MirrorView {
   readonly #minName: string;
 
   constructor(revision: Revision, entries: SortedEntries, mirrored: readonly NameRange[], minName: string) {
+    bindMethods(this);
     this.revision = revision;
     this.entries = entries;
     this.#mirrored = mirrored;

@@ -8,7 +8,8 @@ import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { limits, maxMetadataFields, type SessionMetadata } from '@conclave/protocol';
 import { credentialFile, readText } from '@conclave/trust/input';
 import { check, type Rule, shortText } from '../call/argument.ts';
-import type { Credentials } from '../link/credentials.ts';
+import { ConclaveError } from '../call/error.ts';
+import { type Credentials, toToken } from '../link/credentials.ts';
 import { metadataRule } from '../session/session.ts';
 import type { Cancel, Environment, HostTimers, Timers } from './environment.ts';
 
@@ -52,10 +53,13 @@ export function explainFakeTimers(): string | null {
 export function tokenFileCredentials(): Credentials | undefined {
   const path = process.env['CONCLAVE_TOKEN_FILE'];
   if (!path) return undefined;
-  return async () =>
-    readText(path, credentialFile).catch((error: Error) => {
-      throw new Error(`cannot read $CONCLAVE_TOKEN_FILE: ${error.message}`);
-    });
+  return async () => {
+    try {
+      return toToken(await readText(path, credentialFile), `the contents of ${path}`);
+    } catch (error) {
+      throw new ConclaveError('UNAUTHENTICATED', `cannot read $CONCLAVE_TOKEN_FILE: ${(error as Error).message}`);
+    }
+  };
 }
 
 /** Two names of this length fit into a session's metadata in any alphabet. */

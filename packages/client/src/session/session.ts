@@ -8,6 +8,7 @@ import {
   type Rules,
   textRecord,
 } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor } from '../call/call.ts';
 import type { Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError } from '../call/error.ts';
@@ -108,6 +109,7 @@ class SessionHandle implements Session {
   readonly #identity: SessionIdentity;
 
   constructor(core: ClientCore, identity: SessionIdentity) {
+    bindMethods(this);
     this.id = identity.id;
     this.#core = core;
     this.#identity = identity;

@@ -9,14 +9,16 @@ import {
   needsValue,
   oneOf,
   orNull,
+  type Rule,
   type Rules,
   revisionNumber,
 } from '../call/argument.ts';
+import { bindMethods } from '../call/bind-methods.ts';
 import { callRules, type Deadline, onAbort, toDeadline, waitFor, waitUntilSent } from '../call/call.ts';
 import { ConclaveError, canceledError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Entry, KeyEntry } from '../keys/entry.ts';
-import type { KeySpace, Selector } from '../keys/key-space.ts';
+import { type KeySpace, type Selector, selectorForms } from '../keys/key-space.ts';
 import type { WatchBatch } from './batch.ts';
 import type { WatchStream } from './watch-stream.ts';
 
@@ -97,6 +99,11 @@ export async function startWatch(
   }
 }
 
+const selectorsRule: Rule = {
+  expected: `${selectorForms}, or an array of them`,
+  accepts: (value) => typeof value === 'string' || (typeof value === 'object' && value !== null),
+};
+
 /** Does not wait for the start, so the watch must begin with a snapshot or at a given revision. */
 export function openWatch(
   core: ClientCore,
@@ -110,6 +117,7 @@ export function openWatch(
   if (from !== undefined && initial === 'snapshot') {
     throw new ConclaveError('INVALID_ARGUMENT', "from must not be combined with initial: 'snapshot'");
   }
+  check('selectors', selectors, selectorsRule);
   const selectorList = Array.isArray(selectors) ? (selectors as readonly Selector[]) : [selectors as Selector];
   if (selectorList.length === 0 || selectorList.length > wireLimits.maxSelectorsPerWatch) {
     const limit = wireLimits.maxSelectorsPerWatch;
@@ -144,6 +152,7 @@ export class WatchHandle implements Watcher {
   readonly #stream: WatchStream;
 
   constructor(core: ClientCore, stream: WatchStream, signal: AbortSignal | undefined) {
+    bindMethods(this);
     this.#core = core;
     this.#stream = stream;
     stream.onEnded = onAbort(signal, () => stream.fail(canceledError(signal, 'watch')));

@@ -213,6 +213,24 @@ test('every call accepts all its arguments, and an extra one that is undefined',
     cell.expect(!/\(\) takes | must /.test(error?.message ?? ''), 'refuses its arguments', error);
   }));
 
+/** The methods that have no invocation. Every handle is the result of some call, which finds them. */
+const protocolMethods = [Symbol.iterator, Symbol.asyncIterator, 'close', Symbol.asyncDispose];
+
+test('every method works detached from its object', (context) =>
+  invokeEach(context, [...invocations, ...outsideInvocations], async (cell, { call, values }) => {
+    const callAndClose = async (): Promise<void> => {
+      const result = Object(await call(...inRoot(cell, values)));
+      // These are the language's own objects. And a namespace would close the whole client.
+      const isBuiltIn = Symbol.toStringTag in result || Array.isArray(result) || typeof result.valueOf() === 'string';
+      if (isBuiltIn || cell.row.name === 'Client.namespace') return;
+      for (const method of protocolMethods.map((name) => result[name])) await method?.();
+    };
+    // `connect` would look for a real cluster, and is no method.
+    if (cell.row.name === 'connect') return;
+    const error = await Promise.race([callAndClose().catch((thrown) => thrown), cell.scene.sleep(2_000)]);
+    cell.expect(error === undefined || (ConclaveError.is(error) && error.code !== 'INTERNAL'), 'needs `this`', error);
+  }));
+
 test('close() accepts the arguments of an event listener', (context) =>
   playEach(
     context,

@@ -14,7 +14,7 @@ import type { Scene } from './row.ts';
 export interface Invocation {
   /** The name in the API report. A variant follows after a comma. */
   readonly name: string;
-  /** Returns the function, and a value for each of its parameters. */
+  /** Returns the function, detached from its object, and a value for each of its parameters. */
   readonly prepare: (scene: Scene) => Promise<Prepared>;
 }
 
@@ -37,7 +37,7 @@ function methods(
     name: type === '' ? name : `${type}.${name}`,
     prepare: async (scene) => {
       const owner = (await open(scene)) as Record<string, Prepared['call']>;
-      const call = (owner[name.replace(/,.*/, '')] as Prepared['call']).bind(owner);
+      const call = owner[name.replace(/,.*/, '')] as Prepared['call'];
       return { call, values: typeof values === 'function' ? await values(scene) : values };
     },
   }));
