@@ -1,6 +1,6 @@
 const clientVariables = ['ENDPOINTS', 'CA', 'TOKEN', 'TOKEN_FILE', 'NAMESPACE', 'METADATA'].map(withPrefix);
 /** `lock`, `elect`, `once` and `config render` set these for the commands that they run. */
-const childVariables = ['LOCK', 'ELECTION', 'ONCE', 'FENCE', 'ATTEMPT', 'FILE'].map(withPrefix);
+const childVariables = ['LOCK', 'ELECTION', 'ONCE', 'FENCE', 'ATTEMPT', 'WORK', 'FILE'].map(withPrefix);
 const knownVariables = new Set([...clientVariables, ...childVariables]);
 
 /** Kubernetes sets ports and hosts for a Service named `conclave…`. Test harnesses use `CONCLAVE_TEST_…`. */

@@ -3,10 +3,11 @@ import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
 import { standardError } from '@conclave/server/standard-error';
+import { CommandProcesses, type SignalResult } from './command-processes.ts';
 import { CommandNotStarted, exitCode } from './exit.ts';
 import { launcherExited } from './launcher.ts';
 import { escapeControls, formatError } from './output.ts';
-import { isZombieGroup, listGroups, listGroupsScript } from './process-groups.ts';
+import type { ProcessInfo } from './process-table.ts';
 import { forwardSignals } from './signals.ts';
 
 export interface SupervisorOptions {
@@ -21,11 +22,12 @@ export interface SupervisorOptions {
   readonly remainingMs: () => number;
   /** Grace period between SIGTERM and SIGKILL. */
   readonly killAfterMs: number;
-  /** Keeps the child in this process group so it can use the terminal. Its descendants then get no signals from us. */
+  /** Keeps the child in this process group so it can use the terminal. */
   readonly foreground: boolean;
 }
 
 export interface ChildResult {
+  /** The child's exit code. It is never 0 if a process that outlived the child was cut short. */
   readonly code: number;
   /** The child was terminated because the lock was lost or about to expire. `code` is then `exitCode.holdLost`. */
   readonly wasTerminated: boolean;
@@ -33,11 +35,17 @@ export interface ChildResult {
 
 /** Longest interval between deadline checks. The timer is shortened so that SIGTERM and SIGKILL are sent on time. */
 const checkIntervalMs = 50;
+/** Longest pause between searches for the processes that outlive the child. The pauses double up to it. */
+const maxSearchPauseMs = 250;
+/** Processes that end this soon after the child are not worth a message. */
+const quietWaitMs = 100;
+const maxNamedProcesses = 5;
 
 /**
- * Runs a child process under a lock and stops it and its descendants before another client can acquire the lock.
+ * Runs a child process under a lock, and resolves once it and all its descendants have ended. Stops them before another
+ * client can acquire the lock.
  *
- * The child gets SIGTERM when the lock is lost, or `killAfterMs` before it expires. SIGKILL follows after `killAfterMs`
+ * They get SIGTERM when the lock is lost, or `killAfterMs` before it expires. SIGKILL follows after `killAfterMs`
  * or at expiry, whichever comes first.
  *
  * @throws CommandNotStarted if the child cannot be spawned.
@@ -53,7 +61,11 @@ class Supervisor {
   /** When SIGKILL is due, or `null` if termination has not started. */
   #killAtMs: number | null = null;
   #timer: NodeJS.Timeout | undefined;
-  #target: ProcessTarget | null = null;
+  /** The latest termination signal, or `null` if this process was not interrupted. */
+  #interruption: NodeJS.Signals | null = null;
+  readonly #processes = new CommandProcesses(() => {
+    this.#warn('watchdog exited: the command will keep running if this process is killed');
+  });
   readonly #deniedSignals = new Set<NodeJS.Signals>();
 
   constructor(options: SupervisorOptions) {
@@ -62,29 +74,28 @@ class Supervisor {
 
   async run(): Promise<ChildResult> {
     const { command, environment, foreground, signal } = this.#options;
-    const watchdog = new Watchdog(() => {
-      this.#warn('watchdog exited: the command will keep running if this process is killed');
-    });
     const checkDeadline = (): void => this.#checkDeadline();
     const stopListening = this.#forwardSignals();
     signal.addEventListener('abort', checkDeadline, { once: true });
     try {
-      const child = start(command, environment, !foreground);
+      const child = start(command, { ...environment, ...this.#processes.environment }, !foreground);
       const exited = waitForExit(child, command);
       if (child.pid !== undefined) {
-        this.#target = new ProcessTarget(foreground ? child.pid : -child.pid);
-        watchdog.watch(this.#target);
+        this.#processes.started(child.pid, !foreground);
         checkDeadline();
       }
       const code = await exited;
-      if (!foreground) await this.#killDescendants();
-      const wasTerminated = this.#killAtMs !== null;
-      return { code: wasTerminated ? exitCode.holdLost : code, wasTerminated };
+      const cutShortBy = await this.#waitForDescendants();
+      if (this.#killAtMs !== null) return { code: exitCode.holdLost, wasTerminated: true };
+      return {
+        code: code === exitCode.ok && cutShortBy !== null ? signalCode(cutShortBy) : code,
+        wasTerminated: false,
+      };
     } finally {
       clearTimeout(this.#timer);
       signal.removeEventListener('abort', checkDeadline);
       stopListening();
-      watchdog.dismiss();
+      this.#processes.close();
     }
   }
 
@@ -92,6 +103,7 @@ class Supervisor {
     const { foreground, killAfterMs } = this.#options;
     const forward = (name: NodeJS.Signals): void => void this.#send(name);
     const stopForwarding = forwardSignals((name) => {
+      this.#interruption = name;
       // The terminal already sends these two signals to the whole foreground process group.
       if (!(foreground && (name === 'SIGINT' || name === 'SIGQUIT'))) forward(name);
     });
@@ -102,6 +114,7 @@ class Supervisor {
     let killTimer: NodeJS.Timeout | undefined;
     const stop = (): void => {
       this.#warn(`npx or the package script has exited; sending SIGTERM, then SIGKILL in ${killAfterMs} ms`);
+      this.#interruption = 'SIGTERM';
       forward('SIGTERM');
       killTimer = setTimeout(() => forward('SIGKILL'), killAfterMs);
     };
@@ -130,7 +143,7 @@ class Supervisor {
 
   #checkDeadline(): void {
     const { killAfterMs, remainingMs, signal } = this.#options;
-    this.#target?.forgetEndedGroups();
+    this.#processes.forgetEnded();
     const nowMs = performance.now();
     const leftMs = signal.aborted ? 0 : remainingMs();
     // remainingMs() can itself abort the signal.
@@ -166,7 +179,7 @@ class Supervisor {
   }
 
   #send(name: NodeJS.Signals): SignalResult {
-    const result = this.#target?.signal(name) ?? 'gone';
+    const result = this.#processes.signal(name);
     if (result === 'denied' && !this.#deniedSignals.has(name)) {
       this.#deniedSignals.add(name);
       const lost = name === 'SIGKILL' && this.#killAtMs !== null;
@@ -178,11 +191,34 @@ class Supervisor {
     return result;
   }
 
-  /** Kills any descendants that outlived the child. If that is not permitted, waits for them while the lock is held. */
-  async #killDescendants(): Promise<void> {
-    if (this.#send('SIGKILL') !== 'denied') return;
-    this.#warn('waiting for the remaining processes to exit before releasing');
-    while (this.#target?.exists === true && this.#killAtMs === null) await sleep(checkIntervalMs);
+  /**
+   * Waits for the processes that outlive the child, such as the `gzip` in `tee >(gzip > dump.gz)`. After an
+   * interruption they get `killAfterMs`, because the background jobs of a shell ignore SIGINT. Returns the signal that
+   * cut them short, or `null`.
+   */
+  async #waitForDescendants(): Promise<NodeJS.Signals | null> {
+    const noticeAtMs = performance.now() + quietWaitMs;
+    // The child has decided the exit code for an earlier interruption, but knows nothing of a later one.
+    const wasInterrupted = this.#interruption !== null;
+    let giveUpAtMs = Number.POSITIVE_INFINITY;
+    let [hasNoticed, wereKilled] = [false, false];
+    for (let pauseMs = 5; ; pauseMs = Math.min(2 * pauseMs, maxSearchPauseMs)) {
+      const running = this.#processes.findRunning();
+      // Without the lock, there is no point in waiting for processes that cannot be killed.
+      if (running === null || (this.#killAtMs !== null && this.#deniedSignals.has('SIGKILL'))) break;
+      const nowMs = performance.now();
+      if (this.#interruption !== null) giveUpAtMs = Math.min(giveUpAtMs, nowMs + this.#options.killAfterMs);
+      if (nowMs >= giveUpAtMs) {
+        if (!wereKilled) this.#warn(`interrupted; sending SIGKILL to ${describeProcesses(running)}`);
+        wereKilled = this.#send('SIGKILL') !== 'gone' || wereKilled;
+      }
+      if (!hasNoticed && nowMs >= noticeAtMs && this.#killAtMs === null) {
+        this.#warn(`the command has exited; waiting for ${describeProcesses(running)}, which it left running`);
+        hasNoticed = true;
+      }
+      await sleep(pauseMs);
+    }
+    return wereKilled || !wasInterrupted ? this.#interruption : null;
   }
 
   /** Never blocks, because the child must be stopped on time even if it has filled the pipe that it shares with us. */
@@ -207,8 +243,18 @@ function start(
 async function waitForExit(child: ChildProcess, [file = '']: readonly string[]): Promise<number> {
   return new Promise((resolve, reject) => {
     child.once('error', (error) => reject(new CommandNotStarted(file, error)));
-    child.once('exit', (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));
+    child.once('exit', (code, signal) => resolve(code ?? signalCode(signal as NodeJS.Signals)));
   });
+}
+
+function signalCode(name: NodeJS.Signals): number {
+  return 128 + constants.signals[name];
+}
+
+function describeProcesses(running: readonly ProcessInfo[]): string {
+  if (running.length === 0) return 'processes of another user';
+  const named = running.slice(0, maxNamedProcesses).map(({ name, pid }) => `${name} (PID ${pid})`);
+  return named.join(', ') + (running.length > named.length ? ` and ${running.length - named.length} more` : '');
 }
 
 /** Whether the lock or session was revoked with a delay, so that the next grant waits for this holder's deadline. */
@@ -219,106 +265,4 @@ function isNextGrantDelayed(reason: unknown): boolean {
   if (!ConclaveError.is(reason.cause, 'SESSION_EXPIRED')) return false;
   const { cause } = reason.cause.details;
   return cause === 'revoked';
-}
-
-/** The result of kill(2): success, ESRCH or EPERM. */
-export type SignalResult = 'sent' | 'gone' | 'denied';
-
-/**
- * A process, or the process group of a session leader. A group includes the other groups of its Unix session,
- * because `timeout` and shells with job control move their children to new ones.
- */
-class ProcessTarget {
-  /** A process ID, or a negated process group ID. */
-  readonly id: number;
-  /** The result of the last search. Without /proc, a group cannot be found again once a signal has ended its parent. */
-  #groups: readonly number[] = [];
-
-  constructor(id: number) {
-    this.id = id;
-  }
-
-  get exists(): boolean {
-    return this.signal(0) !== 'gone';
-  }
-
-  /** Must be called regularly, because an unrelated process can get the ID of a group that has ended. */
-  forgetEndedGroups(): void {
-    this.#groups = this.#groups.filter((group) => kill(-group, 0) !== 'gone');
-  }
-
-  signal(name: NodeJS.Signals | 0): SignalResult {
-    if (this.id > 0) return kill(this.id, name);
-    // These stop the command first, so that it starts no group during the search and stays the parent of its children.
-    // The others wait for the search, so that they spare the cleanup that the command starts in response.
-    if (name === 'SIGKILL' || name === 'SIGSTOP') kill(this.id, 'SIGSTOP');
-    this.#groups = listGroups(-this.id, this.#groups);
-    const results = new Set(
-      this.#groups
-        .map((group) => ({ group, result: kill(-group, name) }))
-        .map(({ group, result }) => (result === 'denied' && isZombieGroup(group) ? 'gone' : result)),
-    );
-    if (results.has('denied')) return 'denied';
-    return results.has('sent') ? 'sent' : 'gone';
-  }
-}
-
-/** For a group, `sent` means that at least one process got the signal. Other users' processes may survive. */
-function kill(id: number, signal: NodeJS.Signals | 0): SignalResult {
-  try {
-    process.kill(id, signal);
-    return 'sent';
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ESRCH') return 'gone';
-    if (code === 'EPERM') return 'denied';
-    throw error;
-  }
-}
-
-/** Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. */
-const watchdogScript = `read -r target && ! read -r over || exit
-list_groups() { ${listGroupsScript}; }
-session=\${target#-}
-if [ "$session" != "$target" ]; then
-  kill -s STOP -- "$target"
-  for group in $(list_groups); do kill -s KILL -- "-$group"; done
-fi
-kill -s KILL -- "$target"`;
-
-/**
- * A helper process that kills the child if the CLI dies. It reads from a pipe, which the kernel closes even after
- * SIGKILL. It does not know the lock's deadline, so it allows no grace period.
- */
-class Watchdog {
-  readonly #process: ChildProcess;
-  #isDismissed = false;
-
-  /** @param onFailure Called if the watchdog fails to start or exits early. */
-  constructor(onFailure: () => void) {
-    const child = spawn('/bin/sh', ['-c', watchdogScript, 'conclave-watchdog'], {
-      stdio: ['pipe', 'ignore', 'ignore'],
-      // Signals sent to the CLI's process group must not reach the watchdog.
-      detached: true,
-    });
-    const handleExit = (): void => {
-      if (!this.#isDismissed) onFailure();
-      this.#isDismissed = true;
-    };
-    child.once('error', handleExit);
-    child.once('exit', handleExit);
-    // Ignore EPIPE. The exit handler reports a dead watchdog.
-    child.stdin?.on('error', () => {});
-    child.unref();
-    this.#process = child;
-  }
-
-  watch({ id }: ProcessTarget): void {
-    this.#process.stdin?.write(`${id}\n`);
-  }
-
-  dismiss(): void {
-    this.#isDismissed = true;
-    this.#process.stdin?.end('over\n');
-  }
 }

@@ -6,8 +6,8 @@ import { acquireAndHold, holdFlags } from '../hold.ts';
 export const elect: Command = command({
   summary: 'Campaign in an election and run a command while leader.',
   details: [
-    'Candidates win in order of arrival. The winner publishes VALUE and leads until COMMAND exits or this',
-    'process is interrupted. COMMAND gets SIGTERM, then SIGKILL, before another candidate can win.',
+    'Candidates win in order of arrival. The winner publishes VALUE and leads until COMMAND and all processes that',
+    'it starts have ended. COMMAND gets SIGTERM, then SIGKILL, before another candidate can win.',
     '',
     'Environment of COMMAND: CONCLAVE_ELECTION, CONCLAVE_FENCE, CONCLAVE_NAMESPACE',
   ],

@@ -20,8 +20,8 @@ const acquireFlags = {
 export const lock: Command = command({
   summary: 'Run a command under a lock.',
   details: [
-    'Acquires all NAMEs atomically and holds them until COMMAND exits or this process is interrupted. Waiters are',
-    'served in order of arrival. COMMAND gets SIGTERM, then SIGKILL, before another client can acquire the lock.',
+    'Acquires all NAMEs atomically and holds them until COMMAND and all processes that it starts have ended. Waiters',
+    'are served in order of arrival. COMMAND gets SIGTERM, then SIGKILL, before another client can acquire the lock.',
     'Termination signals are forwarded to COMMAND, and it is killed if this process dies.',
     '',
     'To list, inspect or revoke locks, use `conclave locks`.',

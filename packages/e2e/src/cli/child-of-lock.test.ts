@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
+import { inspectOnce } from '@conclave/client/jobs';
 import { Child } from '@conclave/harness/processes/child';
 import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { isRunning } from '@conclave/harness/processes/family';
@@ -51,10 +52,6 @@ const ignoresTerm = 'trap "" TERM; echo pid $$; while :; do echo beat; sleep 0.0
 
 async function readPid(child: Child): Promise<number> {
   return Number((await child.line(/^pid \d+$/, waitTimeoutMs)).slice('pid '.length));
-}
-
-function readSession(pid: number): number {
-  return Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[3]);
 }
 
 /** Waits for state `T`. A shell that is stopped during vfork shows `D` instead, as it waits for its stopped child. */
@@ -151,25 +148,74 @@ test('killing the lock process also kills the command and its children', { timeo
   );
 });
 
-for (const end of ['a revocation', 'the exit of the command', 'SIGKILL'] as const) {
-  test(`a job in its own process group does not outlive ${end}`, { timeout, skip: requires('linux') }, async () => {
-    const name = `group after ${end}`;
-    // `timeout` moves itself and the job to a new group.
-    const job = `timeout 60 sh -c 'trap "echo job got HUP" HUP; echo pid $$; while :; do sleep 0.05; done'`;
-    const script = `trap : HUP; trap exit QUIT; ${job} & while :; do sleep 0.05; done`;
-    await using holder = lock(name, ['--ttl', `${longTtlMs}ms`], script);
+/** Each starts a job in the background, further from the script than the one before. */
+const escapes = {
+  'its own process group': 'timeout 60',
+  'its own session': 'setsid',
+  'its own session and an empty environment': 'env -i setsid',
+  'its own session and no parent': 'setsid -f',
+};
+
+for (const [index, [place, prefix]] of Object.entries(escapes).entries()) {
+  for (const end of ['a revocation', 'an interruption', 'SIGKILL'] as const) {
+    test(`a job with ${place} does not outlive ${end}`, { timeout, skip: requires('linux') }, async () => {
+      const job = `${prefix} sh -c 'trap "" QUIT; trap "echo job got HUP" HUP; echo pid $$; while :; do sleep 0.05; done'`;
+      const script = `trap : HUP; ${job} & while :; do sleep 0.05; done`;
+      const name = `escape ${index}, ${end}`;
+      await using holder = lock(name, ['--ttl', `${longTtlMs}ms`, '--kill-after', '100ms'], script);
+      const pid = await readPid(holder);
+      // The watchdog knows of the command once a signal is forwarded.
+      holder.signal('SIGHUP');
+      await holder.line(/^job got HUP$/, waitTimeoutMs);
+      if (end === 'a revocation') await release(name, '--now');
+      else holder.signal(end === 'an interruption' ? 'SIGQUIT' : end);
+      await waitFor(
+        () => !isRunning(pid),
+        waitTimeoutMs,
+        () => `${pid} is still running`,
+      );
+    });
+  }
+}
+
+for (const [command, prefix, ...options] of [
+  ['lock', ''],
+  ['lock', 'setsid -f'],
+  ['lock', '', '--foreground'],
+  ['once', 'env -i timeout 60'],
+] as const) {
+  const name = [command, ...options, prefix].join(' ').trim();
+  test(`${name}: the lock is held until the last process has ended`, { timeout, skip: requires('linux') }, async () => {
+    const gate = join(directory.path, `gate of ${name}`);
+    const script = `${prefix} sh -c 'until test -e "$0"; do sleep 0.05; done; echo finished' "${gate}" &`;
+    await using holder = conclave([command, 'last', ...options, ...endpoints, '--', 'sh', '-c', script]);
+    await holder.line(/: last: the command has exited; waiting for .*sh \(PID \d+\).* left running$/, waitTimeoutMs);
+    assert.equal(await client.tryLock(command === 'once' ? 'jobs/once/last' : 'last'), null, 'it is held');
+    writeFileSync(gate, '');
+    assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0, holder.output());
+    assert.equal(readOutput(holder, 'stdout'), 'finished');
+  });
+}
+
+for (const [command, end, code] of [
+  ['lock', 'SIGTERM', 143],
+  ['lock', 'SIGINT', 130],
+  ['lock', 'a revocation', 6],
+  ['once', 'SIGTERM', 143],
+] as const) {
+  test(`${command}: work that ${end} cuts short after the script has succeeded is no success`, {
+    timeout,
+  }, async () => {
+    const name = `cut-${code}`;
+    const flags = ['--ttl', `${longTtlMs}ms`, '--kill-after', '100ms', ...endpoints];
+    await using holder = conclave([command, name, ...flags, '--', 'sh', '-c', 'sleep 600 & echo pid $!']);
     const pid = await readPid(holder);
-    // The watchdog knows of the command once a signal is forwarded.
-    holder.signal('SIGHUP');
-    await holder.line(/^job got HUP$/, waitTimeoutMs);
-    if (end === 'a revocation') await release(name, '--now');
-    else if (end === 'the exit of the command') process.kill(readSession(pid), 'SIGQUIT');
+    await holder.line(/waiting for sleep/, waitTimeoutMs);
+    if (end === 'a revocation') await release(name);
     else holder.signal(end);
-    await waitFor(
-      () => !isRunning(pid),
-      waitTimeoutMs,
-      () => `${pid} is still running`,
-    );
+    assert.equal((await holder.waitForExit(waitTimeoutMs)).code, code, holder.output());
+    assert.equal(isRunning(pid), false);
+    if (command === 'once') assert.equal((await inspectOnce(client, name))?.state, 'running');
   });
 }
 

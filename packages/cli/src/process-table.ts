@@ -1,0 +1,89 @@
+// Lists the processes of this machine. Linux has them in /proc. The `ps` of macOS shows neither their sessions nor,
+// reliably, their environments.
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+
+export interface ProcessInfo {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** Without /proc, the same as `group`. */
+  readonly session: number;
+  readonly name: string;
+  /** The process has ended, and only waits for its parent to collect its exit code. */
+  readonly isZombie: boolean;
+  /** Its environment contains the marker. */
+  readonly isMarked: boolean;
+}
+
+const hasProc = existsSync('/proc/self/stat');
+const psTimeoutMs = 1_000;
+
+/** Leaves out the processes that are hidden from this user, and all of them if `ps` fails. */
+export function listProcesses(marker: string): ProcessInfo[] {
+  return hasProc ? readProc(marker) : runPs();
+}
+
+/** Shell code that prints `PID:PARENT:GROUP:SESSION` for each process, and `PID:marked` for each with `$marker`. */
+export const listProcessesScript: string = hasProc
+  ? `for file in /proc/[0-9]*/stat; do
+      read -r stat < "$file" && set -- \${stat##*) } && echo "\${stat%% *}:$2:$3:$4"
+    done
+    for file in $(grep -l "$marker" /proc/[0-9]*/environ); do
+      file=\${file#/proc/} && echo "\${file%/*}:marked"
+    done`
+  : 'ps -A -o pid= -o ppid= -o pgid= | while read -r pid parent group; do echo "$pid:$parent:$group"; done';
+
+function readProc(marker: string): ProcessInfo[] {
+  const ownStart = readStat('self')?.startTicks ?? 0;
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => readStat(pid) ?? [])
+    .map(({ startTicks, ...info }) => ({
+      ...info,
+      isMarked: startTicks >= ownStart && readProcFile(`${info.pid}/environ`)?.includes(marker) === true,
+    }));
+}
+
+function readStat(pid: string): (Omit<ProcessInfo, 'isMarked'> & { readonly startTicks: number }) | null {
+  // The name can contain anything. The indexes below are the numbers of proc_pid_stat(5), minus 3.
+  const [, id, name = '', rest] = /^(\d+) \((.*)\) (.*)/s.exec(readProcFile(`${pid}/stat`) ?? '') ?? [];
+  if (rest === undefined) return null;
+  const fields = rest.split(' ');
+  return {
+    pid: Number(id),
+    parent: Number(fields[1]),
+    group: Number(fields[2]),
+    session: Number(fields[3]),
+    name,
+    // The state is that of the first thread, which can end before the others.
+    isZombie: /[ZX]/.test(fields[0] ?? '') && Number(fields[17]) <= 1,
+    startTicks: Number(fields[19]),
+  };
+}
+
+/** Returns `null` if the process has exited, or if this user may not read the file. */
+function readProcFile(path: string): string | null {
+  try {
+    return readFileSync(`/proc/${path}`, 'utf8');
+  } catch {
+    return null;
+  }
+}
+
+function runPs(): ProcessInfo[] {
+  const flags = ['-A', ...['pid=', 'ppid=', 'pgid=', 'stat=', 'comm='].flatMap((column) => ['-o', column])];
+  const { status, stdout } = spawnSync('ps', flags, { encoding: 'utf8', timeout: psTimeoutMs });
+  if (status !== 0) return [];
+  const rows = stdout.matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S+) +(.*)/gm);
+  return Array.from(rows, ([, pid, parent, group, state = '', program = '']) => ({
+    pid: Number(pid),
+    parent: Number(parent),
+    group: Number(group),
+    session: Number(group),
+    name: basename(program),
+    isZombie: /[ZE]/.test(state),
+    isMarked: false,
+  }));
+}
