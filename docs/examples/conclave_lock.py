@@ -2,7 +2,8 @@
 
 Usage: python3 conclave_lock.py [URL ...]
 
-Like the SDK, it reads $CONCLAVE_CA, and without URLs $CONCLAVE_ENDPOINTS and $CONCLAVE_TOKEN or $CONCLAVE_TOKEN_FILE.
+Like the SDK, it reads $CONCLAVE_CA and $CONCLAVE_NAMESPACE, and without URLs $CONCLAVE_ENDPOINTS and $CONCLAVE_TOKEN or
+$CONCLAVE_TOKEN_FILE.
 """
 
 import contextlib
@@ -37,7 +38,7 @@ class Refused(Exception):
 
 
 class Conclave:
-    def __init__(self, urls=None, token=None):
+    def __init__(self, urls=None, token=None, namespace=None):
         env = os.environ.get
         token_file = None
         # The environment's token is for the environment's cluster, so other URLs do not receive it.
@@ -46,10 +47,18 @@ class Conclave:
             token, token_file = token or env("CONCLAVE_TOKEN"), env("CONCLAVE_TOKEN_FILE")
         if not urls and (token or token_file):
             raise ValueError("a token is not sent to the default endpoints: set $CONCLAVE_ENDPOINTS")
+        # An empty value usually comes from an unset variable in a template, and would mix the locks of applications.
+        if namespace is None and env("CONCLAVE_NAMESPACE") == "":
+            raise ValueError("$CONCLAVE_NAMESPACE must not be empty: give it a value or unset it")
+        self.namespace = env("CONCLAVE_NAMESPACE", "") if namespace is None else namespace
         self.urls = [re.sub("^ws", "http", url.rstrip("/")) for url in urls or LOCAL_URLS]
         self.tls = ssl.create_default_context(cafile=env("CONCLAVE_CA") or None)
         # The file is read for each call, because its token may be rotated.
         self.read_token = lambda: token or (token_file and pathlib.Path(token_file).read_text().strip())
+
+    def key_path(self, key):
+        """Returns the path of a key in the namespace, for `call`."""
+        return "/v1/keys/" + urllib.parse.quote(self.namespace + key, safe="")
 
     def call(self, method, path, body=None, headers=None, attempt_s=5.0, deadline=None):
         """Tries the members in turn. Returns the response, and the time at which the successful attempt was sent."""
@@ -83,24 +92,30 @@ class Conclave:
     def lock(self, name, ttl_s=15.0, wait_s=60.0, mode="exclusive"):
         """Holds a lock in a session of its own. Raises TimeoutError if it is not granted within about `wait_s`.
 
-        With `wait_s=0`, it tries once. However short `wait_s` is, each request gets one TTL to reach a member.
+        With `wait_s=0`, it tries once. However short `wait_s` is, each request gets one TTL to reach a member. If the
+        session expires during the wait, as in a long outage, a new one joins the end of the queue.
         """
         deadline = now() + wait_s
         labels = {"program": os.path.basename(sys.argv[0]), "pid": str(os.getpid())}
         body = {"ttlMs": round(ttl_s * 1000), "metadata": labels}
-        session, _ = self.call("POST", "/v1/session", body, attempt_s=ttl_s / 3, deadline=max(deadline, now() + ttl_s))
-        lock = Lock(self, name, session)
-        try:
-            lock._acquire(mode, deadline)
-            threading.Thread(target=lock._keep_alive, daemon=True).start()
-            yield lock
-        finally:
-            lock._close()
+        while True:
+            until = max(deadline, now() + ttl_s)
+            session, _ = self.call("POST", "/v1/session", body, attempt_s=ttl_s / 3, deadline=until)
+            lock = Lock(self, name, session)
+            try:
+                if lock._acquire(mode, deadline):
+                    threading.Thread(target=lock._keep_alive, daemon=True).start()
+                    yield lock
+                    return
+            finally:
+                lock._close()
+            if now() >= deadline:
+                raise TimeoutError(f"lock {lock.name} was not granted in time")
 
 
 class Lock:
     def __init__(self, conclave, name, session):
-        self.name = name
+        self.name = conclave.namespace + name
         self.session = session["id"]
         self.fence = None
         self._conclave = conclave
@@ -122,6 +137,7 @@ class Lock:
         return self._conclave.call(method, path, body, self._headers, self._ttl_s / 3, deadline)
 
     def _acquire(self, mode, deadline):
+        """Returns False if the session or the grant has ended before it could be used."""
         # Each repetition keeps the place in the queue and renews the session.
         path = "/v1/locks/" + urllib.parse.quote(self.name, safe="")
         while True:
@@ -132,10 +148,12 @@ class Lock:
                 self.fence = granted["fence"]
                 self._confirm(sent)
             except Refused as refusal:
+                if refusal.code in ("SESSION_EXPIRED", "ENDED"):
+                    return False
                 if refusal.code not in ("QUEUED", "LOCKED"):
                     raise
             if self.is_held:
-                return
+                return True
             if now() >= deadline:
                 raise TimeoutError(f"lock {self.name} was not granted in time")
 
@@ -166,5 +184,5 @@ if __name__ == "__main__":
                 sys.exit("lost the lock")
             # The guard rejects the write if this process pauses here and loses the lock.
             write = {"value": "sent", "lock": lock.name, "fence": lock.fence}
-            conclave.call("PUT", f"/v1/keys/invoices/{invoice}", write)
+            conclave.call("PUT", conclave.key_path(f"invoices/{invoice}"), write)
             print(f"sent invoice {invoice} with fence {lock.fence}")

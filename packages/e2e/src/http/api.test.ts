@@ -259,6 +259,30 @@ test("the guide's code runs behind its nginx configuration", {
   assert.match(await run('python3', join(examples, 'conclave_lock.py'), proxy), /sent invoice 3 with fence \d+/);
 });
 
+test("Python takes the lock that the SDK takes in the environment's namespace", {
+  skip: requires('python'),
+}, async () => {
+  await using _held = await client.namespace('billing/').lock('tenant/acme');
+  const program = `
+import os, sys
+from conclave_lock import Conclave
+for namespace in "billing/", "shop/", "":
+    os.environ["CONCLAVE_NAMESPACE"] = namespace
+    try:
+        conclave = Conclave(sys.argv[1:])
+        with conclave.lock("tenant/acme", wait_s=0) as lock:
+            conclave.call("PUT", conclave.key_path("k"), {"value": "v", "lock": lock.name, "fence": lock.fence})
+            print("held", lock.name)
+    except (TimeoutError, ValueError) as error:
+        print(error)`;
+  assert.match(
+    await run('python3', '-c', program, origin(1)),
+    /^lock billing\/tenant\/acme was not granted.*\nheld shop\/tenant\/acme\n\$CONCLAVE_NAMESPACE must not be empty/,
+  );
+  assert.equal((await client.get('shop/k'))?.text(), 'v');
+  assert.equal((await api.request('GET', url('locks/billing/tenant/acme'))).body.holding, 1);
+});
+
 test('Python tries a lock once, and applies a write once if its response is lost', {
   skip: requires('python'),
 }, async () => {
