@@ -156,11 +156,14 @@ export interface WriteConnection extends Connection {
   readonly write: { readonly timeoutMs: number; readonly reason?: string };
 }
 
-/** Connects, runs `work` and disconnects. Uses idempotency keys by default, to avoid opening a session. */
+/**
+ * Connects, runs `work` and disconnects. A command that needs sessions passes their labels. The others use idempotency
+ * keys, which saves opening one.
+ */
 export async function withClient<T>(
   flags: ClientFlags & NamespaceFlags & { readonly reason?: string | undefined },
   work: (connection: WriteConnection) => Promise<T>,
-  identity: 'session' | 'idempotency-key' = 'idempotency-key',
+  sessionLabels?: ConnectOptions['metadata'],
 ): Promise<T> {
   const { namespace = '', timeoutMs = defaultTimeoutMs } = flags;
   const directory = findDataDirectory(flags);
@@ -174,7 +177,7 @@ export async function withClient<T>(
   const options = {
     ...target,
     author,
-    identity,
+    ...(sessionLabels === undefined ? { identity: 'idempotency-key' as const } : { metadata: sessionLabels }),
     namespace,
     preferLeader: false,
     onError,
@@ -185,7 +188,7 @@ export async function withClient<T>(
     if (directory === undefined) throw cause;
     throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });
   });
-  if (identity === 'session') return await work({ client, call, write });
+  if (sessionLabels !== undefined) return await work({ client, call, write });
   // A watch would wait forever for the token file to change.
   let refusal = null as ConclaveError | null;
   client.on('unauthenticated', (error) => {

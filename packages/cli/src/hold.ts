@@ -1,6 +1,6 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
 import { once } from 'node:events';
-import { type Client, ConclaveError, type Held, type HoldOptions, type Session } from '@conclave/client';
+import { type Client, ConclaveError, type Held, type HoldOptions } from '@conclave/client';
 import { limits } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
 import { base64, type ClientFlags, clientFlags, defaultTimeoutMs, jsonName, withClient } from './client.ts';
@@ -34,10 +34,10 @@ export const sessionFlags: FlagTable<SessionFlags> = {
     ...duration('delay between SIGTERM and SIGKILL, at most half the TTL', 0, limits.maxTtlMs),
     defaultHelp: formatDuration(defaultKillAfterMs),
   },
-  foreground: toggle('let COMMAND use the terminal; its child processes are then not killed'),
+  foreground: toggle('let COMMAND use the terminal'),
   namespace,
   ...clientFlags,
-  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout for connecting, opening a session and non-blocking attempts' },
+  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout for connecting and for non-blocking attempts' },
 };
 
 interface HoldFlags extends SessionFlags {
@@ -52,7 +52,6 @@ export const holdFlags: FlagTable<HoldFlags> = {
 };
 
 type AcquireOptions = HoldOptions & {
-  readonly session: Session;
   /** Fails instead of queuing. `timeoutMs` then bounds the request instead of the wait. */
   readonly isTry: boolean;
 };
@@ -93,8 +92,9 @@ export async function acquireAndHold<H extends Held>(flags: HoldFlags, target: H
     throw new UsageError(`${flag} does not apply to ${target.command} without a COMMAND`);
   }
   const deadlineMs = performance.now() + (flags.timeoutMs ?? defaultTimeoutMs);
+  const labels = commandMetadata(target.command, target.child);
   const resolved = { ...flags, killAfterMs: resolveKillAfter(flags) };
-  return withClient(flags, async ({ client }) => hold(resolved, target, client, deadlineMs), 'session');
+  return withClient(flags, async ({ client }) => hold(resolved, target, client, deadlineMs), labels);
 }
 
 async function hold<H extends Held>(
@@ -105,16 +105,13 @@ async function hold<H extends Held>(
 ): Promise<number> {
   const { foreground, killAfterMs, ttlMs, maxWaitMs } = flags;
   const { child, command, name } = target;
-  const metadata = commandMetadata(command, child);
   const interrupted = new AbortController();
   const stopListening = onTerminationSignal(() => interrupted.abort());
   const { signal } = interrupted;
-  const remainingMs = (): number => Math.max(1, Math.ceil(deadlineMs - performance.now()));
-  // Closing the client closes the session with a short timeout, so an unreachable cluster cannot block the exit.
-  const session = await client.session({ ...given({ ttlMs }), metadata, signal, timeoutMs: remainingMs() });
   const isTry = maxWaitMs === 0;
-  const timeoutMs = isTry ? remainingMs() : maxWaitMs;
-  const options = { session, signal, isTry, ...given({ timeoutMs }) };
+  const timeoutMs = isTry ? Math.max(1, Math.ceil(deadlineMs - performance.now())) : maxWaitMs;
+  // The session is the client's own, so the SDK replaces it and queues again if it expires during the wait.
+  const options = { signal, isTry, ...given({ timeoutMs, ttlMs }) };
   const notice = setTimeout(() => {
     if (!isTry && !flags.json) printError(`waiting for ${name}${isInherited(target) ? nestedNotice : ''}`);
   }, waitNoticeMs);

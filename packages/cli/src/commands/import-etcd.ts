@@ -84,7 +84,7 @@ export const importEtcd: Command = command({
       report(flags, { keys, leases, sourceRevision: source.revision }, summary);
     };
     // A session has no limit on its writes, unlike idempotency keys.
-    await withClient(flags, work, 'session');
+    await withClient(flags, work, {});
   },
 });
 

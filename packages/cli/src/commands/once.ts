@@ -32,7 +32,8 @@ export const once: Command = command({
   flags: sessionFlags,
   async run(flags, name, child) {
     if (child.length === 0) throw missingCommand('once', [name]);
-    return withClient(flags, async (connection) => runJob(flags, connection, name, child), 'session');
+    const labels = commandMetadata('once', child);
+    return withClient(flags, async (connection) => runJob(flags, connection, name, child), labels);
   },
 });
 
@@ -54,7 +55,6 @@ async function runJob(
     killAfterMs: resolveKillAfter(flags),
   };
   await checkStoredName(flags, { call, client }, name, recordKey, flags.json);
-  const session = await client.session({ ...given({ ttlMs }), metadata: commandMetadata('once', child), ...call });
   const interrupted = new AbortController();
   let ran = false;
   let running = false;
@@ -88,7 +88,7 @@ async function runJob(
     if (flags.json) printError(JSON.stringify({ name, ran, state }));
   };
   try {
-    await runOnce(client, name, run, { session, signal: interrupted.signal, ...given({ timeoutMs: maxWaitMs }) });
+    await runOnce(client, name, run, { signal: interrupted.signal, ...given({ timeoutMs: maxWaitMs, ttlMs }) });
     printOutcome('done');
     const earlier = ran || flags.json ? null : await inspectOnce(client, name, call).catch(() => null);
     if (earlier?.state === 'done')

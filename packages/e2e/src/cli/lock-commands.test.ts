@@ -329,13 +329,13 @@ test('--max-wait 0 reports unavailability, not contention, if the cluster stops 
   assert.doesNotMatch(trying.output(), /not acquired/);
 });
 
-test('without a quorum, lock, lock --max-wait 0 and elect exit with 3 after --timeout', { timeout }, async () => {
+test('without a quorum, lock and elect exit with 3 after --max-wait', { timeout }, async () => {
   await using pair = await ProcessCluster.start({ members: 2 });
   using _paused = pair.pause(...(await pair.followers()));
   const commands = [
     ['lock', 'x', '--max-wait=0'],
-    ['lock', 'x'],
-    ['elect', 'x', 'v'],
+    ['lock', 'x', '--max-wait=1s'],
+    ['elect', 'x', 'v', '--max-wait=1s'],
   ];
   const results = await Promise.all(
     commands.map(async (args) => runConclave([...args, '--hold', '--timeout', '1s'], { env: pair.environment })),
