@@ -20,7 +20,7 @@ export const exitCode = {
 export const exitDescriptions: Readonly<Record<keyof typeof exitCode, string>> = {
   ok: 'Success',
   negative: 'Negative result: not found, condition failed, policy violated, lock not acquired or data corrupt',
-  usage: 'Invalid usage',
+  usage: 'Invalid usage, or a wrong path on this machine',
   unavailable: 'Unavailable: no connection, no leader or timed out',
   outcomeUnknown: 'Outcome unknown: the write may have been applied',
   limitExceeded: 'Limit exceeded',
@@ -85,4 +85,25 @@ function describeSpawnError(command: string, code: string | undefined, message: 
   return command.includes('/') && existsSync(command)
     ? 'interpreter not found (check the #! line)'
     : 'command not found';
+}
+
+/** The codes of Node.js for a path that is wrong, or that this user may not use. */
+const wrongPath = /^E(?:ACCES|EXIST|ISDIR|LOOP|NAMETOOLONG|NOENT|NOTDIR|NOTEMPTY|PERM|ROFS)$/;
+/** The codes of `StorageError` for a directory that is not the one that the command needs. */
+const wrongDirectory: ReadonlySet<string> = new Set([
+  'already-initialized',
+  'foreign-directory',
+  'needs-migration',
+  'not-initialized',
+  'unknown-format',
+  'wrong-member',
+  'wrong-owner',
+]);
+
+/** Returns whether the error or one of its causes is a mistake on this machine, which no retry would cure. */
+export function isLocalMistake(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { code = '', syscall } = error as NodeJS.ErrnoException;
+  // A firewall also answers a connection with EACCES or EPERM.
+  return (wrongPath.test(code) && syscall !== 'connect') || wrongDirectory.has(code) || isLocalMistake(error.cause);
 }

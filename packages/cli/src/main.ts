@@ -4,7 +4,7 @@ import { takesChild } from './command-line/command.ts';
 import { formatHelp, parse } from './command-line/parser.ts';
 import { locateCommand } from './commands.ts';
 import { environmentWarnings } from './environment.ts';
-import { CommandError, exitCode } from './exit.ts';
+import { CommandError, exitCode, isLocalMistake } from './exit.ts';
 import { formatError, printError, warnOnce } from './output.ts';
 import { flushAndExit, handleSignals } from './signals.ts';
 import { repairFileHandles } from './yarn.ts';
@@ -33,14 +33,15 @@ async function main(words: readonly string[]): Promise<number> {
     const { run } = parse(line);
     return (await run()) ?? exitCode.ok;
   } catch (error) {
-    const code = reportError(['conclave', ...line.path.slice(0, 1)].join(' '), error);
+    const code = reportError(line.path[0], error);
     const advice = suggestLocalCluster(formatError(error));
     if (advice !== null) printError(advice);
     return code;
   }
 }
 
-function reportError(title: string, error: unknown): number {
+function reportError(command: string | undefined, error: unknown): number {
+  const title = command === undefined ? 'conclave' : `conclave ${command}`;
   if (ConclaveError.is(error)) {
     // The SDK wraps a refusal to add advice about connect(). The command line gives its own advice below.
     const { message } = error.code === 'UNAUTHENTICATED' && ConclaveError.is(error.cause) ? error.cause : error;
@@ -57,5 +58,7 @@ function reportError(title: string, error: unknown): number {
   if (error instanceof CommandError) return error.exitCode;
   // Matches by name, because `instanceof` would load the server for every command.
   if (name === 'StorageError' && code === 'bad-snapshot') return exitCode.negative;
-  return name === 'OptionError' ? exitCode.usage : exitCode.unavailable;
+  // A member's volume may be mounted late, and systemd does not restart it after a usage error.
+  const isMistake = name === 'OptionError' || (command !== 'server' && isLocalMistake(error));
+  return isMistake ? exitCode.usage : exitCode.unavailable;
 }
