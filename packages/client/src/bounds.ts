@@ -20,8 +20,8 @@ export const bounds = {
   outageReportMs: 15_000,
   /** A client also reports after this many rejected watches in a row. One watch gets there in about 15 seconds. */
   reportedWatchRejections: 20,
-  /** A call reports after it has lost this many requests for a lock in a row. An outage costs it one. */
-  reportedLockRequestLosses: 4,
+  /** After this many lost requests for a lock, a wait reports that and a single attempt fails. An outage costs one. */
+  maxSilentLockRequestLosses: 4,
   /** Average pause before a configuration asks again for a watch that a member has refused. */
   refusedWatchRetryMs: 4_000,
   /** A connection that lasts this long resets the reconnect backoff. */

@@ -96,15 +96,16 @@ test('an argument of the wrong type: the error names every form that is accepted
     await assertFails(context, call(), 'INVALID_ARGUMENT', forms);
 });
 
-test('a TTL that is too short for the network: a job reports that it keeps losing its grant', async (context) => {
+test('a TTL that is too short for the network: a job and a waiter say that they keep losing grants', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   network.roundTripMs = 500;
-  let runs = 0;
-  await using _job = cron(client, 'job', '*/5 * * * * *', () => void runs++, { ttlMs: 1_000 });
-  await harness.sleep(30_000);
-  assert.equal(runs, 0);
-  assert.match(network.errors.join(), /lock jobs\/cron\/job: 4 requests in a row were lost .* longer TTL than 1000 ms/);
+  const errors: unknown[] = [];
+  const options = { ttlMs: 1_000, onError: (error: unknown) => void errors.push(error) };
+  await using _job = cron(client, 'job', '*/5 * * * * *', () => assert.fail('it ran'), options);
+  await assert.rejects(client.lock('a', { ttlMs: 1_000, timeoutMs: 30_000 }));
+  assert.match(String(errors[0]), /lock jobs\/cron\/job: 4 requests in a row were lost .* longer TTL than 1000 ms/);
+  assert.match(String(network.errors[0]), /lock a: 4 requests in a row were lost/);
 });
 
 test('cluster down: timeoutMs waits for it, and waitForReady: false starts from defaults', async (context) => {

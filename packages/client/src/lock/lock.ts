@@ -162,9 +162,11 @@ export async function acquireHold(
         const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
         if (session !== undefined || !hasExpired) throw error;
       }
-      // Each power of two, so that a wait without a limit does not flood the log.
-      if (losses >= bounds.reportedLockRequestLosses && Number.isInteger(Math.log2(losses)))
-        core.environment.report(lostRequestsError(label, losses, identity.ttlMs), label);
+      if (losses < bounds.maxSilentLockRequestLosses) continue;
+      const error = lostRequestsError(label, losses, identity.ttlMs);
+      if (!wait) throw error;
+      // Only at each power of two, so that a wait without a limit does not flood the log.
+      if (Number.isInteger(Math.log2(losses))) core.environment.report(error, 'waiting for a grant');
     }
   } catch (error) {
     await waitUntilSent(core.environment);
@@ -174,9 +176,9 @@ export async function acquireHold(
 
 function lostRequestsError(label: string, losses: number, ttlMs: number): ConclaveError {
   const message =
-    `${label}: ${losses} requests in a row were lost before their grant could be used, and the client keeps trying. ` +
+    `${label}: ${losses} requests in a row were lost before their grant could be used. ` +
     `If the network or this process is slow, use a longer TTL than ${ttlMs} ms`;
-  return new ConclaveError('LOCK_LOST', message, { details: { cause: 'expired', ttlMs } });
+  return new ConclaveError('UNAVAILABLE', message);
 }
 
 export async function acquireLock<MayWait extends boolean>(

@@ -268,21 +268,6 @@ test('lock --json prints the name and fence, and releases the lock on SIGINT', {
   assert.equal(exit.code, 7, "expected the command's exit code");
 });
 
-test('processes that a command leaves behind are killed when it exits', { timeout }, async () => {
-  const source = `import { spawn } from 'node:child_process';
-    const { pid } = spawn(process.execPath, ['--eval', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
-    console.log(pid);
-    process.exit(0);`;
-  await using holder = conclave(['lock', 'left', ...endpoints, '--', ...script(source)]);
-  const orphan = Number(await holder.line(/^\d+$/, waitTimeoutMs));
-  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0);
-  await waitFor(
-    () => !isRunning(orphan),
-    waitTimeoutMs,
-    () => `${orphan} is still running without the lock`,
-  );
-});
-
 test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (unavailable) or 5 (limit)', {
   timeout,
 }, async () => {

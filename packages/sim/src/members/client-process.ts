@@ -152,7 +152,7 @@ export class ClientProcess {
         if (error instanceof ApplicationError) return;
         if (workOrigins.test(where) && ConclaveError.is(error) && expectedCodes.has(error.code)) return;
         // Long outages are part of the simulation.
-        if (!where.startsWith('reconnecting')) this.#fail(`${where}: ${String(error)}`);
+        if (!/^(?:reconnecting|waiting for a grant)/.test(where)) this.#fail(`${where}: ${String(error)}`);
       },
     };
   }
