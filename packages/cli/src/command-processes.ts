@@ -50,8 +50,12 @@ export class CommandProcesses {
     // These stop the processes first, so that they start no others during the search and stay the parents of theirs.
     // The other signals wait for the search, so that they spare the cleanup that the command starts in response.
     if (name === 'SIGKILL' || name === 'SIGSTOP') for (const target of this.#targets) kill(target, 'SIGSTOP');
-    this.#search(this.#targets);
-    const { denied = [], sent = [] } = Object.groupBy(this.#targets, (target) => kill(target, name));
+    const running = this.#search(this.#targets);
+    // A nested `conclave` passes these on itself, and many programs skip their cleanup after a second one.
+    const isForwarded = !['SIGKILL', 'SIGSTOP', 'SIGCONT'].includes(name);
+    const skipped = running.filter(({ isNested }) => isForwarded && isNested).flatMap(({ group, pid }) => [pid, -group]);
+    const targets = this.#targets.filter((target) => !skipped.includes(target));
+    const { denied = [], sent = [] } = Object.groupBy(targets, (target) => kill(target, name));
     // On macOS, a group that has only zombies left also fails with EPERM.
     if (denied.length > 0) this.#search(this.#targets);
     if (denied.some((target) => this.#targets.includes(target))) return 'denied';

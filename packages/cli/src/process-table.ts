@@ -15,6 +15,8 @@ export interface ProcessInfo {
   readonly isZombie: boolean;
   /** Its environment contains the marker. */
   readonly isMarked: boolean;
+  /** Another marker follows it, so the process runs under a further `conclave`. */
+  readonly isNested: boolean;
 }
 
 const hasProc = existsSync('/proc/self/stat');
@@ -40,13 +42,13 @@ function readProc(marker: string): ProcessInfo[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => readStat(pid) ?? [])
-    .map(({ startTicks, ...info }) => ({
-      ...info,
-      isMarked: startTicks >= ownStart && readProcFile(`${info.pid}/environ`)?.includes(marker) === true,
-    }));
+    .map(({ startTicks, ...info }) => {
+      const environment = (startTicks >= ownStart && readProcFile(`${info.pid}/environ`)) || '';
+      return { ...info, isMarked: environment.includes(marker), isNested: environment.includes(`${marker} `) };
+    });
 }
 
-function readStat(pid: string): (Omit<ProcessInfo, 'isMarked'> & { readonly startTicks: number }) | null {
+function readStat(pid: string): (Omit<ProcessInfo, 'isMarked' | 'isNested'> & { readonly startTicks: number }) | null {
   // The name can contain anything. The indexes below are the numbers of proc_pid_stat(5), minus 3.
   const [, id, name = '', rest] = /^(\d+) \((.*)\) (.*)/s.exec(readProcFile(`${pid}/stat`) ?? '') ?? [];
   if (rest === undefined) return null;
@@ -85,5 +87,6 @@ function runPs(): ProcessInfo[] {
     name: basename(program),
     isZombie: /[ZE]/.test(state),
     isMarked: false,
+    isNested: false,
   }));
 }

@@ -63,6 +63,7 @@ class Supervisor {
   #timer: NodeJS.Timeout | undefined;
   /** The latest termination signal, or `null` if this process was not interrupted. */
   #interruption: NodeJS.Signals | null = null;
+  #hasKilled = false;
   readonly #processes = new CommandProcesses(() => {
     this.#warn('watchdog exited: the command will keep running if this process is killed');
   });
@@ -180,6 +181,7 @@ class Supervisor {
 
   #send(name: NodeJS.Signals): SignalResult {
     const result = this.#processes.signal(name);
+    this.#hasKilled ||= name === 'SIGKILL' && result !== 'gone';
     if (result === 'denied' && !this.#deniedSignals.has(name)) {
       this.#deniedSignals.add(name);
       const lost = name === 'SIGKILL' && this.#killAtMs !== null;
@@ -201,7 +203,7 @@ class Supervisor {
     // The child has decided the exit code for an earlier interruption, but knows nothing of a later one.
     const wasInterrupted = this.#interruption !== null;
     let giveUpAtMs = Number.POSITIVE_INFINITY;
-    let [hasNoticed, wereKilled] = [false, false];
+    let hasNoticed = false;
     for (let pauseMs = 5; ; pauseMs = Math.min(2 * pauseMs, maxSearchPauseMs)) {
       const running = this.#processes.findRunning();
       // Without the lock, there is no point in waiting for processes that cannot be killed.
@@ -209,8 +211,8 @@ class Supervisor {
       const nowMs = performance.now();
       if (this.#interruption !== null) giveUpAtMs = Math.min(giveUpAtMs, nowMs + this.#options.killAfterMs);
       if (nowMs >= giveUpAtMs) {
-        if (!wereKilled) this.#warn(`interrupted; sending SIGKILL to ${describeProcesses(running)}`);
-        wereKilled = this.#send('SIGKILL') !== 'gone' || wereKilled;
+        if (!this.#hasKilled) this.#warn(`interrupted; sending SIGKILL to ${describeProcesses(running)}`);
+        this.#send('SIGKILL');
       }
       if (!hasNoticed && nowMs >= noticeAtMs && this.#killAtMs === null) {
         this.#warn(`the command has exited; waiting for ${describeProcesses(running)}, which it left running`);
@@ -218,7 +220,7 @@ class Supervisor {
       }
       await sleep(pauseMs);
     }
-    return wereKilled || !wasInterrupted ? this.#interruption : null;
+    return this.#hasKilled || !wasInterrupted ? this.#interruption : null;
   }
 
   /** Never blocks, because the child must be stopped on time even if it has filled the pipe that it shares with us. */

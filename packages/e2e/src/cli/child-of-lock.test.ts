@@ -219,6 +219,18 @@ for (const [command, end, code] of [
   });
 }
 
+test('a command under two locks gets each signal once', { timeout, skip: requires('linux') }, async () => {
+  const script = 'trap "echo got HUP" HUP; trap "exit 50" TERM; echo pid $$; while :; do sleep 0.01; done';
+  const inner = conclaveArguments(['lock', 'inner', ...endpoints, '--', 'sh', '-c', script]);
+  await using holder = conclave(['lock', 'outer', ...endpoints, '--', process.execPath, ...inner]);
+  await readPid(holder);
+  holder.signal('SIGHUP');
+  await holder.line(/^got HUP$/, waitTimeoutMs);
+  holder.signal('SIGTERM');
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 50, holder.output());
+  assert.equal(readOutput(holder, 'stdout').match(/got HUP/g)?.length, 1);
+});
+
 test('SIGQUIT and SIGHUP are forwarded to the command', { timeout }, async () => {
   for (const [index, name] of (['QUIT', 'HUP'] as const).entries()) {
     const script = `trap "exit ${50 + index}" ${name}; echo pid $$; while :; do sleep 0.05; done`;

@@ -252,7 +252,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   const memberFlags = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
   const data = cluster.directoryOf(1);
   const restore = ['snapshot', 'restore', target.file, '--incarnation=2'];
-  await run(3, /already belongs to a member/, ...restore, '--data', data, ...memberFlags);
+  await run(2, /already belongs to a member/, ...restore, '--data', data, ...memberFlags);
   await run(3, /is in use/, ...restore, '--replace', '--data', data, ...memberFlags);
   await run(
     2,
@@ -269,7 +269,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   await run(2, /data is required/, 'snapshot', 'restore', target.file, ...memberFlags);
   await run(2, /unknown command "take"/, 'snapshot', 'take', target.file);
   await run(2, /usage: conclave data verify DIR/, 'data', 'verify');
-  await run(3, /There is no directory/, 'data', 'verify', target.data('none'));
+  await run(2, /There is no directory/, 'data', 'verify', target.data('none'));
   truncateSync(target.file, readFileSync(target.file).length - 1);
   const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', target.file, '--json');
   assert.equal((JSON.parse(cut) as { intact: boolean }).intact, false);
