@@ -53,8 +53,9 @@ export class CommandProcesses {
     const running = this.#search(this.#targets);
     // A nested `conclave` passes these on itself, and many programs skip their cleanup after a second one.
     const isForwarded = !['SIGKILL', 'SIGSTOP', 'SIGCONT'].includes(name);
-    const skipped = running.filter(({ isNested }) => isForwarded && isNested).flatMap(({ group, pid }) => [pid, -group]);
-    const targets = this.#targets.filter((target) => !skipped.includes(target));
+    const nested = running.filter(({ isNested }) => isForwarded && isNested);
+    const skipped = new Set(nested.flatMap(({ group, pid }) => [pid, -group]));
+    const targets = this.#targets.filter((target) => !skipped.has(target));
     const { denied = [], sent = [] } = Object.groupBy(targets, (target) => kill(target, name));
     // On macOS, a group that has only zombies left also fails with EPERM.
     if (denied.length > 0) this.#search(this.#targets);
