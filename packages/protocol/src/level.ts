@@ -5,6 +5,8 @@
 // 1 Initial level.
 // 2 Every document has extended history, and a namespace that nobody created gets a budget of its own.
 //   A namespace has the role `reader`. A join secret is a private key, and a roster holds the level.
+// 3 A deletion records how its lease has ended, and a session its revoked holds. A change to the access rules ends the
+//   waits that it no longer allows.
 import { ProtocolError } from './error.ts';
 import type { Operation } from './operations/operation.ts';
 
@@ -15,7 +17,7 @@ export interface LevelRange {
   readonly maxLevel: number;
 }
 
-export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 2 };
+export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 3 };
 
 /** The level that introduced each mutation added after level 1. */
 const mutationLevels: Readonly<Partial<Record<Operation['type'], number>>> = {};

@@ -9,9 +9,9 @@ import { root } from '@conclave/tooling/workspace';
 import { run } from '../packaging/install.ts';
 import type { Release } from './deployment.ts';
 
-/** 1.0.0-rc.4, the last release before the newest level. */
-const commit = 'b41e896e2d754194d1acf30ef14f45f7cbd6c898';
-export const previousLevel: number = 1;
+/** 1.0.0-rc.5, the last release before the newest level. */
+const commit = '580f3c307de0996775f2a3761fed85b576c98902';
+export const previousLevel: number = 2;
 
 const cacheFolder = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'conclave-releases');
 

@@ -114,7 +114,7 @@ async function listDirectory(directory: string): Promise<string[] | null> {
 }
 
 /** The newest cluster level whose directories this release can open. It equals the protocol's `maxLevel`. */
-const maxLevel = 2;
+const maxLevel = 3;
 
 /** The contents of member.json. */
 export interface MemberFile extends StoreIdentity {
