@@ -86,7 +86,7 @@ test('a client skips new messages and events, and keeps those around them', () =
       0,
     ]),
   );
-  assert.deepEqual(events, [{ type: 'delete', key, previous: null, cause: 'lease' }]);
+  assert.deepEqual(events, [{ type: 'delete', key, previous: null, cause: 'lease', leaseEnd: null }]);
 });
 
 test('a new error code arrives as INTERNAL, with its message, outcome and details', () => {
@@ -98,7 +98,7 @@ test('a new error code arrives as INTERNAL, with its message, outcome and detail
 
 test('a new value of any other enumeration arrives as unknown', () => {
   const { events } = decodeEvents(pack([5, [[2, key, null, 99]], null, null, 0]));
-  assert.deepEqual(events, [{ type: 'delete', key, previous: null, cause: 'unknown' }]);
+  assert.deepEqual(events, [{ type: 'delete', key, previous: null, cause: 'unknown', leaseEnd: null }]);
   assert.deepEqual(decodeMemberFrame(pack([[70, 4, 99]])), [{ type: 'sessionEnded', session: 4, cause: 'unknown' }]);
 });
 

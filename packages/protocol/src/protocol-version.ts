@@ -5,9 +5,10 @@
 // History (version, schema hash, changes):
 // 1 f1b941b0f1a1c2f2 Initial version.
 // 2 ef214beeb2e493f2 Adds the queries namespacesInUse and recentEpisodes.
+// 3 742b8ee00318ebaf Adds leaseEnd to the event delete.
 import { ProtocolError } from './error.ts';
 
-export const protocolVersion = 2;
+export const protocolVersion = 3;
 
 /** The oldest version that this release still supports. */
 export const minProtocolVersion = 1;

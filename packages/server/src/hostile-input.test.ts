@@ -17,6 +17,7 @@ import {
   encodeOperation,
   limits,
   type MemberMessage,
+  protocolVersion,
   subprotocol,
   wireLimits,
 } from '@conclave/protocol';
@@ -216,7 +217,7 @@ test('a version mismatch reports both supported ranges', async () => {
   client.send({ ...hello, minVersion: 7, maxVersion: 9 });
   const { error } = await client.until('goodbye');
   assert.equal(error.code, 'UNSUPPORTED_VERSION');
-  assert.match(error.message, /7 to 9.*1 to 2/);
+  assert.match(error.message, new RegExp(`7 to 9.*1 to ${protocolVersion}`));
   assert.deepEqual(error.details, { minVersion: 1, maxVersion: 2 });
 });
 

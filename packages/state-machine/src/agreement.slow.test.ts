@@ -279,8 +279,8 @@ function comparable(response: Applied['response']): unknown {
   return { type, code, outcome };
 }
 
-function eventOfModel({ type, key, entry, previous, cause }: ModelRevision['events'][number]): object {
-  return type === 'put' ? { type, entry, previous } : { type, key, cause, previous };
+function eventOfModel({ type, key, entry, previous, cause, leaseEnd }: ModelRevision['events'][number]): object {
+  return type === 'put' ? { type, entry, previous } : { type, key, cause, leaseEnd, previous };
 }
 
 function expectedHistory(model: Model, from: number): unknown {

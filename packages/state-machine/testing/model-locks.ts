@@ -130,7 +130,7 @@ export function endRequests(
     const isElection = hold.claims[0]!.name.kind === 'election';
     const hasNeverLed =
       cause === 'expired' && isElection && Math.abs(model.header!.wallTimeMs - hold.sinceWallMs) < ttlMs / 2;
-    endHold(model, hold, delays[cause], 'lease', cause === 'revoked' ? 'sessionRevoked' : cause, null);
+    endHold(model, hold, delays[cause], cause, cause === 'revoked' ? 'sessionRevoked' : cause, null);
     if (hasNeverLed) model.lost.shift();
   }
 }
@@ -360,7 +360,7 @@ function endHold(
   model: ModelState,
   hold: ModelRequest,
   delayMs: number,
-  cause: 'lease' | 'release',
+  cause: 'release' | 'expired' | 'closed' | 'revoked',
   end: Exclude<LockRequestEnd, 'gave-up'>,
   successor: ModelRequest | null,
 ): void {

@@ -151,7 +151,7 @@ export function evaluateCompare(model: ModelState, compare: Compare): boolean {
 function endLease(model: ModelState, id: number, cause: 'closed' | 'revoked' | 'expired'): void {
   const lease = model.leases.find((candidate) => candidate.id === id)!;
   endRequests(model, lease, cause);
-  for (const { key } of model.entries.filter((entry) => entry.lease === id)) model.remove(key, 'lease');
+  for (const { key } of model.entries.filter((entry) => entry.lease === id)) model.remove(key, cause);
   model.leases = model.leases.filter((candidate) => candidate !== lease);
   if (lease.session !== null) model.notifications.push({ type: 'sessionEnded', session: id, cause });
 }

@@ -158,11 +158,13 @@ export class ModelState {
       lease,
     };
     this.entries = withEntry(this.entries, entry);
-    this.events.push({ type: 'put', key, entry, previous, cause: null });
+    this.events.push({ type: 'put', key, entry, previous, cause: null, leaseEnd: null });
   }
 
-  remove(key: Uint8Array, cause: 'delete' | 'lease' | 'release'): void {
-    this.events.push({ type: 'delete', key, entry: null, previous: find(this.entries, key), cause });
+  remove(key: Uint8Array, reason: 'delete' | 'release' | 'expired' | 'closed' | 'revoked'): void {
+    const isLease = reason !== 'delete' && reason !== 'release';
+    const [cause, leaseEnd] = isLease ? (['lease', this.level >= 3 ? reason : null] as const) : [reason, null];
+    this.events.push({ type: 'delete', key, entry: null, previous: find(this.entries, key), cause, leaseEnd });
     this.entries = without(this.entries, key);
   }
 }

@@ -1,5 +1,5 @@
 // The model's key store: a sorted array that is copied on every write.
-import type { Compare, DeleteCause, KeyRange, KeyValue, Range, RangeResult } from '@conclave/protocol';
+import type { Compare, DeleteCause, KeyRange, KeyValue, LeaseEnd, Range, RangeResult } from '@conclave/protocol';
 import { hex } from './plain.ts';
 
 export type Entries = readonly KeyValue[];
@@ -10,6 +10,7 @@ export interface ModelEvent {
   readonly entry: KeyValue | null;
   readonly previous: KeyValue | null;
   readonly cause: DeleteCause | null;
+  readonly leaseEnd: LeaseEnd | null;
 }
 
 export function inRange({ key, end }: KeyRange, candidate: Uint8Array): boolean {

@@ -58,7 +58,7 @@ function printJsonBatch(batch: WatchBatch): void {
   const events = batch.events.map((event) =>
     event.type === 'put'
       ? { type: 'put', ...jsonKey(event.entry.keyBytes), ...jsonValue(event.entry.value) }
-      : { type: 'delete', ...jsonKey(event.keyBytes) },
+      : { type: 'delete', ...jsonKey(event.keyBytes), cause: event.cause, leaseEnd: event.leaseEnd },
   );
   printJson({ revision: batch.revision, events });
 }

@@ -1,4 +1,11 @@
-import { type DeleteCause, decodeEvents, type KeyEvent, type Revision, type RevisionEvents } from '@conclave/protocol';
+import {
+  type DeleteCause,
+  decodeEvents,
+  type KeyEvent,
+  type LeaseEnd,
+  type Revision,
+  type RevisionEvents,
+} from '@conclave/protocol';
 import { makeLoggable } from '../call/loggable.ts';
 import { toText } from '../call/text.ts';
 import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../keys/entry.ts';
@@ -21,6 +28,12 @@ export interface DeleteEvent {
   readonly previous: Entry | null;
   /** Why the key was deleted. `lease` means that its lease ended, and `release` that an election's leader left. */
   readonly cause: DeleteCause;
+  /**
+   * How the key's lease or session has ended. It is `expired` after a crash, `closed` after a clean close, and
+   * `revoked` after `revokeLease` or `revokeSession`. It is `null` for another cause, and for a deletion from before
+   * the cluster's upgrade from 1.0.0-rc.5 was finalized.
+   */
+  readonly leaseEnd: LeaseEnd | null;
 }
 
 export type WatchEvent<E extends KeyEntry = Entry> = PutEvent<E> | DeleteEvent;
@@ -94,5 +107,6 @@ function toEvent(event: KeyEvent, space: KeySpace): WatchEvent {
     return { type: 'put', key: entry.key, entry, previous };
   }
   const keyBytes = space.stripPrefix(event.key);
-  return makeLoggable({ type: 'delete', key: toText(keyBytes), keyBytes, previous, cause: event.cause });
+  const { cause, leaseEnd } = event;
+  return makeLoggable({ type: 'delete', key: toText(keyBytes), keyBytes, previous, cause, leaseEnd });
 }

@@ -57,7 +57,8 @@ export function projectEvents(
   const events = positions.map((position): KeyEvent => {
     const event = revision.events[position] as KeyEvent;
     const previous = filter.previous ? event.previous : null;
-    if (event.type === 'delete') return { type: 'delete', key: event.key, cause: event.cause, previous };
+    if (event.type === 'delete')
+      return { type: 'delete', key: event.key, cause: event.cause, leaseEnd: event.leaseEnd, previous };
     const entry = filter.keysOnly ? { ...event.entry, value: null } : event.entry;
     return { type: 'put', entry, previous };
   });

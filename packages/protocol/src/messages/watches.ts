@@ -67,13 +67,23 @@ export const WatchEvents = variant('watchEvents', 72, {
 export type DeleteCause = Infer<typeof DeleteCause>;
 export const DeleteCause = choice({ delete: 0, lease: 1, release: 2 });
 
+/** How a lease or session has ended. A session that its client gave up for lack of a renewal has `expired`. */
+export type LeaseEnd = Infer<typeof LeaseEnd>;
+export const LeaseEnd = choice({ expired: 0, closed: 1, revoked: 2 });
+
 /** A change to one key. `previous` is `null` if it did not exist, was not requested or has been compacted. */
 export type KeyEvent = Infer<typeof KeyEvent>;
 export const KeyEvent = union(
   'event',
   [
     variant('put', 1, { entry: KeyValue, previous: nullable(KeyValue) }),
-    variant('delete', 2, { key: Key, previous: nullable(KeyValue), cause: DeleteCause }),
+    variant('delete', 2, {
+      key: Key,
+      previous: nullable(KeyValue),
+      cause: DeleteCause,
+      /** Set if the cause is `lease`, from level 3 on. A member that speaks only version 2 omits the field. */
+      leaseEnd: nullable(LeaseEnd),
+    }).withAdded(1),
   ],
   { isOpen: true },
 );

@@ -104,6 +104,8 @@ export class Struct<T = unknown> implements Schema<T> {
   readonly #names: readonly string[];
   readonly #schemas: readonly Schema[];
   readonly #length: number;
+  /** Number of trailing fields that an older sender omits. */
+  readonly #optional: number;
   readonly #check: ((value: never) => void) | null;
   readonly #unrolled: ((fields: never, reader: Reader) => T) | null;
 
@@ -117,6 +119,7 @@ export class Struct<T = unknown> implements Schema<T> {
     this.#names = Object.keys(fields);
     this.#schemas = Object.values(fields);
     this.#length = (tag === null ? 0 : 1) + this.#names.length + reserved;
+    this.#optional = shape.optional ?? 0;
     this.#check = check;
     this.#unrolled = unrolled;
   }
@@ -124,6 +127,11 @@ export class Struct<T = unknown> implements Schema<T> {
   /** Sets a constraint across fields. `check` throws `SchemaViolation`. Describe it in the type's doc comment. */
   where(check: (value: T) => void): Struct<T> {
     return new Struct(this.shape, check, this.#unrolled);
+  }
+
+  /** Declares that a later version has added the last fields, which must be nullable. Absent ones read as `null`. */
+  withAdded(count: number): Struct<T> {
+    return new Struct({ ...this.shape, optional: count }, this.#check);
   }
 
   /** Appends elements that must be null. They exist only on the wire. */
@@ -163,9 +171,9 @@ export class Struct<T = unknown> implements Schema<T> {
   /** Reads the rest of an array of `length` elements, after its header and tag. */
   readFields(reader: Reader, length: number): T {
     const added = length - this.#length;
-    if (added < 0 || (added > 0 && !reader.isLenient))
+    if (added < -this.#optional || (added > 0 && !reader.isLenient))
       throw new SchemaViolation(`expected ${this.#length} elements, got ${length}`);
-    const value = this.#readUnrolled(reader) ?? this.#readEach(reader);
+    const value = this.#readUnrolled(reader) ?? this.#readEach(reader, Math.max(0, -added));
     for (let left = this.shape.reserved; left > 0; left--) reader.null('null in a reserved position');
     if (added > 0) reader.skipValues(added);
     this.#check?.(value as never);
@@ -184,7 +192,7 @@ export class Struct<T = unknown> implements Schema<T> {
     }
   }
 
-  #readEach(reader: Reader): T {
+  #readEach(reader: Reader, absent: number): T {
     const names = this.#names;
     const { tag } = this.shape;
     // Adding the fields one by one is faster than cloning a template, because this code sees every struct.
@@ -192,7 +200,8 @@ export class Struct<T = unknown> implements Schema<T> {
     if (tag !== null) value[tag.property] = tag.name;
     let i = 0;
     try {
-      for (; i < names.length; i++) value[names[i]!] = this.#schemas[i]!.read(reader);
+      for (; i < names.length - absent; i++) value[names[i]!] = this.#schemas[i]!.read(reader);
+      for (; i < names.length; i++) value[names[i]!] = null;
     } catch (error) {
       throw prependPath(error, names[i]!);
     }

@@ -39,6 +39,8 @@ export interface StructShape {
   readonly fields: Fields;
   /** Number of trailing elements that must be null. */
   readonly reserved: number;
+  /** Number of trailing fields that the sender omits if it speaks an earlier version. */
+  readonly optional?: number;
 }
 
 // Encoding and decoding are synchronous and not reentrant, so one instance of each is enough.

@@ -5,7 +5,16 @@ import { Entry, jsonEntry, jsonKey, keyEncoding } from './fields.ts';
 
 export const Change = z.discriminatedUnion('type', [
   Entry.extend({ type: z.literal('put') }),
-  z.object({ type: z.literal('delete'), key: z.string(), keyEncoding, cause: z.enum(['delete', 'lease', 'release']) }),
+  z.object({
+    type: z.literal('delete'),
+    key: z.string(),
+    keyEncoding,
+    cause: z.enum(['delete', 'lease', 'release']),
+    leaseEnd: z
+      .enum(['expired', 'closed', 'revoked'])
+      .nullable()
+      .describe('How the lease has ended, if that is known.'),
+  }),
 ]);
 
 interface RenderedChanges extends Omit<RevisionEvents, 'events'> {
@@ -52,5 +61,5 @@ function render(bytes: Uint8Array, first: number): RenderedChanges {
 
 function jsonChange(event: KeyEvent): z.input<typeof Change> {
   if (event.type === 'put') return { type: 'put', ...jsonEntry(event.entry) };
-  return { type: 'delete', ...jsonKey(event.key), cause: event.cause };
+  return { type: 'delete', ...jsonKey(event.key), cause: event.cause, leaseEnd: event.leaseEnd };
 }

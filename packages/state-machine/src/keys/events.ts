@@ -5,6 +5,7 @@ import {
   type Key,
   type KeyEvent,
   type KeyValue,
+  type LeaseEnd,
   limits,
   type Revision,
   type RevisionEvents,
@@ -12,7 +13,7 @@ import {
 import type { WrittenVersion } from '../apply-context.ts';
 import { maxWholeRevisionBytes, maxWholeRevisionReads, overheadBytes } from '../bounds.ts';
 import { fromLatin1 } from '../encoding/key-bytes.ts';
-import type { Origin, Version } from '../mvcc/version.ts';
+import type { DeletionKind, Origin, Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 
 /** The events of an applied command. */
@@ -114,12 +115,15 @@ class DeleteEvent {
   readonly type = 'delete';
   readonly key: Key;
   readonly cause: DeleteCause;
+  readonly leaseEnd: LeaseEnd | null;
   readonly #keys: VersionStore;
   readonly #previous: Version | null;
 
-  constructor(keys: VersionStore, previous: Version | null, key: Key, cause: DeleteCause) {
+  constructor(keys: VersionStore, previous: Version | null, key: Key, kind: DeletionKind) {
     this.key = key;
-    this.cause = cause;
+    const isCause = kind === 'delete' || kind === 'lease' || kind === 'release';
+    this.cause = isCause ? kind : 'lease';
+    this.leaseEnd = isCause ? null : kind;
     this.#keys = keys;
     this.#previous = previous;
   }

@@ -1,9 +1,9 @@
 // Every key change goes through `writeKey` or `deleteKey`. Neither can reject a command, so callers check limits first.
-import type { DeleteCause, LeaseId } from '@conclave/protocol';
+import type { LeaseId } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { deletionOverheadBytes } from '../bounds.ts';
 import { fromLatin1, isReserved } from '../encoding/key-bytes.ts';
-import type { Version, VersionFields } from '../mvcc/version.ts';
+import type { DeletionKind, Version, VersionFields } from '../mvcc/version.ts';
 import { keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
@@ -31,7 +31,7 @@ export function writeKey(
 }
 
 /** Deletes the key whose current put is `current`. */
-export function deleteKey(state: State, context: ApplyContext, current: Version, cause: DeleteCause): void {
+export function deleteKey(state: State, context: ApplyContext, current: Version, cause: DeletionKind): void {
   const key = fromLatin1(state.keys.key(current));
   change(state, context, current, { kind: cause, key, value: noValue, createRevision: 0, putCount: 0, lease: 0 });
 }

@@ -1,10 +1,11 @@
 // State transitions of a lock request: waiting, held, delayed, removed. The entry that frees a lock also grants it to
 // the next waiter. A session leaves all queues when it ends, so an expired session never gets a lock (etcd#11456).
 
-import type { DeleteCause, LockRequestEnd } from '@conclave/protocol';
+import type { LockRequestEnd } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { invariant } from '../errors.ts';
 import { deleteKey } from '../keys/write.ts';
+import type { DeletionKind } from '../mvcc/version.ts';
 import { replaceResponse } from '../sessions/deduplication.ts';
 import type { State } from '../state.ts';
 import { publish, publishedVersion } from './election.ts';
@@ -117,7 +118,7 @@ export function grantToSuccessor(state: State, context: ApplyContext, successor:
 export interface EndHoldOptions {
   readonly end: Exclude<LockRequestEnd, 'gave-up'>;
   /** Cause reported to watchers if the election key is deleted. */
-  readonly cause: DeleteCause;
+  readonly cause: DeletionKind;
   /** If positive, the hold keeps occupying its locks until the leader proposes `lockDelayEnd`. */
   readonly delayMs: number;
   readonly successor: LockRequest | null;

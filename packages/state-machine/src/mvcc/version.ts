@@ -1,4 +1,4 @@
-import type { DeleteCause, Emergency, LeaseId, Revision } from '@conclave/protocol';
+import type { DeleteCause, Emergency, LeaseEnd, LeaseId, Revision } from '@conclave/protocol';
 
 /**
  * One put or deletion of a key, as a row number in the `VersionStore`. The number is local to this member, and it is
@@ -6,11 +6,21 @@ import type { DeleteCause, Emergency, LeaseId, Revision } from '@conclave/protoc
  */
 export type Version = number & { readonly brand: 'Version' };
 
-/** A put, or the cause of a deletion. */
-export type VersionKind = 'put' | DeleteCause;
+/** The cause of a deletion. From level 3 on, how the lease has ended takes the place of `lease`. */
+export type DeletionKind = DeleteCause | LeaseEnd;
+
+export type VersionKind = 'put' | DeletionKind;
 
 /** A kind is stored as its position in this list. Never reorder. */
-export const versionKinds: readonly VersionKind[] = ['put', 'delete', 'lease', 'release'];
+export const versionKinds: readonly VersionKind[] = [
+  'put',
+  'delete',
+  'lease',
+  'release',
+  'expired',
+  'closed',
+  'revoked',
+];
 
 /** The metadata that all changes of one revision share. */
 export interface Origin {

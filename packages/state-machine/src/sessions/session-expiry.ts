@@ -6,6 +6,7 @@ import { deleteKey } from '../keys/write.ts';
 import { cancelWaiting, endHold, grantWaiting, locksOf, stopUpgrading } from '../locks/grant.ts';
 import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
 import { checkDelayQuota } from '../locks/quotas.ts';
+import type { DeletionKind } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { releaseResponses } from './deduplication.ts';
 import { isSession, type Lease, type SessionLease } from './lease.ts';
@@ -61,13 +62,18 @@ export function endLease(
 ): void {
   if (isSession(lease)) releaseLocks(state, context, lease, end, unseen);
   const versions = [...lease.keys].toSorted((a, b) => (state.keys.key(a) < state.keys.key(b) ? -1 : 1));
-  for (const version of versions) deleteKey(state, context, version, 'lease');
+  for (const version of versions) deleteKey(state, context, version, deletionKind(state, context, end));
   removeLease(state, lease);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });
   if (!isSession(lease)) return;
   releaseResponses(state, lease);
   context.notify({ type: 'sessionEnded', session: lease.id, cause: end });
+}
+
+function deletionKind({ level }: State, { loss }: ApplyContext, end: SessionEnd): DeletionKind {
+  if (level.current < 3) return 'lease';
+  return loss === null ? end : 'expired';
 }
 
 /** Cancels the session's waiting requests before ending its holds, so that it cannot be granted its own locks. */
@@ -92,7 +98,7 @@ function releaseLocks(
   for (const hold of holds) {
     endHold(state, context, hold, {
       end: requestEnd,
-      cause: 'lease',
+      cause: deletionKind(state, context, end),
       delayMs: chooseLockDelayMs(hold, ttlMs, end),
       successor: null,
       wasUnused: unseen?.has(hold.sequence) === true || (end === 'expired' && wasElectedTooLate(context, hold, ttlMs)),

@@ -116,6 +116,8 @@ const tones: Readonly<Record<Change['kind'], string>> = {
   updated: '',
   deleted: 'bad',
   expired: 'warn',
+  closed: '',
+  revoked: 'warn',
   released: '',
 };
 

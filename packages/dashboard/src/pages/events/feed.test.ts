@@ -5,7 +5,13 @@ import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
 
 const bytes = (key: string): Uint8Array => new TextEncoder().encode(key);
 const put = (key: string, version: number): unknown => ({ type: 'put', key, entry: { keyBytes: bytes(key), version } });
-const deletion = (key: string, cause: string): unknown => ({ type: 'delete', key, keyBytes: bytes(key), cause });
+const deletion = (key: string, cause: string, leaseEnd: string | null = null): unknown => ({
+  type: 'delete',
+  key,
+  keyBytes: bytes(key),
+  cause,
+  leaseEnd,
+});
 
 function batch(events: readonly unknown[]): EventsBatch {
   return {
@@ -23,7 +29,8 @@ test('watch events are classified by kind of change', () => {
     put('a', 1),
     put('b', 4),
     deletion('c', 'delete'),
-    deletion('d', 'lease'),
+    deletion('d', 'lease', 'expired'),
+    deletion('e', 'lease', 'closed'),
     deletion('\u0000e', 'release'),
   ];
   const rows = toChanges(batch(events)).map(({ id, key, kind }) => [id, key, kind]);
@@ -32,6 +39,7 @@ test('watch events are classified by kind of change', () => {
     ['7 b', 'b', 'updated'],
     ['7 c', 'c', 'deleted'],
     ['7 d', 'd', 'expired'],
+    ['7 e', 'e', 'closed'],
     ['7 0x0065', '0x0065', 'released'],
   ]);
 });

@@ -11,7 +11,7 @@ export interface Change {
   readonly author: string | null;
   readonly reason: string | null;
   readonly key: string;
-  readonly kind: 'created' | 'updated' | 'deleted' | 'expired' | 'released';
+  readonly kind: 'created' | 'updated' | 'deleted' | 'expired' | 'closed' | 'revoked' | 'released';
 }
 
 export function toChanges({ author, events, reason, revision, time }: EventsBatch<KeyEntry>): Change[] {
@@ -34,7 +34,7 @@ export function withRecords(prefix: string): string[] {
 
 function classify(event: WatchEvent<KeyEntry>): Change['kind'] {
   if (event.type === 'put') return event.entry.version === 1 ? 'created' : 'updated';
-  return event.cause === 'lease' ? 'expired' : event.cause === 'release' ? 'released' : 'deleted';
+  return event.leaseEnd ?? (event.cause === 'release' ? 'released' : 'deleted');
 }
 
 export function matches({ author, key, reason, kind }: Change, searchText: string): boolean {
