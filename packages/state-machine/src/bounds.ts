@@ -158,3 +158,6 @@ export function checkShare(share: FlowShare, flow: Flow, resource: string, slots
   const message = `client ${flow.client} has used up its share of the ${limit} ${resource}`;
   throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });
 }
+
+/** The unreleased revoked holds that a session remembers. No quota counts them, so they must be few. */
+export const maxRevokedHoldsPerSession = 16;

@@ -4,6 +4,7 @@ export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
 export { leaseAdvice, maxCachedResponseBytes, maxComparedBytes, maxTxnResponseBytes } from './bounds.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
+export type { Deadlines, LeaseDeadline } from './deadlines.ts';
 export type { Digest } from './encoding/digest.ts';
 export { fromLatin1, toLatin1 } from './encoding/key-bytes.ts';
 export type { Change } from './encoding/record.ts';
@@ -53,7 +54,5 @@ export { reincarnation } from './restore.ts';
 export {
   type AppliedPosition,
   type Checkpoint,
-  type Deadlines,
-  type LeaseDeadline,
   StateMachine,
 } from './state-machine.ts';

@@ -17,6 +17,7 @@ import {
 import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
 import { flush } from './checkpoint/flush.ts';
+import { type Deadlines, listDeadlines } from './deadlines.ts';
 import type { Digest } from './encoding/digest.ts';
 import { allUserKeys, fromLatin1, prefixEnd, spanOf, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
@@ -65,19 +66,6 @@ export interface Checkpoint {
   readonly changes: readonly Change[];
   /** Pass this to `checkpointDurable` once the batch is on disk. */
   readonly token: CheckpointToken;
-}
-
-export interface LeaseDeadline {
-  readonly lease: LeaseId;
-  readonly ttlMs: number;
-  /** Checkpointed time left, or `null` for the full TTL. */
-  readonly remainingMs: number | null;
-}
-
-/** The timers that a new leader must start. Each gets its full duration, unless a lease has a `remainingMs`. */
-export interface Deadlines {
-  readonly leases: readonly LeaseDeadline[];
-  readonly delays: readonly { readonly session: LeaseId; readonly sequence: number; readonly delayMs: number }[];
 }
 
 /** An entry that leaves more changed records encodes them, so that no digest or checkpoint has a long step to do. */
@@ -391,6 +379,11 @@ export class StateMachine {
     return isSession(lease) ? lease.ttlMs : null;
   }
 
+  /** Returns the sequence numbers of a session's latest holds that were revoked, and that it has not released. */
+  revokedHolds(id: LeaseId): readonly number[] {
+    return this.#state.leases.get(id)?.session?.revoked ?? [];
+  }
+
   /** Returns `null` unless the request is granted and still holds its locks. */
   describeHold(holder: LockRequestId): HoldDescription | null {
     return describeHold(this.#state, holder);
@@ -403,11 +396,7 @@ export class StateMachine {
   }
 
   deadlines(): Deadlines {
-    const { delayed, leases } = this.#state;
-    return {
-      leases: [...leases.values()].map(({ id, remainingMs, ttlMs }) => ({ lease: id, ttlMs, remainingMs })),
-      delays: [...delayed.values()].map(({ delayMs, owner, sequence }) => ({ session: owner, sequence, delayMs })),
-    };
+    return listDeadlines(this.#state);
   }
 
   membership(): Membership {

@@ -237,6 +237,28 @@ test('a watch that cannot resume is refused, unless it accepts a snapshot', asyn
   }
 });
 
+test('a keepalive without holds fails for a revoked lock, until the client has released that', async () => {
+  const session = await openSession();
+  const keepalive = async (body: object) => {
+    const {
+      status,
+      body: { lost },
+    } = await api.request('POST', url('session/keepalive'), { headers: session.headers, body });
+    return [status, lost];
+  };
+  const { fence } = (await session.acquire('plain', 1)).body;
+  // These push the first request out of the window of cached responses.
+  for (let sequence = 2; sequence < 20; sequence++) await session.acquire(`plain-${sequence}`, sequence);
+  await session.release('plain-2', 2);
+  assert.deepEqual(await keepalive({}), [200, undefined]);
+  await revokeLock(client, 'plain', { fence, now: true });
+  for (const body of [{}, { holds: [] }]) assert.deepEqual(await keepalive(body), [412, [1]]);
+  assert.deepEqual(await keepalive({ holds: [3] }), [200, undefined]);
+  await session.release('plain', 1);
+  assert.deepEqual(await keepalive({}), [200, undefined]);
+  await session.close();
+});
+
 test("the guide's code runs behind its nginx configuration", {
   skip: requires('curl', 'nginx', 'python'),
 }, async () => {

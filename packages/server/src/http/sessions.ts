@@ -38,12 +38,12 @@ export function sentBy(session: LeaseId, own: number, acquire: number): Pick<Mut
   return { identity: { by: 'session', session, sequence: own, acknowledgedBelow, epoch: 0 }, reason: null };
 }
 
-/** Renews the session and returns its TTL. With `catchesUp`, this member then knows all earlier changes. */
-export async function renew(http: HttpContext, { id }: JoinedSession, catchesUp: boolean): Promise<number> {
+/** Renews the session and returns its TTL. This member then knows all earlier changes. */
+export async function renew(http: HttpContext, { id }: JoinedSession): Promise<number> {
   const { leases } = await http.control('keepalive', { leases: [id], holds: [] });
   const renewedMs = leases[0]?.ttlMs ?? null;
   if (renewedMs === null) throw expiredError(id);
-  if (catchesUp) await http.revision('linearizable');
+  await http.revision('linearizable');
   return renewedMs;
 }
 
@@ -86,18 +86,18 @@ const keepalive = route({
       .array(sequence, `an array of at most ${maxHolds} sequence numbers`)
       .max(maxHolds)
       .default([])
-      .describe('The `sequence` of each lock to confirm.'),
+      .describe('The `sequence` of each lock to confirm. Without any, all that the session has not released.'),
   }),
   responses: {
-    200: z.object({ ttlMs }).describe('The session was renewed, and has all the locks in `holds`.'),
+    200: z.object({ ttlMs }).describe('The session was renewed, and its locks are confirmed.'),
     412: refusal('LOCK_LOST')
       .extend({ ttlMs, lost: z.array(sequence) })
       .describe('The session was renewed, but does not hold the locks in `lost`.'),
   },
   async handle({ body: { holds }, headers, http, respond }) {
     const session = await join(http, headers);
-    const renewed = { ttlMs: await renew(http, session, holds.length > 0) };
-    const lost = holds.filter((held) => session.holdOf(held) === null);
+    const renewed = { ttlMs: await renew(http, session) };
+    const lost = (holds.length > 0 ? holds : session.revokedHolds()).filter((held) => session.holdOf(held) === null);
     if (lost.length === 0) return respond(200, renewed);
     return respond(412, { error: 'LOCK_LOST', message: `sequence ${lost[0]} holds no lock`, ...renewed, lost });
   },

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { MachineMember } from '../../testing/member.ts';
 import { acquire, election, episode, lock, one, put, remove, session, sessionOpen } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
+import { historyTables } from '../mvcc/history-tables.ts';
 
 const golden: Readonly<Record<string, string>> = {
   '01': '01990505070201cd080300ce19d1d2abcb427a0c4506c000004d35587a00c34687',
@@ -54,6 +55,13 @@ const atLevelTwo: Readonly<Record<string, string>> = {
     '0192a873657474696e67739397a873657474696e6773a46e6f7465c0c0cb427a0c4506c00000cb427a0c4506c00000d92b736574206167654d7320746f20313030302c2073657420657874656e6465644368616e67657320746f203097a873657474696e6773a46e6f7465c0c0cb427a0c4506c00000cb427a0c4506c00000d925636f6d706163742074686520686973746f7279206265666f7265207265766973696f6e203597a873657474696e6773a46e6f7465c0c0cb427a0c4506c00000cb427a0c4506c00000bf66696e616c697a6520746865207570677261646520746f206c6576656c20324b11837514b51ced',
 };
 
+const atLevelThree: Readonly<Record<string, string>> = {
+  '020000000000000001':
+    '019601cd2710c092a000c095c4200505050505050505050505050505050505050505050505050505050505050505c40b92a46e616d65a47465737400c09101d804a5280a45a90a',
+  f10000000000000000:
+    '01ff00000b03000001a0c4506c0000000000000700030102016b76ff00000b04000001a0c4506c0000000100000604000000016bd1c693a1c3ccdaa8',
+};
+
 const at = { clusterTimeMs: 7, wallTimeMs: 1_790_000_000_000 };
 const [clientUrl, peerUrl] = ['ws://a:1', 'ws://a:2'];
 const flow = { client: '10.0.0.7', connection: 40_312 };
@@ -67,6 +75,20 @@ test('records are encoded as specified in docs/internals/state-format.md', () =>
   member.do({ type: 'clusterLevel', level: 2 }, at);
   member.checkpoint();
   assert.deepEqual(stored(), { ...golden, ...atLevelTwo });
+});
+
+test('level 3 adds the revoked holds of a session, and how the lease of a deleted key has ended', () => {
+  const member = new MachineMember();
+  member.do({ type: 'clusterLevel', level: 3 }, at);
+  member.do(sessionOpen(5), at);
+  member.do(acquire(lock('l')), { ...at, ...session(1, 1) });
+  member.do({ type: 'lockRevoke', name: lock('l'), fence: member.machine.revision, holder: null, now: true }, at);
+  member.do(sessionOpen(6), at);
+  member.do(put('k', 'v', { lease: 2 }), at);
+  member.do({ type: 'leaseExpire', lease: 2, term: member.term }, at);
+  member.checkpoint();
+  const stored = member.store.sorted().filter(({ key }) => key[0] === 0x02 || key[0] === historyTables.blocks);
+  assert.deepEqual(Object.fromEntries(stored.map(({ key, value }) => [hex(key), hex(value)])), atLevelThree);
 });
 
 test('records of format 1 load', () => {

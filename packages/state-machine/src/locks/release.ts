@@ -15,8 +15,10 @@ import {
   ProtocolError,
 } from '@conclave/protocol';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
+import { maxRevokedHoldsPerSession } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
 import { addResponse, replaceResponse } from '../sessions/deduplication.ts';
+import { isSession, type SessionLease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import { cancelWaiting, endDelay, endHold, grantWaiting, locksOf, sessionOf } from './grant.ts';
 import { inGrantOrder, type LockRequest, lockKey, requestName } from './lock.ts';
@@ -25,8 +27,9 @@ import { checkDelayQuota } from './quotas.ts';
 
 /** Identifies the hold by sequence number and fence, so that a retry cannot release a later hold (etcd#22082). */
 export function lockRelease(state: State, context: ApplyContext, operation: LockRelease): LockReleaseResult {
-  const { session } = requireSession(context, 'lockRelease');
-  const hold = session.requests.get(operation.sequence);
+  const lease = requireSession(context, 'lockRelease');
+  const hold = lease.session.requests.get(operation.sequence);
+  forgetRevocation(state, lease, operation.sequence);
   if (hold === undefined || hold.isWaiting || hold.fence !== operation.fence) return releaseResult(context, 'ended');
   const successor = operation.successor === null ? null : findSuccessor(state, hold, operation.successor);
   if (operation.successor !== null && successor === null) return releaseResult(context, 'kept');
@@ -49,6 +52,7 @@ export function lockRevoke(state: State, context: ApplyContext, operation: LockR
     longestMs = Math.max(longestMs, delayMs);
     // The old holder's notification must precede the next holder's grant.
     notifyRevoked(context, hold, delayMs);
+    recordRevocation(state, hold);
     endHold(state, context, hold, { end: 'revoked', cause: 'release', delayMs, successor: null });
   }
   for (const request of delayed) endDelay(state, context, request);
@@ -75,6 +79,7 @@ export function lockCancel(state: State, context: ApplyContext, operation: LockC
       }
       state.tracker.markDirty(addResponse(state, lease, sequence, { cached: { form: 'cancelled' }, bytes: 0 }));
     }
+    forgetRevocation(state, lease, sequence);
     return { type: 'lockCancel', revision: context.currentRevision, was: 'ended' };
   }
   if (!request.isWaiting) {
@@ -100,6 +105,21 @@ export function lockDelayEnd(state: State, context: ApplyContext, { sequence, se
   const request = state.delayed.get(requestName(session, sequence));
   if (term !== context.term || request === undefined) return;
   endDelay(state, context, request);
+}
+
+/** An HTTP client gets no notifications, and learns of a revocation from this record at its next keepalive. */
+function recordRevocation({ leases, level, tracker }: State, { owner, sequence }: LockRequest): void {
+  const lease = leases.get(owner);
+  if (level.current < 3 || !isSession(lease)) return;
+  lease.session.revoked = [...(lease.session.revoked ?? []), sequence].slice(-maxRevokedHoldsPerSession);
+  tracker.markDirty(lease);
+}
+
+function forgetRevocation({ tracker }: State, lease: SessionLease, sequence: number): void {
+  if (lease.session.revoked?.includes(sequence) !== true) return;
+  const others = lease.session.revoked.filter((other) => other !== sequence);
+  lease.session.revoked = others.length > 0 ? others : null;
+  tracker.markDirty(lease);
 }
 
 /** Like `findHolds`, for ended holds whose lock delay is running. */

@@ -44,7 +44,7 @@ interface LeaseFields extends Omit<Lease, keyof StoredRecord | 'session' | 'keys
   readonly session: SessionFields | null;
 }
 
-export type SessionFields = Pick<Session, 'secretHash' | 'metadata' | 'epoch' | 'cutOff'>;
+export type SessionFields = Pick<Session, 'secretHash' | 'metadata' | 'epoch' | 'cutOff' | 'revoked'>;
 
 export class Session extends SessionLocks {
   readonly secretHash: Uint8Array;
@@ -54,16 +54,19 @@ export class Session extends SessionLocks {
   epoch: number;
   /** Why a member has cut the client off. `null` if none has since the last resumption. */
   cutOff: string | null;
+  /** Sequence numbers of the latest holds that were revoked, and that the client has not released. `null` if none. */
+  revoked: readonly number[] | null;
   readonly responses: ResponseRing;
   cachedBytes = 0;
 
-  constructor(id: LeaseId, { cutOff, epoch, metadata, secretHash }: SessionFields) {
+  constructor(id: LeaseId, { cutOff, epoch, metadata, revoked, secretHash }: SessionFields) {
     super();
     this.secretHash = secretHash;
     this.metadata = metadata;
     this.responses = new ResponseRing(id);
     this.epoch = epoch;
     this.cutOff = cutOff;
+    this.revoked = revoked;
   }
 
   /** The client will not retry lower sequence numbers, so their responses are no longer cached. */

@@ -58,6 +58,7 @@ function createSession(state: State, context: ApplyContext, operation: SessionOp
     metadata: toLatin1(operation.metadata),
     epoch: firstEpoch,
     cutOff: null,
+    revoked: null,
   };
   return createLease(state, context, operation.ttlMs, session);
 }

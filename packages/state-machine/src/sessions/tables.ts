@@ -8,7 +8,10 @@ import { addResponse, addToRing } from './deduplication.ts';
 import { isSession, Lease } from './lease.ts';
 import { addLease } from './operations.ts';
 
-const session = struct({ secretHash: bytes, metadata: latin1, epoch: uint, cutOff: nullable(text) });
+const session = struct(
+  { secretHash: bytes, metadata: latin1, epoch: uint, cutOff: nullable(text), revoked: nullable(list(uint)) },
+  ['revoked'],
+);
 
 export const leasesTable: Table<State> = defineTable({
   name: 'leases',

@@ -13,6 +13,8 @@ export interface JoinedSession {
   lockOf(sequence: number): LockName | null;
   /** Returns `null` unless the request is granted. */
   holdOf(sequence: number): ReturnType<StateMachine['describeHold']>;
+  /** Returns the sequence numbers of the latest holds that were revoked, and that the client has not released. */
+  revokedHolds(): readonly number[];
   /** Calls `listener` whenever the request or the session may have changed. */
   onChange(sequence: number, listener: () => void): Cancel;
 }
@@ -49,6 +51,7 @@ export class JoinedSessions {
       ttlMs: () => machine.sessionTtlMs(session),
       lockOf: (sequence) => machine.lockOf({ session, sequence }),
       holdOf: (sequence) => machine.describeHold({ session, sequence }),
+      revokedHolds: () => machine.revokedHolds(session),
       onChange: (sequence, listener) => this.#listen([`${session}`, `${session}/${sequence}`], listener),
     };
   }
