@@ -39,6 +39,8 @@ export type Notification =
     }
   /** A waiting request left the queue. */
   | { readonly type: 'cancelled'; readonly session: LeaseId; readonly sequence: number }
+  /** A change to the access rules has ended the wait for a lock or an upgrade. */
+  | { readonly type: 'forbidden'; readonly session: LeaseId; readonly sequence: number }
   /** The session was resumed with this epoch. Connections with an older epoch can no longer use it. */
   | { readonly type: 'sessionMoved'; readonly session: LeaseId; readonly epoch: number }
   | { readonly type: 'sessionEnded'; readonly session: LeaseId; readonly cause: SessionEnd };

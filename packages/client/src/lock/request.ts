@@ -236,20 +236,9 @@ export async function convertLock(
   hold.isConverting = true;
   session.grantWaiters.set(sequence, waiter);
   try {
-    const { result, sentMs } = await session.mutate(encode({ type: 'lockConvert', sequence, ...conversion }), options);
-    const { fence, outcome } = result;
-    if (outcome === 'queued' && fence !== null) {
-      // The cluster reports a waiting upgrade as held under its old fence.
-      const query: Poll = async (deadline) => {
-        const current = await queryStatus(core, hold.holder, { ...options, deadline });
-        return current.state === 'held' && current.fence <= fence ? { state: 'queued', sentMs } : current;
-      };
-      const status = await waiter.waitForGrant({ state: 'queued', sentMs }, query, fence);
-      if (status.state === 'queued') throw busyError(options.label);
-      applyConversion(hold, status.state === 'held' ? status.fence : null);
-    } else if (outcome !== 'refused') {
-      applyConversion(hold, outcome === 'ended' ? null : fence);
-    }
+    let outcome = await requestConversion(core, grant, conversion, options, waiter);
+    // The member decides whether the client may wait again.
+    while (outcome === 'interrupted') outcome = await requestConversion(core, grant, conversion, options, waiter);
     hold.signal.throwIfAborted();
     hold.isConverting = false;
     return outcome !== 'refused';
@@ -267,6 +256,40 @@ export async function convertLock(
   } finally {
     session.grantWaiters.delete(sequence);
   }
+}
+
+/** Returns `interrupted` if a change to the access rules has ended the wait for an upgrade. */
+async function requestConversion(
+  core: ClientCore,
+  { hold, session }: Grant,
+  conversion: Conversion,
+  options: WaitingOptions,
+  waiter: GrantWaiter,
+): Promise<'done' | 'refused' | 'interrupted'> {
+  const operation = { type: 'lockConvert', sequence: hold.holder.sequence, ...conversion } as const;
+  const { result, sentMs } = await session.mutate(encode(operation), options);
+  const { fence, outcome } = result;
+  if (outcome === 'refused') return outcome;
+  if (outcome !== 'queued' || fence === null) {
+    applyConversion(hold, outcome === 'ended' ? null : fence);
+    return 'done';
+  }
+  const query: Poll = async (deadline) => queryUpgrade(core, hold, fence, { ...options, deadline });
+  const status = await waiter.waitForGrant({ state: 'queued', sentMs }, query, fence);
+  if (status.state === 'queued') throw busyError(options.label);
+  if (status.state === 'refused') return 'interrupted';
+  applyConversion(hold, status.state === 'held' ? status.fence : null);
+  return 'done';
+}
+
+/** The cluster reports a waiting upgrade as held under its old fence, and lists it as the lock's first waiter. */
+async function queryUpgrade(core: ClientCore, hold: Hold, fence: Fence, options: RequestOptions): Promise<Status> {
+  const { result, sentMs } = await core.exchange.query({ type: 'lock', name: hold.name }, options);
+  const [first] = result.lock.queue;
+  if (first?.session === hold.holder.session && first.sequence === hold.holder.sequence)
+    return { state: 'queued', sentMs };
+  const current = await queryStatus(core, hold.holder, options);
+  return current.state === 'held' && current.fence <= fence ? { state: 'refused', sentMs } : current;
 }
 
 /** `fence` is `null` if the cluster no longer has the hold. */

@@ -93,7 +93,12 @@ export class ServiceClient {
     };
     this.#admitReleased = admission.scheduler.task(flow, 'input', () => this.#admitNext());
     this.quota = quotas.account('connections', this.caller);
-    this.sessions = new ClientSessions(attachments, order, (notice) => this.notify(notice));
+    this.sessions = new ClientSessions(
+      attachments,
+      order,
+      (notice) => this.notify(notice),
+      () => this.end(waitEndedError, 0),
+    );
     this.watches = new WatchClient(services.watches, admission, this, quotas.account('watches', this.caller));
   }
 
@@ -193,6 +198,9 @@ export class ServiceClient {
     this.#services.onClosed(this);
   }
 }
+
+/** A client of any version asks for the state of its lock requests on a new connection. */
+const waitEndedError = new ProtocolError('UNAVAILABLE', 'a change to the access rules has ended a wait for a lock');
 
 /** Completes the requests of a closed client. It is never sent. */
 export const closedError: ProtocolError = new ProtocolError('UNAVAILABLE', 'the connection is closed');

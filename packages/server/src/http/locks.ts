@@ -51,6 +51,7 @@ const acquire = route({
       return respond(423, { error: 'LOCKED', message: 'the lock is taken: use a new sequence to try again' });
     }
     checkSameLock(session, number, claim.name);
+    const wasQueued = session.lockOf(number) !== null && session.holdOf(number) === null;
     const isDecided = (): boolean => session.holdOf(number) !== null || session.lockOf(number) === null;
     let stopListening = (): void => {};
     const decided = new Promise<void>((resolve) => {
@@ -64,6 +65,8 @@ const acquire = route({
     }
     if (session.ttlMs() === null) throw expiredError(session.id);
     const hold = session.holdOf(number);
+    // A change to the access rules may have ended the wait. A repetition is then refused for that reason.
+    if (hold === null && wasQueued) await request(http, session, number, claim, true);
     if (hold === null) return respond(412, { error: 'ENDED', message: `sequence ${number} has ended: use a new one` });
     if (hold.claims[0]?.mode !== claim.mode) throw invalid(`sequence ${number} was used for another mode`);
     return respond(200, { fence: hold.fence });
@@ -88,7 +91,7 @@ async function request(
   } catch (error) {
     if (!(error instanceof ProtocolError) || error.code !== 'STALE_SEQUENCE') throw error;
     // Later acquires have evicted the response. The request may still be waiting or granted, but can no longer begin.
-    await renew(http, session, true);
+    await renew(http, session);
     return true;
   }
 }

@@ -56,6 +56,7 @@ export interface LockStep {
     | 'refused'
     | 'released'
     | 'cancelled'
+    | 'forbidden'
     | 'revoked'
     | 'lost'
     | 'delayEnded';
@@ -132,6 +133,15 @@ export class LockHistory {
           if (notification.type === 'revoked' && notification.delayMs === 0 && request !== null)
             request.unprotected = true;
           this.#end(request, notification.type, revision);
+          break;
+        }
+        case 'forbidden': {
+          const request = this.request(notification.session, notification.sequence);
+          if (request?.state !== 'held') this.#end(request, 'forbidden', revision);
+          else {
+            for (const { lock } of request.claims) lock.upgrading.delete(request);
+            this.#step('upgradeEnded', request);
+          }
           break;
         }
         case 'sessionMoved':

@@ -1,5 +1,5 @@
-// The access checks that `apply` performs. Permissions are evaluated only by the member that serves the client, so
-// members running different releases cannot disagree about an entry (etcd#11651).
+// The access checks that `apply` performs. A request's permissions are evaluated by the member that serves the client,
+// so members running different releases cannot disagree about an entry (etcd#11651).
 import { type Command, decodeOperation, isLeaderOperation, ProtocolError } from '@conclave/protocol';
 import type { Lease } from '../sessions/lease.ts';
 import type { AccessRules } from './rules.ts';

@@ -20,6 +20,7 @@ import { maxRulesBytes } from '../bounds.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import type { State } from '../state.ts';
+import { endForbiddenWaits } from './forbidden-waits.ts';
 import { checkGrowth, isHostAdmin } from './host-admin.ts';
 import type { ListName, RuleList } from './rule-list.ts';
 import { AccessRules, type RuleLists } from './rules.ts';
@@ -47,6 +48,7 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
   if (changes.some(({ type }) => additions.has(type)) && !isHostAdmin(context.principal)) checkSize(current, next);
   state.rules.current = next;
   state.tracker.markDirty(state.rules);
+  endForbiddenWaits(state, context, current);
   // The audit record of this change creates the revision.
   return { type: 'rulesSet', revision: context.revision, succeeded: true, index: next.index };
 }

@@ -19,6 +19,7 @@ function connection(order: number): Connection {
         received.push(`revoked ${message.session} ${message.fence} ${message.delayMs}`);
       else received.push(`contended ${message.session} ${message.sequence}`);
     },
+    reconnect: () => {},
     sessionEnded: (session, cause) => received.push(`${session} ${cause}`),
   };
 }

@@ -8,6 +8,8 @@ export interface SessionOwner {
   readonly isClosed: boolean;
   notify(message: Granted | Contended | Revoked): void;
   sessionEnded(session: LeaseId, cause: SessionEndCause): void;
+  /** Makes the client look up the state of its lock requests. */
+  reconnect(): void;
 }
 
 interface Attachment {
@@ -74,6 +76,9 @@ export class Attachments {
         case 'sessionEnded':
           this.#attachments.delete(notification.session);
           attachment.owner.sessionEnded(notification.session, notification.cause);
+          break;
+        case 'forbidden':
+          attachment.owner.reconnect();
           break;
         case 'released':
         case 'cancelled':

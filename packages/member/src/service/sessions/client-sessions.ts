@@ -6,6 +6,7 @@ import type { Attachments, SessionOwner } from './attachments.ts';
 export class ClientSessions implements SessionOwner {
   readonly order: number;
   readonly notify: (notice: Notice) => void;
+  readonly reconnect: () => void;
   isClosed = false;
   /** The session that this client uses without owning it. See `JoinedSessions`. */
   joined: LeaseId | null = null;
@@ -14,10 +15,11 @@ export class ClientSessions implements SessionOwner {
   /** Late requests of these sessions fail with `SESSION_EXPIRED` rather than `FENCED`. */
   readonly #recentlyEnded = new Set<LeaseId>();
 
-  constructor(attachments: Attachments, order: number, notify: (notice: Notice) => void) {
+  constructor(attachments: Attachments, order: number, notify: (notice: Notice) => void, reconnect: () => void) {
     this.#attachments = attachments;
     this.order = order;
     this.notify = notify;
+    this.reconnect = reconnect;
   }
 
   get count(): number {

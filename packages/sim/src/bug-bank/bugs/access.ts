@@ -14,6 +14,18 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'forbidden-wait-continues',
+    what: 'a waiter is granted a lock after it has lost the permission',
+    seenIn: 'level 2',
+    edits: [
+      {
+        file: 'state-machine/src/access/forbidden-waits.ts',
+        find: 'state.level.current < 3 ||',
+        replace: 'state.level.current < 99 ||',
+      },
+    ],
+  },
+  {
     name: 'watches-not-rechecked',
     what: 'a watch continues after its permission was revoked',
     seenIn: 'ZooKeeper CVE-2024-23944',

@@ -104,10 +104,14 @@ export class AccessHistory implements MemberObserver {
     if (before.index > 0 && before.mode !== 'enforce' && after.mode === 'enforce') counts.enforcements++;
   }
 
+  isEnforced({ mode }: Rules): boolean {
+    return this.#exposure === 'enforced' || mode === 'enforce';
+  }
+
   /** Returns why the rules after entry `index` refuse the holder of `token`, or `null` if they allow the request. */
   refusal(index: number, token: string | null, needs: readonly Need[]): string | null {
     const rules = this.rulesAt(index);
-    const isEnforced = this.#exposure === 'enforced' || rules.mode === 'enforce';
+    const isEnforced = this.isEnforced(rules);
     const principal = token === null ? null : rules.tokens.get(token);
     if (principal === undefined) return `token ${token} is not valid`;
     if (principal === null && isEnforced) return 'the client has no credentials';

@@ -4,6 +4,7 @@ import type { ClientAccess, ClientProcess } from '../client-process.ts';
 import type { SocketWorld } from '../client-socket.ts';
 import type { Delays } from '../delays.ts';
 import type { MemberHost } from '../host.ts';
+import { AuthorizedGrants } from '../invariants/authorized-grants.ts';
 import { AuthorizedReads } from '../invariants/authorized-reads.ts';
 import { AuthorizedWrites } from '../invariants/authorized-writes.ts';
 import { BlockedPrincipals } from '../invariants/blocked-principals.ts';
@@ -54,6 +55,7 @@ export class AccessSimulation {
     this.observers = [
       history,
       new AuthorizedWrites(history, world.locks),
+      new AuthorizedGrants(history, world.oracle),
       new AuthorizedReads(history),
       new BlockedPrincipals(history, hosts),
       new StableOwners(history, world.oracle),
