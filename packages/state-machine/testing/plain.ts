@@ -33,5 +33,5 @@ export function plainEvents(revisions: readonly RevisionEvents[]): unknown {
 export function plainEvent(event: KeyEvent): unknown {
   const { previous } = event;
   if (event.type === 'put') return { type: 'put', entry: event.entry, previous };
-  return { type: 'delete', key: event.key, cause: event.cause, previous };
+  return { type: 'delete', key: event.key, cause: event.cause, leaseEnd: event.leaseEnd, previous };
 }

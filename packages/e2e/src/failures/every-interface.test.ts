@@ -123,12 +123,14 @@ test('a failover: each holder keeps its lock, and each waiter its turn', { skip 
   const { blocker, contenders } = await waiting.startBehind();
   await untilAll(holders, 'working');
   const holds = await holding.list('holders');
-  const leader = await cluster.leader();
+  const { leader } = await admin.status();
+  assert.ok(leader !== null);
   await cluster.kill(leader);
   await blocker.release();
   await untilAll(contenders, 'working');
   cluster.run(leader);
-  await cluster.ready(leader);
+  // The harness's own probes have no credentials.
+  await (await connect({ endpoints: [cluster.endpoint(leader)], credentials, timeoutMs: waitTimeoutMs })).close();
   await untilAll(holders, 'working');
   assert.deepEqual(await holding.list('holders'), holds);
 });
