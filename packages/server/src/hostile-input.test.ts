@@ -218,7 +218,7 @@ test('a version mismatch reports both supported ranges', async () => {
   const { error } = await client.until('goodbye');
   assert.equal(error.code, 'UNSUPPORTED_VERSION');
   assert.match(error.message, new RegExp(`7 to 9.*1 to ${protocolVersion}`));
-  assert.deepEqual(error.details, { minVersion: 1, maxVersion: 2 });
+  assert.deepEqual(error.details, { minVersion: 1, maxVersion: protocolVersion });
 });
 
 test('a request before the hello is a protocol error', async () => {
