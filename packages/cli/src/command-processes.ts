@@ -33,7 +33,7 @@ export class CommandProcesses {
 
   /** Returns the running processes, or `null` if all have ended. The list leaves out those that are hidden. */
   findRunning(): readonly ProcessInfo[] | null {
-    // A search misses a child that starts during it, and also its parent if that exits at once.
+    // A search misses a daemon that is just loading its program, because that shows no environment.
     const before = this.#targets;
     const running = this.#search(before);
     const confirmed = this.#targets.length > 0 ? running : this.#search(before);

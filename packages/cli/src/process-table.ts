@@ -21,6 +21,8 @@ export interface ProcessInfo {
 
 const hasProc = existsSync('/proc/self/stat');
 const psTimeoutMs = 1_000;
+/** Bounds the time for which a machine that never stops starting processes can delay the lock's renewals. */
+const maxPasses = 50;
 
 /** Leaves out the processes that are hidden from this user, and all of them if `ps` fails. */
 export function listProcesses(marker: string): ProcessInfo[] {
@@ -39,13 +41,22 @@ export const listProcessesScript: string = hasProc
 
 function readProc(marker: string): ProcessInfo[] {
   const ownStart = readStat('self')?.startTicks ?? 0;
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((pid) => readStat(pid) ?? [])
-    .map(({ startTicks, ...info }) => {
-      const environment = (startTicks >= ownStart && readProcFile(`${info.pid}/environ`)) || '';
-      return { ...info, isMarked: environment.includes(marker), isNested: environment.includes(`${marker} `) };
-    });
+  const listed = new Set<string>();
+  const processes: ProcessInfo[] = [];
+  // A process can start a child and exit before it is read. So the list is complete only once it has stopped growing.
+  for (let pass = 0; pass < maxPasses; pass++) {
+    const added = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && !listed.has(name));
+    if (added.length === 0) break;
+    for (const pid of added) {
+      listed.add(pid);
+      const stat = readStat(pid);
+      if (stat === null) continue;
+      const { startTicks, ...info } = stat;
+      const environment = (startTicks >= ownStart && readProcFile(`${pid}/environ`)) || '';
+      processes.push({ ...info, isMarked: environment.includes(marker), isNested: environment.includes(`${marker} `) });
+    }
+  }
+  return processes;
 }
 
 function readStat(pid: string): (Omit<ProcessInfo, 'isMarked' | 'isNested'> & { readonly startTicks: number }) | null {

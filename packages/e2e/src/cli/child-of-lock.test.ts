@@ -1,6 +1,6 @@
 // How `conclave lock NAME -- COMMAND` starts, signals and kills its command.
 import assert from 'node:assert/strict';
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
@@ -194,6 +194,19 @@ for (const [command, prefix, ...options] of [
     writeFileSync(gate, '');
     assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0, holder.output());
     assert.equal(readOutput(holder, 'stdout'), 'finished');
+  });
+}
+
+for (const prefix of ['', 'setsid']) {
+  test(`the lock is held for a chain of short processes, each started by "${prefix} sh &"`, {
+    timeout,
+    skip: requires('linux'),
+  }, async () => {
+    const [chain, done] = [join(directory.path, `chain${prefix}`), join(directory.path, `done${prefix}`)];
+    writeFileSync(chain, `if [ $1 -gt 0 ]; then ${prefix} sh "$0" $(($1 - 1)) & else : > "${done}"; fi`);
+    await using holder = lock('chain', [], `exec sh "${chain}" 1000 > /dev/null 2>&1`);
+    assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0, holder.output());
+    assert.equal(existsSync(done), true);
   });
 }
 
