@@ -1,5 +1,6 @@
-import { stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import { defaultEndpoints } from '@conclave/client/internal';
 import { readCaFile } from '@conclave/client/internal/node';
@@ -13,6 +14,7 @@ import { formatError, json, type OutputFlags, printError, warnOnce } from './out
 
 export const defaultTimeoutMs = 10_000;
 const maxTimeoutMs = 3_600_000;
+const directoryPollMs = 50;
 
 interface EndpointFlags extends OutputFlags {
   readonly endpoints: string | undefined;
@@ -61,7 +63,7 @@ export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
  * Returns the data directory through which a command connects, if any. A container has its member's in $CONCLAVE_DATA.
  * That is only a last resort, so that a command with a token never runs as an admin instead.
  */
-function findDataDirectory(flags: EndpointFlags & Partial<ClientFlags>): string | undefined {
+export function findDataDirectory(flags: EndpointFlags & Partial<ClientFlags>): string | undefined {
   if (flags.data !== undefined) return flags.data;
   const { CONCLAVE_DATA, CONCLAVE_ENDPOINTS, CONCLAVE_TOKEN, CONCLAVE_TOKEN_FILE } = process.env;
   const remote = [flags.endpoints, flags.ca, flags.tokenFile, CONCLAVE_ENDPOINTS, CONCLAVE_TOKEN, CONCLAVE_TOKEN_FILE];
@@ -70,6 +72,7 @@ function findDataDirectory(flags: EndpointFlags & Partial<ClientFlags>): string 
 
 export async function parseTarget(flags: EndpointFlags & Partial<ClientFlags>): Promise<Target> {
   const directory = findDataDirectory(flags);
+  if (directory !== undefined) await waitForDataDirectory(directory, flags.timeoutMs ?? defaultTimeoutMs);
   if (directory !== undefined) return { endpoints: [`unix:${await findAdminSocket(directory)}`] };
   const named = parseEndpoints(flags.endpoints);
   // A login for the default endpoints would be a token too, so it must be found.
@@ -95,6 +98,17 @@ async function findAdminSocket(directory: string): Promise<string> {
     }
   }
   return path;
+}
+
+/** Throws `UsageError` for a wrong path. It waits first, because a member that is starting may still create it. */
+async function waitForDataDirectory(directory: string, timeoutMs: number): Promise<void> {
+  for (const endMs = performance.now() + timeoutMs; ; await delay(directoryPollMs)) {
+    // `findAdminSocket` explains a directory that this user may not read.
+    const names = await readdir(directory).catch(({ code }: NodeJS.ErrnoException) => (code === 'EACCES' ? [] : null));
+    if (names?.every((name) => name === 'lost+found') === true) return;
+    if (names?.some((name) => /^(?:member\.json|identity\.key|admin\.sock)/.test(name)) === true) return;
+    if (performance.now() >= endMs) throw new UsageError(`${directory} is not a member's data directory`);
+  }
 }
 
 /** Returns the certificates in the file that a flag names, as PEM text. */

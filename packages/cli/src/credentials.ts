@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import type { Credentials } from '@conclave/client';
+import { toToken } from '@conclave/client/internal';
 import { credentialFile, readText } from '@conclave/trust/input';
 import { UsageError } from './exit.ts';
 import { readInput } from './input.ts';
@@ -23,12 +24,14 @@ export async function readCredentials(
 }
 
 async function fromFile(source: string, path: string): Promise<Credentials> {
-  const read = async (): Promise<string> =>
-    readInput(`${source} ${path}`, readText(path, credentialFile)).catch((error: unknown) => {
+  const read = async (): Promise<string> => {
+    const text = await readInput(`${source} ${path}`, readText(path, credentialFile)).catch((error: unknown) => {
       throw /^(?:conclave_\w{64}|eyJ)/.test(path) ? new UsageError(`${source} must be a path, got a token`) : error;
     });
+    if (text.trim() === '') throw new UsageError(`cannot read ${source} ${path}: it is empty`);
+    return toToken(text, `the contents of ${source} ${path}`);
+  };
   const token = tokensByPipe.get(path) ?? (await read());
-  if (token.trim() === '') throw new UsageError(`cannot read ${source} ${path}: it is empty`);
   // A long-running command picks up a rotated token.
   if ((await stat(path)).isFile()) return read;
   tokensByPipe.set(path, token);

@@ -122,7 +122,7 @@ export { stopAndDeleteCron, stopJob } from './jobs/stop-job.ts';
 export { findNamespaceMistake } from './keys/key-space.ts';
 export { listEach } from './keys/list-each.ts';
 export { listGroups } from './keys/list-groups.ts';
-export { isConfidential } from './link/credentials.ts';
+export { isConfidential, toToken } from './link/credentials.ts';
 export { defaultEndpoints } from './link/default-endpoints.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { sharedWeakMap } from './platform/copies.ts';

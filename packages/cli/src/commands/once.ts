@@ -104,7 +104,8 @@ async function runJob(
     if (error.code === 'CANCELLED' && !interrupted.signal.aborted) throw new NegativeResult(error.message);
     const gaveUp = interrupted.signal.aborted || error.code === 'LOCK_BUSY';
     if (!gaveUp) throw error;
-    const cause = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';
+    const stop = error.code === 'LOCK_BUSY' ? 'still running elsewhere after --max-wait' : 'interrupted';
+    const cause = code === exitCode.holdLost ? 'lock lost' : stop;
     printError(`conclave once: ${name}: ${cause}, no outcome recorded`);
     return code === exitCode.ok ? exitCode.negative : code;
   }

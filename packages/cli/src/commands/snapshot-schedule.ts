@@ -14,7 +14,7 @@ import { backupName, ownerOf } from '../backups/names.ts';
 import { findExpired } from '../backups/retention.ts';
 import { retry } from '../backups/retry.ts';
 import { createScratch, storeBackup } from '../backups/transfer.ts';
-import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
+import { type ClientFlags, clientFlags, findDataDirectory, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import {
   duration,
@@ -98,8 +98,9 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
   if (!isLocal && encrypt === null)
     throw new UsageError('backups to s3:// must be encrypted: pass a public key from age-keygen with --recipient');
   if (isLocal && (flags.sse ?? flags.sseKmsKeyId) !== undefined) throw new UsageError('--sse applies only to s3://');
-  // The loop survives every error, so it would keep running with flags that can never work.
-  if (!flags.once) await parseTarget(flags);
+  // The loop survives every error, so it would keep running with flags that can never work. A data directory may
+  // only be late.
+  if (!flags.once && findDataDirectory(flags) === undefined) await parseTarget(flags);
   if (isLocal) await makeDirectory(destination);
   lowerCpuPriority();
   for (;;) {

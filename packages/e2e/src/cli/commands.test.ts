@@ -286,6 +286,13 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
     [['snapshot', 'save', '/no/such/folder/backup', ...endpoints], 2, /no\/such/],
     [['config', 'export', '/dev/null/folder', ...endpoints], 2, /dev\/null/],
     [['data', 'verify', '/no/such/folder'], 2, /no\/such\/folder/],
+    [['status', '--data', '/no/such/folder', '--timeout', '200ms'], 2, /folder is not a member's data directory/],
+    [['status', '--data', import.meta.dirname, '--timeout', '200ms'], 2, /cli is not a member's data directory/],
+    [
+      ['get', 'a', '--token-file', join(import.meta.dirname, '../../package.json'), ...endpoints],
+      2,
+      /--token-file .*json must be a token/,
+    ],
     [['fly'], 2, /unknown command "fly"/],
     [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout', '500ms'], 3, /connect: timed out/],
     [['put', 'k'.repeat(5_000), 'v', ...endpoints], 5, /key must have 1 to 4096 bytes, got 5000/],

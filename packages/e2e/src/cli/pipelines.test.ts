@@ -113,7 +113,8 @@ test('a failed backup writes its metrics to a pipe, and does not read from it', 
   execFileSync('mkfifo', [path('metrics')]);
   const flags = ['--once', `--metrics-file=${path('metrics')}`, `--data=${path('absent')}`, '--timeout=1ms'];
   const { run: schedule } = parse(await locateCommand(['snapshot', 'schedule', path('backups'), ...flags]));
-  const [metrics] = await Promise.all([readFile(path('metrics'), 'utf8'), schedule()]);
+  const failed = assert.rejects(async () => schedule(), /absent is not a member's data directory/);
+  const [metrics] = await Promise.all([readFile(path('metrics'), 'utf8'), failed]);
   assert.match(metrics, /^conclave_backup_failed 1$/m);
 });
 

@@ -126,7 +126,7 @@ const recorded = /^(?:revision|timeline) /;
 const restored = '--data restored --id 1 --cluster test --member 1=ws://127.0.0.1:1,ws://127.0.0.1:2';
 
 const data: readonly Step[] = [
-  { script: `conclave ${cluster.commandOf(1).join(' ')}`, first: async () => {}, refusal: 2 },
+  { script: `conclave ${cluster.commandOf(1).join(' ')}`, first: async () => {}, refusal: 3 },
   { script: `conclave ${devLine}`, first: async () => start(devLine).line(/leader/, waitTimeoutMs), refusal: 1 },
   { script: 'conclave cert create certs db1', removes: ['conclave cert create certs db1,old', 'name old'] },
   { script: 'conclave cert create certs db1 --renew', renews: /^file certs\/db1\./ },
@@ -280,7 +280,7 @@ const operations: readonly Step[] = [
   },
   { script: 'conclave snapshot save backup', renews: /^file backup / },
   { script: 'conclave snapshot schedule backups --once', adds: /^file backups/, renews: /^file backups\/.*\.prom/ },
-  { script: `conclave snapshot restore backup --incarnation 2 --keep-tokens ${restored}`, refusal: 3 },
+  { script: `conclave snapshot restore backup --incarnation 2 --keep-tokens ${restored}`, refusal: 2 },
   // The previous directory stays under another name.
   {
     script: `conclave snapshot restore backup --incarnation 2 --keep-tokens --replace ${restored}`,
