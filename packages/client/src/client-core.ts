@@ -105,6 +105,7 @@ export class ClientCore {
         this.#wasUnauthenticated = true;
         this.#firstConnection.resolve(error);
         this.exchange.failPending(error);
+        this.sessions.pollWaiters();
         // With a credentials function, watches resume as soon as it returns a valid token.
         if (!source.isRenewable) this.watches.failAll(error);
         else if (!isRepeat && this.watches.count > 0) environment.warn?.(`watches are paused: ${error.message}`);

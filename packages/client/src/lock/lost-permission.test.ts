@@ -4,7 +4,15 @@ import { type TestContext, test } from 'node:test';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { Harness, until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { blockPrincipal, createToken, inspectLock, setAccessMode, setPrincipal, setRole } from '../admin.ts';
+import {
+  blockPrincipal,
+  createToken,
+  inspectLock,
+  revokeToken,
+  setAccessMode,
+  setPrincipal,
+  setRole,
+} from '../admin.ts';
 import type { Client } from '../client.ts';
 
 const denied = { code: 'PERMISSION_DENIED', outcome: 'not-applied' };
@@ -52,6 +60,28 @@ for (const [change, apply] of Object.entries({
     assert.deepEqual((await inspectLock(admin, 'a')).holders, []);
   });
 }
+
+test('a revoked token ends its wait, and a client with another token of the principal waits on', async (context) => {
+  const { admin, harness, issue } = await startSecured(context);
+  const [held, revoked, valid] = [await admin.lock('a'), await issue(), await issue()];
+  const { client: leaked, network } = await harness.client({ credentials: revoked.token });
+  leaked.lock('a').catch(() => {});
+  await untilWaiting(admin, 'a', 1);
+  network.cutOff();
+  const next = (await harness.client({ credentials: valid.token })).client.lock('a', { timeoutMs: 5_000 });
+  await untilWaiting(admin, 'a', 2);
+  await revokeToken(admin, revoked.id);
+  await held.release();
+  (await next).assertHeld();
+});
+
+test('the call of a blocked waiter fails without waiting for its session to expire', async (context) => {
+  const { admin, app } = await start(context);
+  const refused = assert.rejects(app.lock('a', { ttlMs: 300_000, timeoutMs: 10_000 }), { code: 'UNAUTHENTICATED' });
+  await untilWaiting(admin, 'a', 1);
+  await blockPrincipal(admin, 'app');
+  await refused;
+});
 
 test('a lost permission ends the wait for an upgrade, and the hold stays shared', async (context) => {
   const { admin, app, held } = await start(context);

@@ -82,8 +82,7 @@ class GrantWaiter implements GrantListener {
     this.#changed.notify();
   }
 
-  /** Triggers a poll, because the grant may have been pushed to the previous connection. */
-  reattached(): void {
+  poll(): void {
     this.#mustPoll = true;
     this.#changed.notify();
   }

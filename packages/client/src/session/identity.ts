@@ -37,8 +37,8 @@ export interface SessionOptions {
 /** A lock request that is waiting for its grant. */
 export interface GrantListener {
   handlePush(push: LockPush): void;
-  /** Called when a connection has claimed the session. */
-  reattached(): void;
+  /** Looks up the state of the request, because a push may have been missed. */
+  poll(): void;
 }
 
 /** The part of the client that renews its sessions. */
@@ -290,7 +290,7 @@ export class SessionIdentity implements MutationSession {
     this.#closeIfDrained();
     this.#exchange.flush();
     this.#owner.resumed();
-    for (const waiter of this.grantWaiters.values()) waiter.reattached();
+    for (const waiter of this.grantWaiters.values()) waiter.poll();
   }
 
   /** Handles the response to a keepalive. Asks for a longer TTL if the session has the default and that has grown. */

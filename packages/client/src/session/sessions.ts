@@ -166,6 +166,11 @@ export class Sessions implements LinkListener {
     return true;
   }
 
+  /** Gives each wait for a lock a pending request, which the next refusal of the client's credentials then fails. */
+  pollWaiters(): void {
+    for (const { grantWaiters } of this.#sessions) for (const waiter of grantWaiters.values()) waiter.poll();
+  }
+
   /** Closes all sessions in the cluster. */
   async close(): Promise<void> {
     this.#isClosed = true;

@@ -62,11 +62,11 @@ test('a watch ends when its token is revoked, and an admin can revoke their own 
   assert.equal((await watch.waitForExit(waitTimeoutMs)).code, 7);
 });
 
-test('a revocation lists the affected holds and waits, and --now ends only those', async () => {
+test('a revocation ends the affected waits and lists the holds, and --now ends only those', async () => {
   await using app = await cluster.connect(await cluster.tokenFor('app', 'locks hold *'));
   const ttl = { ttlMs: 300_000 };
   const [kept] = await Promise.all([app.lock('kept', ttl), app.lock('lost', ttl), admin.lock('taken')]);
-  const waiting = assert.rejects(app.lock('taken', { session: await app.session() }));
+  const waiting = assert.rejects(app.lock('taken'), { code: 'PERMISSION_DENIED' });
   await waitFor(
     async () => (await inspectLock(admin, 'taken')).waiting > 0,
     waitTimeoutMs,
@@ -75,11 +75,11 @@ test('a revocation lists the affected holds and waits, and --now ends only those
 
   assert.match(
     await run("role set app 'locks hold kept'"),
-    /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\nremoved the grant locks hold \*$/,
+    /STATE\nlock +lost +app .* held.*\nremoved the grant locks hold \*$/,
   );
   assert.equal(await admin.tryLock('lost'), null);
-  await run("role set app 'locks hold kept' --now");
   await waiting;
+  await run("role set app 'locks hold kept' --now");
   assert.notEqual(await admin.tryLock('lost'), null);
   assert.equal(kept.signal.aborted, false);
   await run('principal block app --now');

@@ -1,9 +1,9 @@
 // Ends the waits for locks that a change to the access rules has forbidden, in the same entry. Otherwise the next
 // release would grant the lock to a principal that may no longer hold it.
 //
-// The state has no JWT's claims, so this ends every wait that *may* have lost its permission. The client then asks
-// again, and its member decides. docs/decisions/access-control.md explains the exception.
-import { lockPermissions, Permissions } from '@conclave/protocol';
+// The state has no session's token or claims, so this ends every wait that *may* have lost its permission. The client
+// then asks again, and its member decides. docs/decisions/access-control.md explains the exception.
+import { lockPermissions, Permissions, type RuleChange } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { cancelWaiting, grantWaiting, locksOf, sessionOf, stopUpgrading } from '../locks/grant.ts';
 import type { Lock, LockRequest } from '../locks/lock.ts';
@@ -15,12 +15,23 @@ import type { AccessRules } from './rules.ts';
 /** The permissions that a principal may have. For a JWT, each rule of its issuer is an entry, keyed by its claims. */
 type Sources = ReadonlyMap<string, Permissions>;
 
-export function endForbiddenWaits(state: State, context: ApplyContext, before: AccessRules): void {
+export function endForbiddenWaits(
+  state: State,
+  context: ApplyContext,
+  before: AccessRules,
+  changes: readonly RuleChange[],
+): void {
   const after = state.rules.current;
   if (state.level.current < 3 || after.revokedAt === before.revokedAt) return;
   const startsEnforcement = after.mode === 'enforce' && before.mode !== 'enforce';
   const [sourcesBefore, sourcesAfter] = [findSources(before), findSources(after)];
+  const withRevokedToken = new Set<string | null>(
+    changes.flatMap(
+      (change) => (change.type === 'tokenRevoke' && before.lists.tokens.items.get(change.id)?.principal) || [],
+    ),
+  );
   const isForbidden = (owner: string | null, { name: { kind, name } }: Lock): boolean => {
+    if (withRevokedToken.has(owner)) return true;
     const allows = (permissions?: Permissions): boolean =>
       permissions?.covers(lockPermissions[kind].hold, name, null) === true;
     const now = sourcesAfter(owner);

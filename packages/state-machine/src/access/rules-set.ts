@@ -48,7 +48,7 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
   if (changes.some(({ type }) => additions.has(type)) && !isHostAdmin(context.principal)) checkSize(current, next);
   state.rules.current = next;
   state.tracker.markDirty(state.rules);
-  endForbiddenWaits(state, context, current);
+  endForbiddenWaits(state, context, current, changes);
   // The audit record of this change creates the revision.
   return { type: 'rulesSet', revision: context.revision, succeeded: true, index: next.index };
 }

@@ -1,5 +1,5 @@
 // A change to the access rules releases no lock. This module lists the requests that it leaves behind, and ends them
-// under `--now`. Waits are among those after a revoked token, and before the cluster has reached level 3.
+// under `--now`. Waits are among those only before the cluster has reached level 3, or if they began again.
 
 import { revokeLease } from '@conclave/client';
 import {
