@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
 import { formatDocumentComparison, measureDocumentComparison } from './benchmarks/comparison.ts';
 import { formatContention, measureContention } from './benchmarks/contend.ts';
+import { formatFailover, measureFailover } from './benchmarks/failover.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatLimits, measureLimits } from './benchmarks/fleet-limits.ts';
@@ -29,6 +30,7 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--rounds N] [--directory DIR] [--json] [--save]
        npm run bench -- fleet --limits [--clients N] [--minutes N] [--keys N] [--memory-mib N] [--directory DIR]
+       npm run bench -- failover [--clients N] [--cpu-percent N] [--megabits N] [--release DIR] [--rounds N] [--json]
        npm run bench -- security [--only TEXT] [--rounds N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
@@ -79,6 +81,17 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const clients = parseInteger('clients', values.clients ?? '50', 2, 1_000);
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
+  },
+  failover: async (values) => {
+    const { directory, release } = values;
+    const limits = {
+      cpuPercent: parseOptionalInteger('cpu-percent', values['cpu-percent'], 1, 400),
+      megabits: parseOptionalInteger('megabits', values.megabits, 1, 10_000),
+    };
+    const clients = parseInteger('clients', values.clients ?? '750', 3, 5_000);
+    const rounds = parseInteger('rounds', values.rounds ?? '3', 1, 100);
+    const options = { ...limits, clients, directory, progress, release, rounds };
+    return toOutcome(await measureFailover(options), formatFailover);
   },
   features: async (values) => {
     const { directory, only } = values;
@@ -193,6 +206,9 @@ interface Flags {
     readonly minutes?: string;
     readonly limits: boolean;
     readonly 'memory-mib'?: string;
+    readonly 'cpu-percent'?: string;
+    readonly megabits?: string;
+    readonly release?: string;
     readonly rate: string;
     readonly rounds?: string;
     readonly 'ttl-ms'?: string;
@@ -220,6 +236,9 @@ function parseFlags(): Flags {
         minutes: { type: 'string' },
         limits: { type: 'boolean', default: false },
         'memory-mib': { type: 'string' },
+        'cpu-percent': { type: 'string' },
+        megabits: { type: 'string' },
+        release: { type: 'string' },
         rate: { type: 'string', default: '2000' },
         rounds: { type: 'string' },
         'ttl-ms': { type: 'string' },
