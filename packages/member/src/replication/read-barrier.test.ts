@@ -63,6 +63,18 @@ test('the barrier holds until the read index is applied', () => {
   assert.deepEqual(done, [true]);
 });
 
+test('the delay stays that of a slow round until a faster one has passed', () => {
+  const { barrier, clock } = setUp();
+  const delays = [2_600, 10].map((tookMs, at) => {
+    barrier.wait(() => {});
+    barrier.sealRound();
+    clock.nowMs += tookMs;
+    barrier.confirmed([{ id: at + 1, index: 0 as Index }]);
+    return barrier.delayMs;
+  });
+  assert.deepEqual(delays, [2_600, 10]);
+});
+
 test('a rejected round fails all its callers, and an unknown read ID throws', () => {
   const { barrier } = setUp();
   const done: boolean[] = [];

@@ -37,6 +37,8 @@ export class ReadBarrier {
   #isStopped = false;
   #lastRoundMs: number = Number.NEGATIVE_INFINITY;
   #confirmedMs: number = Number.NEGATIVE_INFINITY;
+  /** The duration of the latest round that has passed. */
+  #tookMs = 0;
 
   constructor({ clock, machine, timers }: MemberContext, driver: RaftInbox) {
     this.#driver = driver;
@@ -55,10 +57,10 @@ export class ReadBarrier {
     return this.#confirmedMs;
   }
 
-  /** How long the oldest pending round has waited, for the leader or for entries. 0 if there is none. */
+  /** How long a round takes, waiting for the leader or for entries: the last one, or a pending one that is slower. */
   get delayMs(): number {
     const oldest = this.#parked[0]?.round ?? this.#inFlight.get(this.#oldestId);
-    return oldest === undefined ? 0 : this.#clock.nowMs() - oldest.startedMs;
+    return Math.max(this.#tookMs, oldest === undefined ? 0 : this.#clock.nowMs() - oldest.startedMs);
   }
 
   /** Identifies the round that a call to `wait` would join, or is `null` if it would start one. */
@@ -106,6 +108,7 @@ export class ReadBarrier {
 
   #release(round: Round): void {
     this.#confirmedMs = Math.max(this.#confirmedMs, round.startedMs);
+    this.#tookMs = this.#clock.nowMs() - round.startedMs;
     this.#settle(round, true);
   }
 
