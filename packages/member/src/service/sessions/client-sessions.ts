@@ -12,6 +12,8 @@ export class ClientSessions implements SessionOwner {
   joined: LeaseId | null = null;
   readonly #attachments: Attachments;
   readonly #attached = new Set<LeaseId>();
+  /** The epoch of each session's latest claim, from before it has passed through the log. */
+  readonly #claims = new Map<LeaseId, number>();
   /** Late requests of these sessions fail with `SESSION_EXPIRED` rather than `FENCED`. */
   readonly #recentlyEnded = new Set<LeaseId>();
 
@@ -37,6 +39,17 @@ export class ClientSessions implements SessionOwner {
     return isAttached;
   }
 
+  /** Records a claim whose secret the caller has checked. */
+  claim(session: LeaseId, epoch: number): void {
+    if (this.#claims.has(session) || this.#claims.size < wireLimits.maxSessionsPerConnection)
+      this.#claims.set(session, epoch);
+  }
+
+  /** Whether the session is attached, or will be once a claim has passed through the log. */
+  mayRenew({ epoch, session }: { readonly session: LeaseId; readonly epoch: number }): boolean {
+    return this.has(session) || (this.#claims.get(session) ?? 0) > epoch;
+  }
+
   detach(session: LeaseId): void {
     this.#attached.delete(session);
     this.#attachments.detach(session, this);
@@ -57,6 +70,7 @@ export class ClientSessions implements SessionOwner {
 
   sessionEnded(session: LeaseId, cause: SessionEndCause): void {
     this.#attached.delete(session);
+    this.#claims.delete(session);
     if (cause !== 'fenced') this.#recentlyEnded.add(session);
     for (const oldest of this.#recentlyEnded) {
       if (this.#recentlyEnded.size <= wireLimits.maxSessionsPerConnection) break;

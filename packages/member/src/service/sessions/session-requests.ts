@@ -89,14 +89,13 @@ export class SessionRequests {
 
   /**
    * Moves sessions to this client and renews them. The new epochs go through the log, so a command with an older epoch
-   * is rejected no matter which member received it.
+   * is rejected no matter which member received it. Keepalives need not wait for that, because they change no state.
    */
   resume(request: Request, { id, sessions: claims }: SessionResume): Job {
     const { caller } = request.client;
-    if (
-      claims.length === 0 ||
-      !(caller.permissions.mayChange || claims.some((claim) => this.#mayClaim(caller, claim)))
-    ) {
+    const valid = claims.filter((claim) => this.#mayClaim(caller, claim));
+    for (const { epoch, session } of valid) request.client.sessions.claim(session, epoch);
+    if (claims.length === 0 || !(caller.permissions.mayChange || valid.length > 0)) {
       // A sender that may only read gets no log entry for a claim that must fail.
       if (claims.some(({ session }) => session >= this.#context.machine.nextLease)) throw unconfirmedError('sessions');
       const sessions = claims.map(({ session }) => ({ session, ttlMs: null }));
@@ -143,8 +142,10 @@ export class SessionRequests {
   keepalive(request: Request, { holds, id, leases }: Keepalive): Job {
     const { client } = request;
     // A client that has lost a session must not renew it, or the session could outlive its new owner.
-    const isForeign = (lease: LeaseId): boolean =>
-      !client.sessions.has(lease) && this.#context.machine.session(lease) !== null;
+    const isForeign = (lease: LeaseId): boolean => {
+      const session = this.#context.machine.session(lease);
+      return session !== null && !client.sessions.mayRenew(session);
+    };
     let renewable = leases;
     if (leases.some(isForeign)) {
       for (const session of new Set(leases.filter(isForeign)))
