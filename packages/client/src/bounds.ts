@@ -33,6 +33,14 @@ export const bounds = {
   /** Replaces that in a large fleet. Half of it exceeds `mirrorProgressMs`, so a mirror needs no probes there. */
   largeFleetSilenceMs: 10_000,
   minSilenceMs: 250,
+  /** The shortest TTL within which a member notices that it has lost its quorum, and tells its client. */
+  quorumNoticeMs: 5_000,
+  /** Bounds the backoff for slow transfers: a probe gets at most 32 times its usual time. */
+  maxProbeDoublings: 5,
+  /** A probe is followed by a pause this many times as long, or probes would keep a busy member from catching up. */
+  busyProbeFactor: 8,
+  /** A client leaves a silent member for one that answers this many times as fast. Busy members differ by less. */
+  fasterMemberFactor: 3,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */
   timerToleranceMs: 2,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
@@ -50,6 +58,10 @@ export const bounds = {
   /** The shortest wait for a new standby connection after a failure, and the interval of its checks. */
   standbyRetryMs: 5_000,
   standbyCheckMs: 60_000,
+  /** A holder gives up on a standby connection after this many handshakes in a row with its own member. */
+  maxDiscardedStandbys: 3,
+  /** A renewal that waits for longer, besides its batch, shows that the cluster has no time for handshakes. */
+  promptRenewalMs: 250,
   /** The timeout of a move to another member for watches to catch up, and then for pending responses. */
   maxMoveStepMs: 250,
   movePollMs: 1,

@@ -135,7 +135,6 @@ export class ClientCore {
     this.livenessProbe = new LivenessProbe(environment, this.link, {
       isWaiting: () => this.exchange.hasDelayedRequests(0) || this.sessions.needsProbe,
       isOnlyRenewing: () => this.exchange.isIdle && !this.sessions.needsProbe && !this.#awaitsEvents,
-      resumeMs: () => (this.sessions.isResuming ? this.#capByTtl(bounds.eventSilenceMs) : null),
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
       silenceMs: () => this.#silenceLimitMs(),
     });
@@ -144,7 +143,7 @@ export class ClientCore {
       this.livenessProbe.reschedule(),
     );
     this.watches = new Watches(environment, this.link, this.exchange);
-    const history: HistoryCheck = new HistoryCheck(this.link, this.exchange);
+    const history: HistoryCheck = new HistoryCheck(this.exchange);
     for (const listener of [this.livenessProbe, this.sessions, this.exchange, history, this.watches])
       this.link.addListener(listener);
   }
@@ -289,7 +288,7 @@ export class ClientCore {
     }
     this.exchange.close();
     this.sessions.abandon();
-    this.livenessProbe.close();
+    this.livenessProbe.disconnected();
     this.link.close();
   }
 
@@ -312,7 +311,10 @@ export class ClientCore {
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   #silenceLimitMs(): number | null {
     const responseMs = this.#capByTtl(bounds.responseSilenceMs);
-    if (this.exchange.hasDelayedRequests(responseMs * probeAfterFraction)) return responseMs;
+    // A keepalive that is as late as the last one needs no probe, which would double a busy cluster's load.
+    const { lateMs, shortestTtlMs } = this.sessions.keepalives;
+    const expectedMs = lateMs > 0 && this.exchange.isIdle ? Math.min(2 * lateMs, shortestTtlMs / 4) : 0;
+    if (this.exchange.hasDelayedRequests(responseMs * probeAfterFraction + expectedMs)) return responseMs;
     if (this.sessions.needsProbe) return this.#capByTtl(bounds.eventSilenceMs);
     // Sessions need no shorter limit here, because their next keepalive is a request.
     if (!this.#awaitsEvents) return null;

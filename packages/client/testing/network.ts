@@ -33,7 +33,7 @@ interface Filters {
   /** Rewrites messages to the client. */
   replace?: (message: MemberMessage, connection: TestConnection) => MemberMessage | MemberMessage[];
   /** Returns the milliseconds by which a message's frame is late. Later frames overtake it. */
-  delay?: (message: MemberMessage) => number;
+  delay?: (message: MemberMessage, connection: TestConnection) => number;
 }
 
 /** Sockets to the members of a cluster in this process. Frames travel in later turns of the event loop, in order. */
@@ -177,7 +177,8 @@ export class TestNetwork {
       const deliver = (): void => {
         if (!isClientClosed && !silenced.toClient) events.received(this.#asRestored(memberId, frame));
       };
-      const delayMs = delay === undefined ? 0 : Math.max(...decodeMemberFrame(frame).map((message) => delay(message)));
+      const delayMs =
+        delay === undefined ? 0 : Math.max(...decodeMemberFrame(frame).map((message) => delay(message, connection)));
       busyUntilMs = Math.max(busyUntilMs, clock.nowMs()) + this.transferMs(frame);
       const transitMs = busyUntilMs - clock.nowMs() + this.roundTripMs;
       if (delayMs > 0) timers.after(delayMs, deliver);

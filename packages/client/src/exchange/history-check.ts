@@ -1,7 +1,7 @@
 import { ProtocolError, type Revision, type Welcome } from '@conclave/protocol';
 import { noDeadline } from '../call/call.ts';
-import type { Connection } from '../link/connection.ts';
-import type { Link, LinkListener } from '../link/link.ts';
+import { type Connection, endByError } from '../link/connection.ts';
+import type { LinkListener } from '../link/link.ts';
 import type { Exchange } from './exchange.ts';
 
 const emptyRead = { type: 'txn', compares: [], then: [], else: [] } as const;
@@ -14,15 +14,15 @@ const emptyRead = { type: 'txn', compares: [], then: [], else: [] } as const;
  * writes wait for it, because they would raise the revision. Other reads name the revision that they need.
  */
 export class HistoryCheck implements LinkListener {
-  readonly #link: Pick<Link, 'connection' | 'incarnation'>;
   readonly #exchange: Exchange;
+  /** The latest connection that the client has used. */
+  #connection: Connection | null = null;
   /** The connections whose member had all that the client had seen. A member loses nothing while it runs. */
   readonly #verified = new WeakSet<Connection>();
   /** Outlasts the connection, because the cluster's revision catches up with other changes than the lost ones. */
   #refusal: { readonly incarnation: number; readonly error: ProtocolError } | null = null;
 
-  constructor(link: Pick<Link, 'connection' | 'incarnation'>, exchange: Exchange) {
-    this.#link = link;
+  constructor(exchange: Exchange) {
     this.#exchange = exchange;
   }
 
@@ -33,10 +33,10 @@ export class HistoryCheck implements LinkListener {
   }
 
   /** Must follow the exchange's listener, which forgets the revision after a restore. */
-  connected({ incarnation, revision }: Welcome): void {
-    const { connection } = this.#link;
+  connected({ incarnation, revision }: Welcome, connection: Connection): void {
+    this.#connection = connection;
     const seen = this.#exchange.revision;
-    if (connection === null || this.#verified.has(connection) || revision >= seen) return;
+    if (this.#verified.has(connection) || revision >= seen) return;
     if (!this.#exchange.areWritesPaused) void this.#verify(incarnation, seen);
   }
 
@@ -46,9 +46,9 @@ export class HistoryCheck implements LinkListener {
     const options = { label: 'check of the revision', deadline: noDeadline, urgent: true, minRevision: 0 };
     // It fails only if the client is closed or loses its credentials. The next connection then checks again.
     const reply = await this.#exchange.query(emptyRead, options).catch(() => null);
-    if (reply !== null && reply.result.revision < seen && this.#link.incarnation === incarnation) {
+    if (reply !== null && reply.result.revision < seen && this.#connection?.welcome?.incarnation === incarnation) {
       this.#refusal = { incarnation, error: lostHistoryError(reply.result.revision, seen) };
-      this.#link.connection?.reject(this.#refusal.error);
+      this.#connection.end(endByError(this.#refusal.error, 0));
     }
     this.#exchange.areWritesPaused = false;
     this.#exchange.scheduleFlush();

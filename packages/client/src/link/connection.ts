@@ -25,20 +25,20 @@ export interface ConnectionEnd {
   readonly reason: string;
   /** The error that the member sent, or its violation of the protocol. `null` if there is none. */
   readonly error: ProtocolError | null;
-  /** The retry delay that the member requested. */
+  /** How long to wait before the address is tried again. */
   readonly retryAfterMs: number;
 }
 
 /** Describes a connection that the client gives up on. */
-export function endByClient(reason: string): ConnectionEnd {
-  return { kind: 'left', reason, error: null, retryAfterMs: 0 };
+export function endByClient(reason: string, retryAfterMs = 0): ConnectionEnd {
+  return { kind: 'left', reason, error: null, retryAfterMs };
 }
 
 export function endError(url: string, { error, reason }: ConnectionEnd): ConclaveError {
   return new ConclaveError(error?.code ?? 'UNAVAILABLE', `${url}: ${reason}`, { details: error?.details ?? {} });
 }
 
-function endByError(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
+export function endByError(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
   const isForEveryHello = error.code === 'INVALID_ARGUMENT' || error.code === 'UNSUPPORTED_VERSION';
   return { kind: isForEveryHello ? 'rejected' : 'left', reason: error.message, error, retryAfterMs };
 }
@@ -49,7 +49,7 @@ export interface ConnectionListener {
   isOverdue(): boolean;
   beforeFrame(): void;
   /** The member has answered the hello, or `ping`. */
-  answered(welcome: Welcome, hasQuorum: boolean): void;
+  answered(welcome: Welcome): void;
   message(message: MemberMessage): void;
   /** The last event of the connection. */
   ended(end: ConnectionEnd): void;
@@ -68,6 +68,8 @@ export class Connection {
   /** When the handshake or `ping` began that the member has yet to answer, or `null`. */
   askedMs: number | null;
   answeredMs = 0;
+  /** What the member said in that answer, and how long it took. A handshake counts from its hello. */
+  answer: { readonly hasQuorum: boolean; readonly tookMs: number } = { hasQuorum: false, tookMs: 0 };
   state: 'opening' | 'greeting' | 'open' | 'ended' = 'opening';
   readonly #environment: Environment;
   readonly #listener: ConnectionListener;
@@ -123,9 +125,10 @@ export class Connection {
 
   #answered(hasQuorum: boolean): void {
     this.#cancelTimeout?.();
-    this.askedMs = null;
     this.answeredMs = this.#environment.clock.nowMs();
-    this.#listener.answered(this.welcome as Welcome, hasQuorum);
+    this.answer = { hasQuorum, tookMs: this.answeredMs - Math.max(this.askedMs ?? 0, this.#helloSentMs) };
+    this.askedMs = null;
+    this.#listener.answered(this.welcome as Welcome);
   }
 
   send(message: Uint8Array): void {
@@ -144,11 +147,6 @@ export class Connection {
     this.state = 'ended';
     this.#cancelTimeout?.();
     this.#socket.close();
-  }
-
-  /** Ends the connection as if the member had sent this error. */
-  reject(error: ProtocolError): void {
-    this.end(endByError(error, 0));
   }
 
   end(end: ConnectionEnd): void {
@@ -213,8 +211,8 @@ export class Connection {
     }
     if (this.state !== 'greeting') throw new ProtocolError('PROTOCOL', 'received a second welcome');
     this.state = 'open';
-    const helloSentMs = this.#helloSentMs;
-    this.roundTripMs = Math.min(helloSentMs - this.#startedMs, this.#environment.clock.nowMs() - helloSentMs);
+    const greetedMs = this.#environment.clock.nowMs() - this.#helloSentMs;
+    this.roundTripMs = Math.min(this.#helloSentMs - this.#startedMs, greetedMs);
     this.#writer.maxFrameBytes = message.maxFrameBytes;
     this.welcome = message;
     this.#answered(message.leaderId !== null);

@@ -20,10 +20,8 @@ export function toToken(value: unknown, name: string): string {
   const token = typeof value === 'string' ? value.trim() : '';
   const limit = wireLimits.maxCredentialsBytes;
   if (token.length <= limit && /^[!-~]+$/.test(token)) return token;
-  throw new ConclaveError(
-    'INVALID_ARGUMENT',
-    `${name} must be a token of 1 to ${limit} ASCII characters without spaces`,
-  );
+  const message = `${name} must be a token of 1 to ${limit} ASCII characters without spaces`;
+  throw new ConclaveError('INVALID_ARGUMENT', message);
 }
 
 /**

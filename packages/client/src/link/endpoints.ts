@@ -22,7 +22,7 @@ interface Address {
   failure: ConnectionEnd | null;
   /** Already tried in this round. */
   isTried: boolean;
-  /** The earliest retry time that the member requested. */
+  /** The earliest time for the next attempt. */
   notBeforeMs: number;
   /** When an established connection to this URL was last lost. */
   lostMs: number;

@@ -28,12 +28,12 @@ export type Need = 'member' | 'quorum';
 /** A component that uses the link. Listeners are called in the order they were added. */
 export interface LinkListener extends MoveListener {
   /** The link has switched to a new connection. The member has no state from the previous one. */
-  connected?(welcome: Welcome, hasQuorum: boolean): void;
+  connected?(welcome: Welcome, connection: Connection): void;
   disconnected?(): void;
   /** The connection stays, and requests that were held back may be sent on it. */
   stayed?(): void;
-  /** Another member has a quorum. The link switches to it at the next call of `leave`. */
-  foundQuorum?(): void;
+  /** Another member has answered. The link switches to it at a call of `leave` at which it is the better one. */
+  foundCandidate?(): void;
   /** Returns true if the message was consumed, which hides it from later listeners. */
   handleMessage?(message: MemberMessage): boolean;
 }
@@ -46,6 +46,7 @@ const noLeader = 'there is no leader: a majority of the voters must be up and re
  * member, and once that has answered, the link switches to its connection (docs/decisions/changing-members.md).
  */
 export class Link {
+  lastReceivedMs = 0;
   readonly #environment: Environment;
   readonly #options: LinkOptions;
   readonly #endpoints: Endpoints;
@@ -67,7 +68,6 @@ export class Link {
   #cluster: Welcome | null = null;
   /** The cluster of a removed member that sent this client on before its first welcome. */
   #referredClusterId: string | null = null;
-  #lastReceivedMs = 0;
   #principal: string | null = null;
   #checkMs = 0;
 
@@ -102,14 +102,6 @@ export class Link {
   /** Whether new requests must wait, because the client is about to replace its connection. */
   get isDraining(): boolean {
     return !this.isAnswering || this.#move?.isDraining === true;
-  }
-
-  get connection(): Connection | null {
-    return this.#connection;
-  }
-
-  get lastReceivedMs(): number {
-    return this.#lastReceivedMs;
   }
 
   /** Whether there is another address to try. */
@@ -178,11 +170,18 @@ export class Link {
     return Math.max(limitMs, 2 * (this.#connection?.roundTripMs ?? 0));
   }
 
-  /** Looks for a better member. The connection stays in use meanwhile, because the search can outlast a TTL. */
-  leave(reason: string, need: Need): void {
-    if (this.#connection === null) return;
-    if (this.#candidate !== null) return this.#switchTo(this.#candidate, true);
-    this.#search(this.#connection, endByClient(reason), need);
+  /**
+   * Switches to a member that has what the current one lacks: a quorum, or an answer in a fraction of `unansweredMs`.
+   * Until there is one, the connection stays in use.
+   */
+  leave(reason: string, need: Need, unansweredMs = 0): void {
+    const [own, other] = [this.#connection, this.#candidate];
+    const isBetter = ({ answer }: Connection): boolean =>
+      need === 'quorum' ? answer.hasQuorum : answer.tookMs * bounds.fasterMemberFactor <= unansweredMs;
+    if (other !== null && isBetter(other)) return this.#switchTo(other);
+    // A second handshake with a member that is only busy would make it busier.
+    const delayMs = own !== null && this.#endpoints.balancerDelayMs(own.url) === null ? this.#options.patienceMs() : 0;
+    if (own !== null) this.#search(own, endByClient(reason, delayMs), need);
   }
 
   /** Takes back `leave`. */
@@ -193,7 +192,7 @@ export class Link {
     this.#setState('ready', null);
   }
 
-  /** Keeps a connection to a second member. Call it every few seconds while the client has a lock. */
+  /** Keeps a connection to a second member. Call it after a prompt renewal, while the client has a lock. */
   keepStandby(ttlMs: number): void {
     const current = this.#connection;
     if (current === null || this.#need !== null || this.#move !== null) return;
@@ -239,10 +238,10 @@ export class Link {
       },
       isOverdue: this.#options.isOverdue,
       beforeFrame: () => {
-        if (connection === this.#connection) this.#lastReceivedMs = this.#environment.clock.nowMs();
+        if (connection === this.#connection) this.lastReceivedMs = this.#environment.clock.nowMs();
         this.#options.beforeFrame();
       },
-      answered: (welcome, hasQuorum) => this.#answered(connection, welcome, hasQuorum),
+      answered: (welcome) => this.#answered(connection, welcome),
       message: (message) => {
         // The previous member reports the sessions as fenced. Only `contended` cannot be recovered from the new one.
         if (connection === this.#connection || message.type === 'contended') this.#handleMessage(message);
@@ -253,7 +252,7 @@ export class Link {
   }
 
   /** Decides what becomes of a connection that is not in use. Throws `ProtocolError` to end it. */
-  #answered(connection: Connection, welcome: Welcome, hasQuorum: boolean): void {
+  #answered(connection: Connection, welcome: Welcome): void {
     if (!this.#dialer.connections.includes(connection)) return;
     if (this.#cluster !== null) checkCluster(this.#cluster, welcome);
     this.#options.answered(connection, welcome);
@@ -264,12 +263,14 @@ export class Link {
     }
     this.#endpoints.worked(connection.url);
     if (this.#state === 'connecting') return this.#checkEndpoints(connection, welcome);
-    if (this.#need === 'member') return this.#switchTo(connection, hasQuorum);
-    if (this.#need === null) return this.#offerToMove(connection, welcome, hasQuorum);
-    if (!hasQuorum) return this.#dialer.failed(connection.url, endByClient(noQuorum));
-    // After an election, every member has a quorum. So the current one gets a last chance.
+    if (this.#connection === null) return this.#switchTo(connection);
+    if (this.#need === null) return this.#offerToMove(connection, welcome);
+    const { hasQuorum, tookMs } = connection.answer;
+    if (this.#need === 'quorum' && !hasQuorum) return this.#dialer.failed(connection.url, endByClient(noQuorum));
+    // If all members are busy, further attempts would only add to their work.
+    this.#dialer.pause(tookMs * bounds.fasterMemberFactor + bounds.attemptDelayMs);
     this.#candidate = connection;
-    for (const listener of this.#listeners) listener.foundQuorum?.();
+    for (const listener of this.#listeners) listener.foundCandidate?.();
   }
 
   /**
@@ -297,19 +298,18 @@ export class Link {
   #finishCheck(isLate: boolean): void {
     const isWaiting = this.#dialer.connections.some(({ url, welcome }) => welcome === null && this.#isUnlisted(url));
     const first = this.#candidate;
-    if (first !== null && (isLate || !isWaiting)) this.#switchTo(first, first.welcome?.leaderId !== null);
+    if (first !== null && (isLate || !isWaiting)) this.#switchTo(first);
   }
 
-  #switchTo(connection: Connection, hasQuorum: boolean): void {
+  #switchTo(connection: Connection): void {
     const welcome = connection.welcome as Welcome;
-    const isFirst = this.#state === 'connecting';
     this.#dialer.take(connection);
     this.#disconnect();
     this.#connection = connection;
     this.#cluster = welcome;
-    this.#lastReceivedMs = this.#environment.clock.nowMs();
+    this.lastReceivedMs = this.#environment.clock.nowMs();
     this.#learn();
-    if (hasQuorum || isFirst) this.#settle(connection);
+    if (connection.answer.hasQuorum || this.#state === 'connecting') this.#settle(connection);
     else {
       [this.#need, this.#candidate] = ['quorum', null];
       // The usual cause is an election, which no handshake would shorten.
@@ -317,7 +317,7 @@ export class Link {
     }
     this.#acceptance.reset();
     this.#options.credentials.connected(welcome, connection.token);
-    for (const listener of this.#listeners) listener.connected?.(welcome, hasQuorum);
+    for (const listener of this.#listeners) listener.connected?.(welcome, connection);
     // Notify the application last, because its listener may send a request immediately.
     if (this.#need === null) this.#setState('ready', null);
   }
@@ -354,14 +354,10 @@ export class Link {
   }
 
   #startMove(member: number): void {
-    const url = this.#urlOf(member);
+    const url = this.#cluster?.members.find(({ id }) => id === member)?.clientUrl;
     if (this.#need !== null || this.#move !== null || url === undefined || !this.#mayMoveTo(url)) return;
     this.#move = new Move(this.#environment, member, url);
     this.#dialer.ask(url);
-  }
-
-  #urlOf(member: number | undefined): string | undefined {
-    return this.#cluster?.members.find(({ id }) => id === member)?.clientUrl;
   }
 
   #mayMoveTo(url: string): boolean {
@@ -369,14 +365,16 @@ export class Link {
     const current = this.#connection?.url ?? url;
     if (preferLeader === false || url === current || !credentials.isTrusted(url, current, endpoints)) return false;
     if (!this.#endpoints.isStable(url, this.#environment.clock.nowMs())) return false;
-    return endpoints.includes(url) || (preferLeader ?? current === this.#urlOf(this.welcome?.memberId));
+    const own = this.#cluster?.members.find(({ id }) => id === this.welcome?.memberId);
+    return endpoints.includes(url) || (preferLeader ?? current === own?.clientUrl);
   }
 
-  #offerToMove(connection: Connection, { incarnation, memberId }: Welcome, hasQuorum: boolean): void {
+  #offerToMove(connection: Connection, { incarnation, memberId }: Welcome): void {
     const move = this.#move;
     if (move === null) return this.#trim();
     if (connection.url !== move.url) return;
-    if (memberId !== move.member || !hasQuorum || incarnation !== this.incarnation) return this.#endMove();
+    const isExpected = memberId === move.member && incarnation === this.incarnation;
+    if (!isExpected || !connection.answer.hasQuorum) return this.#endMove();
     move.drain(this.#listeners, (isDrained) => {
       if (!isDrained) return this.#endMove();
       move.close();
@@ -387,7 +385,7 @@ export class Link {
       const cancelTimer = startTimeout(this.#environment, bounds.moveLingerMs, () => previous?.close());
       this.#closePrevious = () => [cancelTimer(), previous?.close()];
       this.#disconnect(false);
-      this.#switchTo(connection, true);
+      this.#switchTo(connection);
     });
   }
 
@@ -420,7 +418,7 @@ export class Link {
     if (connection === this.#connection) {
       if (this.#need !== null) this.#endpoints.failed(url, this.#environment.clock.nowMs(), end);
       this.#disconnect();
-      if (this.#candidate !== null) return this.#switchTo(this.#candidate, true);
+      if (this.#candidate !== null) return this.#switchTo(this.#candidate);
       this.#search(connection, end, 'member');
     } else if (this.#dialer.connections.includes(connection)) {
       this.#dialer.take(connection);
@@ -442,7 +440,8 @@ export class Link {
       // Its list may be outdated. And an address that is dropped and named again would get a second turn in the round.
       this.#learn([...this.#endpoints.advertised, ...`${members}`.split(' ')]);
     }
-    this.#dialer.failed(url, end);
+    const retryAfterMs = Math.max(end.retryAfterMs, this.isConnected ? this.#options.patienceMs() : 0);
+    this.#dialer.failed(url, { ...end, retryAfterMs });
     if (url === this.#move?.url) this.#endMove();
     const known = (this.#connection ?? this.#candidate)?.url;
     const isMixed =

@@ -47,9 +47,9 @@ function startProbe(
     patienceMs: (limitMs: number) => limitMs,
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
-  const timing = { checkEveryMs: () => 250, isOnlyRenewing, isWaiting, resumeMs: () => null, silenceMs };
+  const timing = { checkEveryMs: () => 250, isOnlyRenewing, isWaiting, silenceMs };
   const probe = new LivenessProbe({ clock, report: () => {}, timers }, link, timing);
-  probe.connected(null, true);
+  probe.connected(null, { answer: { hasQuorum: true, tookMs: 0 } });
   const check = (): number => {
     fire();
     return Math.round(nowMs);

@@ -3,13 +3,11 @@ import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
+import type { Connection } from './connection.ts';
 import { type Link, type LinkListener, type Need, noQuorum } from './link.ts';
 
 /** Request ID of all probes. The exchange never uses it. */
 const probeId = 0xffff_ffff;
-/** Bounds the backoff for slow transfers: a probe gets at most 32 times its usual time. */
-const maxDoublings = 5;
-const slowResume = 'the member did not resume a session';
 
 type ProbedLink = Pick<
   Link,
@@ -21,17 +19,15 @@ export interface ProbeTiming {
   readonly isWaiting: () => boolean;
   /** Returns whether it needs nothing but renewals, and gets them. A member that lags can still pass those on. */
   readonly isOnlyRenewing: () => boolean;
-  /** Returns how long the member may take to resume the client's sessions, or `null` if it has resumed them all. */
-  readonly resumeMs: () => number | null;
-  /** Returns the time between checks while it does. */
+  /** Returns the time between checks while it waits. */
   readonly checkEveryMs: () => number;
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   readonly silenceMs: () => number | null;
 }
 
 /**
- * Leaves a member that has stopped responding, or that has no quorum or resumes no session while another member might.
- * The client stays if the member passes a probe before another one has answered.
+ * Has the link look for a better member while the current one does not respond, or has no quorum. The client stays if
+ * the member passes a probe before there is one.
  *
  * The probe is a `ping` message. It is sent only while the application waits for a response or for events, so idle
  * clients cause no traffic. For a client that only waits for events, a watch's progress is as good as a `pong`.
@@ -44,20 +40,16 @@ export class LivenessProbe implements LinkListener {
   /** Whether the timer is set for the next probe, because nothing can go wrong before it. */
   #isResting = false;
   #probedMs: number | null = null;
+  #probeTookMs = 0;
   #connectedMs = 0;
   /** Connections in a row that went silent right after their welcome. A large value on a slow link does that. */
   #silences = 0;
-  #hasGoneSilent = false;
   #respondedMs = 0;
   #progressMs = 0;
   #withoutQuorumSinceMs: number | null = null;
   /** When to report the loss of the quorum, or `null` if there is none. It outlasts connections. */
   #reportAtMs: number | null = null;
   #hasQuorum = false;
-  /** When the current member was last seen without a quorum, or else when the client switched to it. */
-  #excusedMs = 0;
-  /** Members in a row that were slow to resume the sessions. If all of them are, leaving only adds to their work. */
-  #slowResumes = 0;
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
   /** When a member last reported no quorum. A welcome does not count, because nothing may correct it later. */
@@ -79,26 +71,22 @@ export class LivenessProbe implements LinkListener {
     return this.#environment.clock.nowMs() - this.#noQuorumMs < 2 * bounds.eventSilenceMs;
   }
 
-  connected(_welcome: Welcome | null, hasQuorum: boolean): void {
-    this.#slowResumes = this.#isSlowToResume(this.#environment.clock.nowMs()) ? this.#slowResumes + 1 : 0;
-    if (!this.#hasGoneSilent) this.#silences = 0;
-    this.#hasGoneSilent = false;
-    this.#setQuorum(hasQuorum);
-    this.#probedMs = null;
-    this.#respondedMs = this.#connectedMs = this.#excusedMs = this.#environment.clock.nowMs();
+  connected(_welcome: Welcome | null, { answer }: Pick<Connection, 'answer'>): void {
+    if (this.#probedMs === null) this.#silences = 0;
+    this.#setQuorum(answer.hasQuorum);
+    [this.#probedMs, this.#probeTookMs] = [null, 0];
+    this.#respondedMs = this.#connectedMs = this.#environment.clock.nowMs();
     this.#withoutQuorumSinceMs = null;
     this.#schedule();
   }
 
+  /** After an election, every member has a quorum. So one that answers gets a last chance. */
+  foundCandidate(): void {
+    if (this.#link.isAnswering) this.#probe();
+    else this.#check(this.#environment.clock.nowMs());
+  }
+
   disconnected(): void {
-    this.close();
-  }
-
-  foundQuorum(): void {
-    this.#probe();
-  }
-
-  close(): void {
     this.#timer?.();
     this.#timer = null;
   }
@@ -124,25 +112,15 @@ export class LivenessProbe implements LinkListener {
     const isPong = message.type === 'pong' && message.id === probeId;
     // A renewal with a quorum counts as a pong. One without is ignored, because a lagging member still renews locks.
     if (!isPong && (message.type !== 'keepaliveResponse' || !message.hasQuorum)) return false;
-    this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
+    this.#probeTookMs = this.#respondedMs - (this.#probedMs ?? this.#respondedMs);
+    this.#probedMs = null;
     this.#noteQuorum(message.hasQuorum, this.#respondedMs);
     // A renewal can be handled before the deadlines are checked, so it must not run the application's listeners (P3).
-    if (isPong && !this.#link.isReady) this.#reconsider(this.#respondedMs);
-    return isPong;
-  }
-
-  #reconsider(nowMs: number): void {
-    if (!this.#hasQuorum) this.#link.leave(noQuorum, 'quorum');
-    else if (this.#isSlowToResume(nowMs)) this.#link.leave(slowResume, 'quorum');
-    else this.#link.stay();
-  }
-
-  /** A member that has just begun to lag answers probes, but completes no claim until it has caught up. */
-  #isSlowToResume(nowMs: number): boolean {
-    const limitMs = this.#timing.resumeMs();
-    if (limitMs === null || !this.#hasQuorum) return false;
-    return nowMs - this.#excusedMs >= this.#link.patienceMs(limitMs) * 2 ** Math.min(this.#slowResumes, maxDoublings);
+    if (!isPong || this.#link.isReady) return isPong;
+    if (this.#hasQuorum) this.#link.stay();
+    else this.#link.leave(noQuorum, 'quorum');
+    return true;
   }
 
   /** When the member last showed that it can give the client what it waits for. */
@@ -166,7 +144,7 @@ export class LivenessProbe implements LinkListener {
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
   #noteNoQuorum(nowMs: number): void {
     this.wake();
-    this.#noQuorumMs = this.#excusedMs = nowMs;
+    this.#noQuorumMs = nowMs;
     this.#withoutQuorumSinceMs ??= nowMs;
     this.#reportAtMs ??= nowMs + bounds.outageReportMs;
     if (nowMs < this.#reportAtMs) return;
@@ -203,10 +181,10 @@ export class LivenessProbe implements LinkListener {
       return;
     }
     const halfLimitMs = limitMs / 2 - bounds.timerToleranceMs;
-    const [reason, need] = (this.#link.isAnswering ? this.#findProblem(halfLimitMs, readMs) : null) ?? [];
+    const [reason, need] = this.#findProblem(halfLimitMs, readMs) ?? [];
     // While the client looks for a quorum, only a fresh pong makes it leave.
     if (reason !== undefined && need !== undefined && (this.#link.isReady || need === 'member'))
-      this.#link.leave(reason, need);
+      this.#link.leave(reason, need, readMs - (this.#probedMs ?? readMs));
     else this.#probeIfDue(halfLimitMs, readMs);
   }
 
@@ -214,19 +192,18 @@ export class LivenessProbe implements LinkListener {
   #findProblem(halfLimitMs: number, nowMs: number): readonly [reason: string, need: Need] | null {
     const probedMs = this.#probedMs;
     const silentMs = nowMs - this.#link.lastReceivedMs;
+    if (probedMs !== null && !this.#link.isAnswering) return ['the member does not respond', 'member'];
     // Two members can fail in quick succession, so the first silence does not count.
-    const doublings = Math.min(Math.max(0, this.#silences - 1), maxDoublings);
+    const doublings = Math.min(Math.max(0, this.#silences - 1), bounds.maxProbeDoublings);
     const patienceMs = this.#link.patienceMs(halfLimitMs);
     const probeLimitMs = patienceMs * 2 ** doublings;
     if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= probeLimitMs) {
       this.#silences++;
-      this.#hasGoneSilent = true;
       return [`the member was silent for ${Math.round(silentMs)} ms`, 'member'];
     }
     // A member that sends events but never responds is unusable too.
     if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs)
       return ['the member does not respond to requests', 'member'];
-    if (this.#isSlowToResume(nowMs)) return [slowResume, 'quorum'];
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
     const isUseless = noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs;
     return isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing() ? [noQuorum, 'quorum'] : null;
@@ -235,7 +212,8 @@ export class LivenessProbe implements LinkListener {
   #probeIfDue(halfLimitMs: number, nowMs: number): void {
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
-    if (isElecting || nowMs - this.#heardMs >= halfLimitMs) this.#probe();
+    const tookMs = this.#isResting ? 0 : Math.min(this.#probeTookMs, this.#timing.checkEveryMs());
+    if (nowMs - this.#heardMs >= Math.max(bounds.busyProbeFactor * tookMs, isElecting ? 0 : halfLimitMs)) this.#probe();
   }
 
   #probe(): void {

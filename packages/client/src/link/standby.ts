@@ -17,6 +17,8 @@ export class Standby {
   #notBeforeMs = 0;
   /** Attempts since there last was a standby connection. */
   #attempts = 0;
+  /** Those among them that led to no second member, as behind a proxy with one active server. */
+  #discarded = 0;
 
   constructor(environment: Environment, endpoints: Endpoints, dialer: Dialer) {
     this.#endpoints = endpoints;
@@ -28,6 +30,7 @@ export class Standby {
   trim(isSuitable: (connection: Connection) => boolean): void {
     const open = this.#dialer.connections.filter(({ welcome }) => welcome !== null);
     const kept = this.#ttlMs > 0 ? open.find(isSuitable) : undefined;
+    if (open.length > 0) this.#discarded = kept === undefined && this.#attempts > 0 ? this.#discarded + 1 : 0;
     this.#dialer.close((connection) => connection !== kept && open.includes(connection));
   }
 
@@ -36,7 +39,7 @@ export class Standby {
     const { clock, random } = this.#environment;
     const delayMs = Math.min(Math.max(bounds.standbyRetryMs, this.#ttlMs / 3), bounds.standbyCheckMs);
     this.#notBeforeMs = clock.nowMs() + (1 + random.fraction()) * delayMs;
-    this.#attempts = 0;
+    this.#attempts = this.#discarded = 0;
   }
 
   /** Checks the standby connection, or tries to open one. */
@@ -49,7 +52,7 @@ export class Standby {
       if (nowMs - open.answeredMs >= bounds.standbyCheckMs) open.ping();
       return;
     }
-    if (nowMs < this.#notBeforeMs) return;
+    if (nowMs < this.#notBeforeMs || this.#discarded >= bounds.maxDiscardedStandbys) return;
     const take = (isDoubtful: boolean): string | null => this.#endpoints.takeNext(nowMs, isDoubtful, isExcluded);
     const isOdd = this.#attempts % 2 === 1;
     const url = take(isOdd) ?? take(!isOdd);

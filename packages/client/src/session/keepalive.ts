@@ -12,6 +12,11 @@ import type { SleepDetector } from './sleep-detector.ts';
 /** Limits the keepalives that slow responses bring forward, because those come from a cluster that is overloaded. */
 const maxEarlyKeepalivesPerTtl = 20;
 
+interface RenewalListener {
+  beforeRenewal(): void;
+  renewed(): void;
+}
+
 /**
  * Renews all sessions of a client with one keepalive, and runs the timer for their local deadlines.
  *
@@ -23,31 +28,37 @@ export class KeepaliveLoop {
   readonly #exchange: Exchange;
   readonly #sleepDetector: SleepDetector;
   readonly #sessions: ReadonlySet<SessionIdentity>;
-  readonly #beforeRenewal: () => void;
+  readonly #listener: RenewalListener;
   #cancelTimer: Cancel | null = null;
   #timerAtMs = Number.POSITIVE_INFINITY;
   #stopSleepDetection: Cancel | null = null;
   #dueMs = 0;
   #lastSentMs = Number.NEGATIVE_INFINITY;
   #isFailing = false;
+  #lateMs = 0;
 
   constructor(
     environment: Environment,
     exchange: Exchange,
     sleepDetector: SleepDetector,
     sessions: ReadonlySet<SessionIdentity>,
-    beforeRenewal: () => void,
+    listener: RenewalListener,
   ) {
     this.#environment = environment;
     this.#exchange = exchange;
     this.#sleepDetector = sleepDetector;
     this.#sessions = sessions;
-    this.#beforeRenewal = beforeRenewal;
+    this.#listener = listener;
   }
 
   /** Whether the last keepalive failed. */
   get isFailing(): boolean {
     return this.#isFailing;
+  }
+
+  /** How much longer the last renewal took than the member's batching and this event loop explain. */
+  get lateMs(): number {
+    return this.#lateMs;
   }
 
   /** Infinite if there are no sessions. */
@@ -73,6 +84,11 @@ export class KeepaliveLoop {
     const renewAtMs = Math.max(jeopardyMs, this.#lastSentMs + ttlMs / maxEarlyKeepalivesPerTtl);
     if (this.#cancelTimer === null || Math.min(renewAtMs, deadlineMs) < this.#timerAtMs)
       this.#renewWithin(renewAtMs - this.#environment.clock.nowMs());
+  }
+
+  /** Keepalives go on without waiting for the claims, which pass through the log behind other clients' writes. */
+  connected(): void {
+    this.#schedule();
   }
 
   resumed(): void {
@@ -140,10 +156,12 @@ export class KeepaliveLoop {
   }
 
   async #renew(): Promise<void> {
-    this.#beforeRenewal();
+    this.#listener.beforeRenewal();
     const nowMs = this.#environment.clock.nowMs();
     this.#dueMs = nowMs + this.#intervalMs;
-    const sessions = [...this.#sessions].filter(({ isAttached, liveness }) => isAttached && !liveness.hasEnded);
+    const sessions = [...this.#sessions].filter(
+      ({ isAttached, isResuming, liveness }) => (isAttached || isResuming) && !liveness.hasEnded,
+    );
     if (sessions.length === 0) return;
     this.#lastSentMs = nowMs;
     const deadline = { atMs: nowMs + this.shortestTtlMs };
@@ -158,10 +176,11 @@ export class KeepaliveLoop {
         { leases: sessions.map(({ id }) => id), holds: holds.map(({ ref }) => ref) },
         { label: 'keepalive', deadline, urgent: true, retry: false },
       );
-      this.#isFailing = false;
+      this.#isFailing = result.leases.length < sessions.length;
+      const batchMs = keepaliveBatchMs(this.shortestTtlMs);
       // Members respond to keepalives in batches. Counting from the response keeps the clients of a batch in step,
       // which makes their keepalives about 20% cheaper for the member.
-      this.#renewWithin(this.#intervalMs - keepaliveBatchMs(this.shortestTtlMs));
+      this.#renewWithin(this.#isFailing ? this.#intervalMs / 4 : this.#intervalMs - batchMs);
       const find = (lease: number): SessionIdentity | undefined => sessions.find(({ id }) => id === lease);
       for (const { lease, ttlMs } of result.leases) {
         if (ttlMs === null) find(lease)?.ended('expired');
@@ -172,6 +191,9 @@ export class KeepaliveLoop {
       // This checks the deadlines, so all of them must have moved first.
       for (const { lease, ttlMs } of result.leases)
         if (ttlMs !== null) find(lease)?.renewed(ttlMs, result.defaultTtlMs, sentMs);
+      const tookMs = this.#environment.clock.nowMs() - sentMs;
+      this.#lateMs = Math.max(0, tookMs - batchMs - this.#sleepDetector.blockedSince(sentMs));
+      this.#listener.renewed();
     } catch {
       this.#isFailing = true;
       this.#renewWithin(this.#intervalMs / 4);

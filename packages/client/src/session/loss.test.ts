@@ -52,6 +52,15 @@ const losses: readonly (readonly [event: string, cause: string, words: RegExp, l
   ['a closed client', 'closed', /closed/, ({ client }) => client.close()],
 ];
 
+test('a lock whose member has a quorum, but confirms no renewal, has the cause overloaded', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  const lock = await client.lock('a');
+  network.filters.delay = ({ type }) => (type === 'keepaliveResponse' ? 20_000 : 0);
+  await until(() => lock.signal.aborted);
+  assert.equal((lock.signal.reason as ConclaveError).details['cause'], 'overloaded');
+});
+
 for (const ttlMs of [2_000, 15_000]) {
   for (const [event, cause, words, lose] of losses) {
     test(`after ${event}, a lock with a TTL of ${ttlMs} ms has the cause ${cause}`, async (context) => {

@@ -1,7 +1,9 @@
 // Why a session or a hold has ended, for programs and for people. docs/reference/errors.md lists the causes.
 import type { SessionEndCause } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 
-type LossCause = SessionEndCause | 'released' | 'time-limit' | 'event-loop-blocked' | 'unreachable' | 'no-quorum';
+type LossCause =
+  SessionEndCause | 'released' | 'time-limit' | 'event-loop-blocked' | 'unreachable' | 'no-quorum' | 'overloaded';
 
 export interface Loss {
   /** Completes a message such as "lock a is no longer held: …". */
@@ -35,8 +37,11 @@ export function explainExpiry({ blockedMs, isConnected, lacksQuorum, silentMs, t
     const reason = `${late} the event loop was blocked for ${blockedMs} ms. If that is expected, use a longer TTL`;
     return { reason, details: { cause: 'event-loop-blocked', blockedMs } };
   }
-  // A member that responds but renews nothing lacks a quorum, even if it has not noticed that yet.
-  if (lacksQuorum || (isConnected && silentMs < ttlMs / 2))
+  const isResponding = isConnected && silentMs < ttlMs / 2;
+  // Within a short TTL, a member may not have noticed yet that it lacks a quorum.
+  if (lacksQuorum || (isResponding && ttlMs < bounds.quorumNoticeMs))
     return { reason: `${late} no quorum of members confirmed it`, details: { cause: 'no-quorum' } };
+  if (isResponding)
+    return { reason: `${late} the cluster had a quorum, but was too slow`, details: { cause: 'overloaded' } };
   return { reason: `${late} no member was reachable`, details: { cause: 'unreachable' } };
 }

@@ -10,7 +10,7 @@ import type { LocalLease } from './local-lease.ts';
 import { explainExpiry, type Loss } from './loss.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
-type SessionLink = Pick<Link, 'isAnswering' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs'>;
+type SessionLink = Pick<Link, 'isAnswering' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs' | 'patienceMs'>;
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
@@ -40,9 +40,12 @@ export class Sessions implements LinkListener {
     this.#sleepDetector = sleepDetector;
     this.#metadata = metadata;
     this.#onCreated = onCreated;
-    this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () => {
-      this.#closeUnused();
-      if (this.#hasLocks) link.keepStandby(this.keepalives.shortestTtlMs);
+    this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, {
+      beforeRenewal: () => this.#closeUnused(),
+      renewed: () => {
+        if (this.#hasLocks && this.keepalives.lateMs <= link.patienceMs(bounds.promptRenewalMs))
+          link.keepStandby(this.keepalives.shortestTtlMs);
+      },
     });
   }
 
@@ -67,11 +70,6 @@ export class Sessions implements LinkListener {
   get liveId(): number | null {
     for (const { id, liveness } of this.#sessions) if (id !== 0 && !liveness.hasEnded) return id;
     return null;
-  }
-
-  get isResuming(): boolean {
-    for (const { isResuming } of this.#sessions) if (isResuming) return true;
-    return false;
   }
 
   /** Creates a session. The caller must open it. */
@@ -140,6 +138,7 @@ export class Sessions implements LinkListener {
 
   connected(): void {
     for (const session of this.#sessions) void session.resume();
+    this.keepalives.connected();
   }
 
   /** A move leaves the holds unconfirmed for about five turns of the event loop, so those must be short. */
@@ -153,7 +152,9 @@ export class Sessions implements LinkListener {
 
   handleMessage(message: MemberMessage): boolean {
     if (message.type === 'sessionEnded') {
-      this.find(message.session)?.ended(message.cause);
+      const session = this.find(message.session);
+      // A member may refuse a keepalive for a session whose claim it has not accepted yet. The claim decides.
+      if (message.cause !== 'fenced' || session?.isResuming !== true) session?.ended(message.cause);
       return true;
     }
     if (message.type !== 'granted' && message.type !== 'contended' && message.type !== 'revoked') return false;

@@ -25,24 +25,6 @@ const planted: readonly Bug[] = [
       },
     ],
   },
-  {
-    name: 'client-moves-to-stalled-member',
-    what: 'after a move, a client waits for its sessions as long as the new member answers probes',
-    seenIn: 'Conclave before 1.0',
-    edits: [
-      {
-        file: 'client/src/link/liveness-probe.ts',
-        find: '  #isSlowToResume(nowMs: number): boolean {\n',
-        replace: '  #isSlowToResume(nowMs: number): boolean {\n    if (nowMs >= 0) return false;\n',
-      },
-      // Probes also reveal a stalled disk. Undo that for a resuming client alone, or staying would fail first.
-      {
-        file: 'client/src/link/liveness-probe.ts',
-        find: 'this.#noteQuorum(message.hasQuorum, this.#respondedMs',
-        replace: 'this.#noteQuorum(message.hasQuorum || this.#timing.resumeMs() !== null, this.#respondedMs',
-      },
-    ],
-  },
 ];
 
 /** Bugs that show only if a disk stalls for longer than a TTL. */

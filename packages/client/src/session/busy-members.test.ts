@@ -1,0 +1,92 @@
+// A client changes members only if that helps, and keeps its lock meanwhile. Time is virtual.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { Harness } from '../../testing/harness.ts';
+import { TestNetwork } from '../../testing/network.ts';
+import { createClient } from '../connect.ts';
+import { connectedMember } from '../internal.ts';
+import type { Environment } from '../platform/environment.ts';
+
+/** Returns a holder at a follower, once it has its standby connection. */
+async function startHolder(context: TestContext) {
+  const harness = await Harness.start(context);
+  const { endpoints, ids, leader } = harness.cluster;
+  const member = ids.find((id) => id !== leader) as number;
+  const { client, network } = await harness.client({ endpoints: [endpoints[member - 1]!], preferLeader: false });
+  const lock = await client.lock('held');
+  await harness.sleep(6_000);
+  return { client, harness, lock, member, network };
+}
+
+test('a holder stays if all members are slow, although its own is the slowest', async (context) => {
+  const { harness, lock, member, network } = await startHolder(context);
+  network.filters.delay = (_, { memberId }) => (memberId === member ? 2_800 : 800);
+  await harness.sleep(60_000);
+  lock.assertHeld();
+  assert.deepEqual([network.used.length, network.connections.length], [1, 2]);
+});
+
+test('a holder stops probing a member whose renewals are steadily late', async (context) => {
+  const { harness, network } = await startHolder(context);
+  network.filters.delay = () => 2_000;
+  await harness.sleep(15_000);
+  network.framesSent.length = 0;
+  await harness.sleep(30_000);
+  assert.deepEqual(new Set(network.framesSent.flat().map(({ type }) => type)), new Set(['keepalive']));
+});
+
+test('a holder leaves if only its own member is slow', async (context) => {
+  const { client, harness, lock, member, network } = await startHolder(context);
+  network.filters.delay = (_, { memberId }) => (memberId === member ? 2_400 : 0);
+  await harness.sleep(15_000);
+  lock.assertHeld();
+  assert.notEqual(connectedMember(client), member);
+  assert.equal(client.state, 'ready');
+});
+
+test('a holder leaves a frozen member, although the others are slow', async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  network.filters.delay = () => 1_500;
+  network.current?.silence();
+  await harness.sleep(60_000);
+  lock.assertHeld();
+});
+
+test("a holder renews its lock while its claim waits behind another client's large value", async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  const { cluster } = harness;
+  const { client: importer } = await harness.client({ endpoints: [cluster.endpoints[cluster.leader! - 1]!] });
+  await importer.put('small', '');
+  cluster.throttlePeers(50_000);
+  const imported = importer.put('large', cluster.virtualTime.random.source().bytes(1_500_000), { timeoutMs: 60_000 });
+  await harness.sleep(100);
+  network.current?.cut();
+  await imported;
+  lock.assertHeld();
+  await lock.release();
+});
+
+test('a holder replaces its standby connection only once the cluster has time for a handshake', async (context) => {
+  const { harness, network } = await startHolder(context);
+  network.filters.delay = () => 700;
+  network.connections.find(({ isStandby }) => isStandby)?.cut();
+  await harness.sleep(60_000);
+  assert.equal(network.connections.length, 2);
+  network.filters = {};
+  await harness.sleep(10_000);
+  assert.equal(network.connections.length, 3);
+});
+
+test('a holder whose proxy always picks the same member gives up on a standby connection', async (context) => {
+  const harness = await Harness.start(context);
+  const network = new TestNetwork(harness.cluster);
+  const openSocket: Environment['openSocket'] = (url, events) => {
+    if (url === 'ws://proxy') return network.environment.openSocket('ws://m1:1', events);
+    network.environment.timers.soon(() => events.closed('connect ECONNREFUSED'));
+    return { send: () => {}, close: () => {} };
+  };
+  await using client = await createClient({ ...network.environment, openSocket }, { endpoints: ['ws://proxy'] });
+  await client.lock('held');
+  await harness.sleep(600_000);
+  assert.equal(network.connections.length, 4);
+});
