@@ -4,7 +4,6 @@ import { until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { listAuditEntries, listQuotas, setQuota } from '../admin.ts';
 import type { Client } from '../client.ts';
-import { getCore } from '../client-handle.ts';
 import { perform } from '../internal.ts';
 
 const urls = ['wss://m1:1'];
@@ -64,7 +63,7 @@ test('a new watch beyond the quota fails, but an established one resumes when th
   });
 
   await setQuota(admin, { principal: 'app', watches: 0 });
-  getCore(client).link.leave('test', 'member');
+  network.current?.cut();
   await client.put('a', '1');
   await until(async () => (await usedByApp(admin, 'watches')) === 0);
   await until(() => network.errors.length > 0);
