@@ -5,7 +5,7 @@ import type { Outcome } from '@conclave/protocol';
 import type { Item } from '../history/key-history.ts';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
-import { expectedCodes } from './expected-codes.ts';
+import { isExpected } from './expected-codes.ts';
 import type { Call, CallResult, MemberObserver } from './observer.ts';
 
 export type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
@@ -27,7 +27,7 @@ export function expectedError(
   extraCodes: readonly ConclaveErrorCode[] = [],
 ): ConclaveError {
   if (ConclaveError.is(error) && client.isExpectedRefusal(error)) return error;
-  if (ConclaveError.is(error) && (expectedCodes.has(error.code) || extraCodes.includes(error.code))) return error;
+  if (ConclaveError.is(error) && (isExpected(error) || extraCodes.includes(error.code))) return error;
   throw new Violation(
     'no unexpected errors',
     `${name} failed with ${error instanceof Error ? error.stack : String(error)}`,

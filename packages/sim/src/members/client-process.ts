@@ -12,7 +12,7 @@ import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';
 import { type Accept, SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { Delays } from './delays.ts';
-import { expectedCodes } from './expected-codes.ts';
+import { isExpected } from './expected-codes.ts';
 import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim, MemberObserver } from './observer.ts';
@@ -150,7 +150,7 @@ export class ClientProcess {
       openSocket: (url, events) => this.openSocket(url, events),
       report: (error, where) => {
         if (error instanceof ApplicationError) return;
-        if (workOrigins.test(where) && ConclaveError.is(error) && expectedCodes.has(error.code)) return;
+        if (workOrigins.test(where) && ConclaveError.is(error) && isExpected(error)) return;
         // Long outages are part of the simulation.
         if (!/^(?:reconnecting|waiting for a grant)/.test(where)) this.#fail(`${where}: ${String(error)}`);
       },

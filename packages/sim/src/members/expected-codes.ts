@@ -1,7 +1,6 @@
-import type { ConclaveErrorCode } from '@conclave/client';
+import type { ConclaveError, ConclaveErrorCode } from '@conclave/client';
 
-/** Errors that a correct application can receive while faults are injected. */
-export const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
+const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
   'CANCELLED',
   'CLIENT_CLOSED',
   'COMPACTED',
@@ -13,3 +12,9 @@ export const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErr
   'RESPONSE_FORGOTTEN',
   'SESSION_EXPIRED',
 ]);
+
+/** Returns whether a correct application can receive this error while faults are injected. */
+export function isExpected({ code, message }: ConclaveError): boolean {
+  // A single attempt gives up if faults that outlast its TTL keep ending its requests.
+  return expectedCodes.has(code) || (code === 'UNAVAILABLE' && message.includes('requests in a row were lost'));
+}

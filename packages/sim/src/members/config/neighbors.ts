@@ -3,7 +3,7 @@ import { setCluster } from '@conclave/client/admin';
 import { perform, setNamespace } from '@conclave/client/internal';
 import { assertInvariant } from '../../violation.ts';
 import type { ClientProcess } from '../client-process.ts';
-import { expectedCodes } from '../expected-codes.ts';
+import { isExpected } from '../expected-codes.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand } from '../oracle.ts';
 
@@ -29,7 +29,7 @@ export class Neighbors implements MemberObserver {
       const client = await admin.client();
       for (let round = 1; round < extendedChanges && !this.#isStopped; round++) {
         await this.#runRound(client, round).catch((error: unknown) => {
-          if (!ConclaveError.is(error) || !expectedCodes.has(error.code)) throw error;
+          if (!ConclaveError.is(error) || !isExpected(error)) throw error;
         });
         await admin.process.sleep(roundMs);
       }
