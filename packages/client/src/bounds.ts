@@ -39,7 +39,7 @@ export const bounds = {
   maxProbeDoublings: 5,
   /** A probe is followed by a pause this many times as long, or probes would keep a busy member from catching up. */
   busyProbeFactor: 8,
-  /** A client leaves a silent member for one that answers this many times as fast. Busy members differ by less. */
+  /** A client leaves a silent member for one that answers this many times as fast, or `responseSilenceMs` sooner. */
   fasterMemberFactor: 3,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */
   timerToleranceMs: 2,
@@ -58,8 +58,9 @@ export const bounds = {
   /** The shortest wait for a new standby connection after a failure, and the interval of its checks. */
   standbyRetryMs: 5_000,
   standbyCheckMs: 60_000,
-  /** A holder gives up on a standby connection after this many handshakes in a row with its own member. */
+  /** After this many handshakes in a row with its own member, a holder rests before each further one. */
   maxDiscardedStandbys: 3,
+  standbyRestMs: 3_600_000,
   /** A renewal that waits for longer, besides its batch, shows that the cluster has no time for handshakes. */
   promptRenewalMs: 250,
   /** The timeout of a move to another member for watches to catch up, and then for pending responses. */

@@ -13,7 +13,7 @@ import { perform } from './perform.ts';
 const ttlMs = 3_000;
 
 for (const isBusy of [false, true]) {
-  for (const cause of ['event loop was blocked', 'no member was reachable', 'no quorum']) {
+  for (const cause of ['event loop was blocked', 'no member responded', 'no quorum']) {
     test(`${isBusy ? 'a busy' : 'an idle'} client explains its lost lock: ${cause}`, async (context) => {
       const harness = await Harness.start(context);
       const { client, network } = await harness.client({ metadata: { host: 'web-17' } });

@@ -171,16 +171,16 @@ export class Link {
   }
 
   /**
-   * Switches to a member that has what the current one lacks: a quorum, or an answer in a fraction of `unansweredMs`.
+   * Switches to a member that has what the current one lacks: a quorum, or an answer in far less than `unansweredMs`.
    * Until there is one, the connection stays in use.
    */
   leave(reason: string, need: Need, unansweredMs = 0): void {
-    const [own, other] = [this.#connection, this.#candidate];
-    const isBetter = ({ answer }: Connection): boolean =>
-      need === 'quorum' ? answer.hasQuorum : answer.tookMs * bounds.fasterMemberFactor <= unansweredMs;
-    if (other !== null && isBetter(other)) return this.#switchTo(other);
+    const [own, other, patienceMs] = [this.#connection, this.#candidate, this.#options.patienceMs()];
+    const fasterMs = Math.max(unansweredMs / bounds.fasterMemberFactor, unansweredMs - patienceMs);
+    const { hasQuorum = false, tookMs = Number.POSITIVE_INFINITY } = other?.answer ?? {};
+    if (other !== null && (need === 'quorum' ? hasQuorum : tookMs <= fasterMs)) return this.#switchTo(other);
     // A second handshake with a member that is only busy would make it busier.
-    const delayMs = own !== null && this.#endpoints.balancerDelayMs(own.url) === null ? this.#options.patienceMs() : 0;
+    const delayMs = own !== null && this.#endpoints.balancerDelayMs(own.url) === null ? patienceMs : 0;
     if (own !== null) this.#search(own, endByClient(reason, delayMs), need);
   }
 
@@ -265,10 +265,10 @@ export class Link {
     if (this.#state === 'connecting') return this.#checkEndpoints(connection, welcome);
     if (this.#connection === null) return this.#switchTo(connection);
     if (this.#need === null) return this.#offerToMove(connection, welcome);
-    const { hasQuorum, tookMs } = connection.answer;
-    if (this.#need === 'quorum' && !hasQuorum) return this.#dialer.failed(connection.url, endByClient(noQuorum));
+    if (this.#need === 'quorum' && !connection.answer.hasQuorum)
+      return this.#dialer.failed(connection.url, endByClient(noQuorum));
     // If all members are busy, further attempts would only add to their work.
-    this.#dialer.pause(tookMs * bounds.fasterMemberFactor + bounds.attemptDelayMs);
+    this.#dialer.pause(this.#options.patienceMs());
     this.#candidate = connection;
     for (const listener of this.#listeners) listener.foundCandidate?.();
   }

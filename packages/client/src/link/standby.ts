@@ -52,7 +52,7 @@ export class Standby {
       if (nowMs - open.answeredMs >= bounds.standbyCheckMs) open.ping();
       return;
     }
-    if (nowMs < this.#notBeforeMs || this.#discarded >= bounds.maxDiscardedStandbys) return;
+    if (nowMs < this.#notBeforeMs + (this.#discarded < bounds.maxDiscardedStandbys ? 0 : bounds.standbyRestMs)) return;
     const take = (isDoubtful: boolean): string | null => this.#endpoints.takeNext(nowMs, isDoubtful, isExcluded);
     const isOdd = this.#attempts % 2 === 1;
     const url = take(isOdd) ?? take(!isOdd);

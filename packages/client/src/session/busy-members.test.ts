@@ -20,7 +20,7 @@ async function startHolder(context: TestContext) {
 
 test('a holder stays if all members are slow, although its own is the slowest', async (context) => {
   const { harness, lock, member, network } = await startHolder(context);
-  network.filters.delay = (_, { memberId }) => (memberId === member ? 2_800 : 800);
+  network.filters.delay = (_, { memberId }) => (memberId === member ? 2_400 : 900);
   await harness.sleep(60_000);
   lock.assertHeld();
   assert.deepEqual([network.used.length, network.connections.length], [1, 2]);
@@ -46,7 +46,7 @@ test('a holder leaves if only its own member is slow', async (context) => {
 
 test('a holder leaves a frozen member, although the others are slow', async (context) => {
   const { harness, lock, network } = await startHolder(context);
-  network.filters.delay = () => 1_500;
+  network.filters.delay = () => 2_500;
   network.current?.silence();
   await harness.sleep(60_000);
   lock.assertHeld();
@@ -77,7 +77,7 @@ test('a holder replaces its standby connection only once the cluster has time fo
   assert.equal(network.connections.length, 3);
 });
 
-test('a holder whose proxy always picks the same member gives up on a standby connection', async (context) => {
+test('a holder whose proxy always picks the same member stops trying for a standby connection', async (context) => {
   const harness = await Harness.start(context);
   const network = new TestNetwork(harness.cluster);
   const openSocket: Environment['openSocket'] = (url, events) => {

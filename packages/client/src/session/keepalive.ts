@@ -88,7 +88,9 @@ export class KeepaliveLoop {
 
   /** Keepalives go on without waiting for the claims, which pass through the log behind other clients' writes. */
   connected(): void {
-    this.#schedule();
+    const nowMs = this.#environment.clock.nowMs();
+    const isOverdue = this.#sessions.values().some(({ liveness }) => liveness.lease.isOverdue(nowMs));
+    this.#renewWithin(isOverdue ? 0 : this.#intervalMs);
   }
 
   resumed(): void {

@@ -31,11 +31,11 @@ const losses: readonly (readonly [event: string, cause: string, words: RegExp, l
       network.cutOff();
     },
   ],
-  ['a partition', 'unreachable', /no member was reachable$/, ({ network }) => network.cutOff()],
+  ['a partition', 'unreachable', /no member responded$/, ({ network }) => network.cutOff()],
   [
     'three dead members',
     'unreachable',
-    /no member was reachable$/,
+    /no member responded$/,
     ({ network }) => Promise.all([1, 2, 3].map((id) => network.kill(id))),
   ],
   ['two dead members', 'no-quorum', /no quorum/, ({ network }) => Promise.all([1, 2].map((id) => network.kill(id)))],

@@ -43,5 +43,5 @@ export function explainExpiry({ blockedMs, isConnected, lacksQuorum, silentMs, t
     return { reason: `${late} no quorum of members confirmed it`, details: { cause: 'no-quorum' } };
   if (isResponding)
     return { reason: `${late} the cluster had a quorum, but was too slow`, details: { cause: 'overloaded' } };
-  return { reason: `${late} no member was reachable`, details: { cause: 'unreachable' } };
+  return { reason: `${late} no member responded`, details: { cause: 'unreachable' } };
 }

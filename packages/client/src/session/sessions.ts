@@ -10,7 +10,7 @@ import type { LocalLease } from './local-lease.ts';
 import { explainExpiry, type Loss } from './loss.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
-type SessionLink = Pick<Link, 'isAnswering' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs' | 'patienceMs'>;
+type SessionLink = Pick<Link, 'isConnected' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs' | 'patienceMs'>;
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
@@ -97,13 +97,13 @@ export class Sessions implements LinkListener {
   }
 
   #explainExpiry({ deadlineMs, ttlMs }: LocalLease): Loss {
-    const { isAnswering, lacksQuorum, lastReceivedMs } = this.#link;
+    const { isConnected, lacksQuorum, lastReceivedMs } = this.#link;
     const blockedMs = this.#sleepDetector.blockedSince(deadlineMs - ttlMs);
     return explainExpiry({
       ttlMs,
       blockedMs,
       lacksQuorum,
-      isConnected: isAnswering,
+      isConnected,
       silentMs: deadlineMs - lastReceivedMs,
     });
   }
