@@ -28,8 +28,8 @@ import { checkDelayQuota } from './quotas.ts';
 /** Identifies the hold by sequence number and fence, so that a retry cannot release a later hold (etcd#22082). */
 export function lockRelease(state: State, context: ApplyContext, operation: LockRelease): LockReleaseResult {
   const lease = requireSession(context, 'lockRelease');
-  const hold = lease.session.requests.get(operation.sequence);
   forgetRevocation(state, lease, operation.sequence);
+  const hold = lease.session.requests.get(operation.sequence);
   if (hold === undefined || hold.isWaiting || hold.fence !== operation.fence) return releaseResult(context, 'ended');
   const successor = operation.successor === null ? null : findSuccessor(state, hold, operation.successor);
   if (operation.successor !== null && successor === null) return releaseResult(context, 'kept');

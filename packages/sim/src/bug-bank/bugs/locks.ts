@@ -45,9 +45,9 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/release.ts',
-        find: '  const hold = session.requests.get(operation.sequence);\n  if (hold === undefined || hold.isWaiting || hold.fence !== operation.fence) return',
+        find: '  const hold = lease.session.requests.get(operation.sequence);\n  if (hold === undefined || hold.isWaiting || hold.fence !== operation.fence) return',
         replace:
-          '  const hold = session.requests.get(operation.sequence) ?? [...session.requests.values()].find((one) => !one.isWaiting);\n  if (hold === undefined || hold.isWaiting) return',
+          '  const hold = lease.session.requests.get(operation.sequence) ?? [...lease.session.requests.values()].find((one) => !one.isWaiting);\n  if (hold === undefined || hold.isWaiting) return',
       },
     ],
   },

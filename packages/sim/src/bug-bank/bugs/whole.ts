@@ -225,8 +225,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'client/src/exchange/exchange.ts',
-        find: '        const minRevision = this.#revision;\n',
-        replace: '        const minRevision = 0;\n',
+        find: '        const { minRevision = this.#revision } = options;\n',
+        replace: '        const { minRevision = 0 } = options;\n',
       },
     ],
   },
