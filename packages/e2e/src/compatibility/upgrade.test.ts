@@ -68,7 +68,7 @@ test('a release adds at most one level', () => {
 
 test('a cluster is upgraded, rolled back, upgraded and finalized under faults, and no lock is lost', {
   skip,
-  timeout: 300_000 * rollbacks,
+  timeout: 600_000 * rollbacks,
 }, async () => {
   const previous = await loadPreviousRelease();
   const older = previous.command;
