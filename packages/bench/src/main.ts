@@ -85,7 +85,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   failover: async (values) => {
     const { directory, release } = values;
     const limits = {
-      cpuPercent: parseOptionalInteger('cpu-percent', values['cpu-percent'], 1, 400),
+      cpuPercent: parseOptionalInteger('cpu-percent', values['cpu-percent'], 50, 1_000),
       megabits: parseOptionalInteger('megabits', values.megabits, 1, 10_000),
     };
     const clients = parseInteger('clients', values.clients ?? '750', 3, 5_000);

@@ -4,10 +4,9 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type Client, connect, type Lock } from '@conclave/client';
-import { Cgroup } from '@conclave/harness/processes/cgroup';
 import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
-import { CannotRunError, RunDirectory } from '../harness/machine.ts';
+import { RunDirectory } from '../harness/machine.ts';
 import { trackCpuPercent } from '../harness/process-usage.ts';
 import { startProductionCluster } from '../harness/production-cluster.ts';
 import { startProgram } from '../harness/programs.ts';
@@ -15,7 +14,7 @@ import { sum } from '../harness/statistics.ts';
 
 const parallelConnects = 8;
 /** Lets the holders open their standby connections. */
-const settleMs = 6_000;
+const settleMs = 12_000;
 /** The time before the kill, in which the load is measured and the import fills the links. */
 const steadyMs = 9_000;
 /** Two TTLs. The last third shows whether the fleet has settled. */
@@ -25,7 +24,7 @@ const bulk = { parallelPuts: 40, valueBytes: 1_500_000, retryMs: 200 } as const;
 
 export interface FailoverOptions {
   readonly clients: number;
-  /** The share of a core that each surviving member gets, or `null` for no limit. */
+  /** The CPU time of both surviving members, in percent of what all three used before. `null` for no limit. */
   readonly cpuPercent: number | null;
   /** The rate of each connection between members, while a client imports large values. `null` for no import. */
   readonly megabits: number | null;
@@ -60,8 +59,6 @@ interface Holder {
 }
 
 export async function measureFailover(options: FailoverOptions): Promise<FailoverReport> {
-  if (options.cpuPercent !== null && process.getuid?.() !== 0)
-    throw new CannotRunError('--cpu-percent requires root, to create cgroups');
   const rounds: Round[] = [];
   while (rounds.length < options.rounds) {
     options.progress(`round ${rounds.length + 1} of ${options.rounds}`);
@@ -73,7 +70,6 @@ export async function measureFailover(options: FailoverOptions): Promise<Failove
 async function measureRound(options: FailoverOptions): Promise<Round> {
   const { clients, cpuPercent, directory, megabits, release } = options;
   using runDirectory = new RunDirectory(directory);
-  await using cgroups = new AsyncDisposableStack();
   await using cluster = await startProductionCluster(runDirectory.path, 'failover', {
     tls: true,
     ...(megabits !== null && { proxied: 'peers' }),
@@ -104,12 +100,10 @@ async function measureRound(options: FailoverOptions): Promise<Round> {
   const readCpu = trackCpuPercent(cluster.ids.map((id) => cluster.member(id).pid));
   await sleep(steadyMs);
   const steadyPercent = sum(readCpu());
+  const survivors = cluster.ids.filter((id) => id !== leader).map((id) => `${cluster.member(id).pid}`);
   if (cpuPercent !== null) {
-    for (const id of cluster.ids.filter((other) => other !== leader)) {
-      const cgroup = cgroups.use(new Cgroup());
-      cgroup.limitCpu(cpuPercent / 100);
-      cgroup.add(cluster.member(id).pid);
-    }
+    const cores = ((cpuPercent / 100) * (steadyPercent / 100)) / survivors.length;
+    closing.use(startProgram([join(import.meta.dirname, '../harness/cpu-limit.process.ts'), `${cores}`, ...survivors]));
   }
   await cluster.kill(leader);
 

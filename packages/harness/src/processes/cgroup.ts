@@ -8,8 +8,6 @@ import { cgroupRoot, removeCgroup } from './remove-cgroup.ts';
 
 /** On a busy machine, all processes of a cgroup together would otherwise get the CPU time of one. */
 const weightInProcesses = 4;
-/** The kernel's default period for a CPU limit. */
-const cpuPeriodMicros = 100_000;
 
 export class Cgroup implements AsyncDisposable {
   /** Its folder in each hierarchy. cgroup v2 has only one. */
@@ -27,17 +25,12 @@ export class Cgroup implements AsyncDisposable {
 
   /** Limits the memory of its processes, as a container without swap does. */
   limitMemory(bytes: number): void {
-    this.#limit({ 'memory.limit_in_bytes': bytes, 'memory.swappiness': 0, 'memory.max': bytes, 'memory.swap.max': 0 });
-  }
-
-  /** Limits its processes to a number of cores, such as 0.2, as a container's CPU limit does. */
-  limitCpu(cores: number): void {
-    const quotaMicros = Math.round(cores * cpuPeriodMicros);
-    this.#limit({ 'cpu.cfs_quota_us': quotaMicros, 'cpu.max': quotaMicros });
-  }
-
-  /** Takes the files of both cgroup v1 and v2. */
-  #limit(limits: Readonly<Record<string, number>>): void {
+    const limits = {
+      'memory.limit_in_bytes': bytes,
+      'memory.swappiness': 0,
+      'memory.max': bytes,
+      'memory.swap.max': 0,
+    };
     for (const path of this.paths)
       for (const [file, value] of Object.entries(limits))
         if (existsSync(join(path, file))) writeFileSync(join(path, file), `${value}`);
