@@ -211,7 +211,7 @@ export class LivenessProbe implements LinkListener {
 
   #probeIfDue(halfLimitMs: number, nowMs: number): void {
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
-    const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
+    const isElecting = !this.#hasQuorum && Number.isFinite(this.#reportAtMs ?? 0) && !this.#timing.isOnlyRenewing();
     const tookMs = this.#isResting ? 0 : Math.min(this.#probeTookMs, this.#timing.checkEveryMs());
     if (nowMs - this.#heardMs >= Math.max(bounds.busyProbeFactor * tookMs, isElecting ? 0 : halfLimitMs)) this.#probe();
   }

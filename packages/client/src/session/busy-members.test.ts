@@ -66,6 +66,26 @@ test("a holder renews its lock while its claim waits behind another client's lar
   await lock.release();
 });
 
+test('a renewal waits for the end of an election, and is not refused and repeated', async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  const { cluster } = harness;
+  const other = cluster.ids.find((id) => id !== cluster.leader && id !== network.current?.memberId) as number;
+  const errors: unknown[] = [];
+  network.filters.replace = (message) => {
+    if (message.type === 'error') errors.push(message);
+    return message;
+  };
+  // The next keepalive is due in three seconds.
+  await harness.sleep(1_500);
+  await network.kill(other);
+  await network.kill(cluster.leader!);
+  await harness.sleep(2_000);
+  await network.restart(other);
+  await harness.sleep(15_000);
+  lock.assertHeld();
+  assert.deepEqual(errors, []);
+});
+
 test('a holder replaces its standby connection only once the cluster has time for a handshake', async (context) => {
   const { harness, network } = await startHolder(context);
   network.filters.delay = () => 700;

@@ -32,6 +32,8 @@ export class Renewals {
   readonly #inFlight = new IdMap<InFlight>();
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
+  /** Set in the first seconds without a leader. Refusals and retries would take the time that the election needs. */
+  #election: { readonly waiting: (() => void)[]; readonly cancelTimeout: Cancel } | null = null;
   #isStopped = false;
 
   constructor({ machine, timers, tuning }: MemberContext, messenger: PeerMessenger) {
@@ -41,6 +43,11 @@ export class Renewals {
     this.#tuning = tuning;
     messenger.on('renew', (peer, message) => this.#handleRequest(peer, message));
     messenger.on('renewed', (_, { lost, request, ttlsMs }) => this.#settle(request, ttlsMs, lost));
+  }
+
+  /** Whether there is a leader, or an election that has only just begun. */
+  get expectsLeader(): boolean {
+    return this.#leaderId !== null || this.#election !== null;
   }
 
   renew(leases: readonly LeaseId[], holds: readonly HoldRef[], done: RenewalCallback): void {
@@ -53,6 +60,7 @@ export class Renewals {
   }
 
   #send(renewal: Renewal, done: RenewalCallback): void {
+    if (this.#election !== null) return void this.#election.waiting.push(() => this.#send(renewal, done));
     if (this.#isStopped || this.#leaderId === null) return done(null, []);
     if (this.#localLeader !== null) return this.#callLessor(renewal, done);
     const request = this.#messenger.nextRequestId();
@@ -79,9 +87,21 @@ export class Renewals {
   }
 
   leadershipChanged({ leaderId, local }: Leadership): void {
+    if (leaderId === null && this.#leaderId !== null && !this.#isStopped) {
+      const cancelTimeout = this.#timers.after(this.#tuning.renewalTimeoutMs, () => this.#endElection());
+      this.#election = { waiting: [], cancelTimeout };
+    }
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#failInFlight();
+    if (leaderId !== null) this.#endElection();
+  }
+
+  #endElection(): void {
+    const election = this.#election;
+    this.#election = null;
+    election?.cancelTimeout();
+    for (const send of election?.waiting ?? []) send();
   }
 
   leaderDisconnected(channel: Channel): void {
@@ -95,6 +115,7 @@ export class Renewals {
   stop(): void {
     this.#isStopped = true;
     this.#failInFlight();
+    this.#endElection();
   }
 
   #settle(request: PeerRequestId, ...result: Parameters<RenewalCallback>): void {

@@ -35,7 +35,6 @@ export class SessionRequests {
   readonly #keepalives: Keepalives;
   readonly #reports: MemberReports;
   readonly #hasQuorum: () => boolean;
-  #hasLeader = false;
 
   constructor(
     context: MemberContext,
@@ -102,7 +101,7 @@ export class SessionRequests {
       return { request, execute: () => request.complete({ type: 'sessionsResumed', id, sessions }) };
     }
     const { hash, tuning } = this.#context;
-    if (!this.#hasLeader) throw unconfirmedError('sessions');
+    if (!this.renewals.expectsLeader) throw unconfirmedError('sessions');
     // A hello fails fast, so that the client can try another member before its sessions expire. Other claims get the
     // default deadline, because the SDK looks for another member while it waits for them.
     if (request.envelope.isHello === true) request.deadlineMs = request.startedMs + tuning.renewalTimeoutMs;
@@ -177,7 +176,6 @@ export class SessionRequests {
   }
 
   leadershipChanged(leadership: Leadership): void {
-    this.#hasLeader = leadership.leaderId !== null;
     this.renewals.leadershipChanged(leadership);
   }
 
