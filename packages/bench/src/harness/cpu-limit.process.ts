@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { trackUsage } from './process-usage.ts';
 
 const pollMs = 5;
-/** What an idle process can save up, as within one period of a container's limit. */
+/** The most CPU time that an idle process can save up for a later burst. */
 const maxCreditMs = 20;
 
 const [cores = 1, ...pids] = process.argv.slice(2).map(Number);
