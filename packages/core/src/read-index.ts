@@ -102,16 +102,25 @@ function isMajorityWith({ configuration, options }: Raft, member: MemberId): boo
 
 /** Releases the reads of each round that a quorum has acknowledged, which proves leadership at the round's start. */
 export function confirmRounds(raft: Raft): void {
-  const { configuration, options, progress, reads } = raft;
+  const { configuration, reads } = raft;
   if (raft.role !== 'leader' || reads.rounds.length === 0) return;
-  const acknowledged = (member: MemberId): ReadSequence =>
-    member === options.id ? reads.sequence : (progress.get(member)?.readSequence ?? 0);
+  const acknowledged = acknowledgedBy(raft);
   const confirmed = reads.takeConfirmed(reachedByQuorum(configuration, acknowledged));
   if (confirmed.length === 0) return;
   for (const round of confirmed) releaseReads(raft, round);
   // Choose the quorum now. Once the slower voters have responded too, all voters have the same sequence.
   reads.fastestQuorum = leadingQuorum(configuration, acknowledged);
   if (reads.rounds.length === 0) reads.retryDeadline = Number.POSITIVE_INFINITY;
+}
+
+/** Returns when the leader sent the latest heartbeats that a quorum has acknowledged. They need no committed entry. */
+export function confirmedAt(raft: Raft): Millis {
+  if (raft.role !== 'leader') return Number.NEGATIVE_INFINITY;
+  return raft.lease.sentAt(reachedByQuorum(raft.configuration, acknowledgedBy(raft)));
+}
+
+function acknowledgedBy({ options, progress, reads }: Raft): (member: MemberId) => ReadSequence {
+  return (member) => (member === options.id ? reads.sequence : (progress.get(member)?.readSequence ?? 0));
 }
 
 function releaseReads(raft: Raft, { index, local, requests }: Pick<Round, 'index' | 'local' | 'requests'>): void {

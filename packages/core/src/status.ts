@@ -1,5 +1,6 @@
 import { isCaughtUp } from './membership.ts';
 import type { Raft } from './raft.ts';
+import { confirmedAt } from './read-index.ts';
 import type { Configuration, Index, LogPosition, MemberId, Millis, Role, Term } from './types.ts';
 
 /** A point-in-time view of a member and, on the leader, of its peers. */
@@ -20,6 +21,8 @@ export interface RaftStatus {
   readonly configuration: Configuration;
   /** How long the oldest unfinished persist job has been waiting for the disk. */
   readonly diskBehindMs: Millis;
+  /** No later leader had been elected at this time, as a quorum has confirmed. `-Infinity` unless this member leads. */
+  readonly confirmedAt: Millis;
   /** Empty unless this member leads. */
   readonly peers: readonly PeerStatus[];
 }
@@ -50,6 +53,7 @@ export function statusOf(raft: Raft): RaftStatus {
     applied: raft.log.applied,
     configuration: raft.configuration,
     diskBehindMs: raft.now - (raft.durability.waitingSince ?? raft.now),
+    confirmedAt: confirmedAt(raft),
     peers: [...raft.progress].map(([id, progress]) => ({
       id,
       state: progress.state,

@@ -72,7 +72,7 @@ export interface Leadership {
 export interface LocalLeader {
   readonly clock: { stamp(): Timestamps };
   readonly lessor: {
-    renew(leases: readonly LeaseId[], done: TtlCallback): void;
+    renew(leases: readonly LeaseId[], done: TtlCallback, reprieve?: () => void): void;
     timeToLive(leases: readonly LeaseId[], done: TtlCallback): void;
     touch(lease: LeaseId): void;
   };

@@ -81,6 +81,8 @@ export const defaultTuning = {
   defaultTtl: { shortMs: limits.defaultTtlMs as number, longMs: 60_000, largeFleetClients: 3_000 },
   /** Time for the leader to confirm a renewal, or the sessions that a hello claims. */
   renewalTimeoutMs: peerTimeoutMs,
+  /** Time for which a renewal waits for a new leader's first entry. See `EarlyRenewals`. */
+  reprieveAfterMs: 500,
   /** A keepalive batch with this many leases and holds is sent immediately. */
   fullKeepaliveBatch: 512,
   /** Leases that the leader expires, and leases that it checkpoints. Further ones are delayed, but never dropped. */

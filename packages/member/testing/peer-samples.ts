@@ -48,7 +48,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
   proposed: { request, index, term, position: 1 },
   declined: { request, code: 'NOT_LEADER', message: 'not the leader' },
   renew: { request, isReadOnly: false, leases: [8, 9], holds: [{ session: 7, sequence: 1, fence: 9 }] },
-  renewed: { request, ttlsMs: [15_000, null], lost: [0] },
+  renewed: { request, ttlsMs: [15_000, null], lost: [0], isReprieve: false },
   report: {
     applied: 10,
     commit: 11,

@@ -6,7 +6,7 @@
 // 2 Every document has extended history, and a namespace that nobody created gets a budget of its own.
 //   A namespace has the role `reader`. A join secret is a private key, and a roster holds the level.
 // 3 A deletion records how its lease has ended, and a session its revoked holds. A change to the access rules ends the
-//   waits that it no longer allows.
+//   waits that it no longer allows. A new leader gives reprieves.
 import { ProtocolError } from './error.ts';
 import type { Operation } from './operations/operation.ts';
 

@@ -16,7 +16,8 @@ mtype:Rule = {
   HoldCheckBarrier, RenewalBarrier, RenewalAwaitsExpiry, WriteRenews, WriteRenewsBeforeStart, DropOvertakenExpiry,
   ExpiryTerm, StartAfterEarlierTerms, RestartTtl, LockDelay, SessionLockDelay, RestartLockDelay,
   RenewalClearsCheckpoint, WriteClearsCheckpoint, LoadCheckpoints, CheckpointWhenProposed, OneCheckpointInFlight,
-  KeepCheckpointInFlight, LoggedTtl, TtlAtSend
+  KeepCheckpointInFlight, LoggedTtl, TtlAtSend, ReprieveBeforeDeadline, ReprieveShortTtl, ReprieveKeepsTtl,
+  ConfirmBeforeTimeout
 };
 #ifndef WITHOUT
 #define WITHOUT NONE
@@ -28,19 +29,22 @@ mtype:Rule = {
 
 #define NONE 0
 mtype = { KEEPALIVE, QUERY, WRITE, EXPIRE, CHECKPOINT, CLEAR };  // Requests and log entries
+mtype = { REPRIEVE };                                            // The response to a keepalive that renews nothing
 mtype = { SENT, ARRIVED, CONFIRMED, QUEUED, LOGGED, ANSWERED };  // Their stages
 mtype = { WAITING, HELD, DELAYED, ENDED };                       // States of a lock request
 
 typedef Client {         // What the SDK believes.
   mtype lock;
   byte sessionLeft;
-  byte holdLeft
+  byte holdLeft;
+  byte holdExtension     // That of the request that last confirmed the hold.
 };
 typedef Request {        // The request whose response the client awaits.
   mtype kind;
   mtype stage;
   mtype lock;            // The state of the lock request, if the response reports it.
   byte trustLeft;        // Runs from when the request was sent.
+  byte extension;        // The ticks that the TTL had grown by then.
   byte renewalLeft;      // Runs from when a keepalive reached the leader.
   bool isAtDeposed       // The leader that has the keepalive was deposed, and does not know it yet.
 };
@@ -74,6 +78,8 @@ byte inherited;                             // How many of them precede the lead
 bool isStarted;                             // The leader has applied its first entry.
 byte delayLeft;                             // The leader's timer for the lock delay.
 bool isHeldByOther;                         // The rival has the lock, if CLIENTS is 1.
+mtype deposedEnds;                          // What a deposed leader may yet end for client 0: HELD, DELAYED or NONE.
+byte deposedLeft;                           // Its timer for that. Only without ConfirmBeforeTimeout.
 bool hasStaleExpiry;                        // Only without ExpiryTerm.
 byte queuedCheckpoint;                      // Only without CheckpointWhenProposed.
 
@@ -98,10 +104,15 @@ byte queuedCheckpoint;                      // Only without CheckpointWhenPropos
 // The client may not know of an extension yet, which would also only make it give up earlier (`SessionTtl.at`).
 #define TRUST (isChecked -> (rule(LoggedTtl) -> ttl : TTL + EXTENSION) - MARGIN + DRIFT : 0)
 
-inline send(what) { request.kind = what; request.stage = SENT; request.trustLeft = TRUST }
+inline send(what) {
+  request.kind = what; request.stage = SENT; request.trustLeft = TRUST; request.extension = ttl - TTL
+}
 inline answer() { request.stage = ANSWERED; request.renewalLeft = 0; request.isAtDeposed = false }
-inline forget() { answer(); request.kind = NONE; request.stage = NONE; request.lock = NONE; request.trustLeft = 0 }
+inline forget() {
+  answer(); request.kind = NONE; request.stage = NONE; request.lock = NONE; request.trustLeft = 0; request.extension = 0
+}
 inline commit(value) { log ? _, _, value; countDown(inherited) }
+inline forgetDeposed() { deposedEnds = NONE; deposedLeft = 0 }
 inline dropLease() { lease.left = 0; lease.expiry = NONE; lease.checkpoint = NONE; lease.isTouched = false }
 inline grant(i) { when(sessions[i].lock == WAITING && isFree, sessions[i].lock = HELD; sessions[i].wasGranted = true) }
 inline beginDelay() { session.lock = DELAYED; session.delay = ttl; delayLeft = (isStarted -> ttl : 0) }
@@ -123,11 +134,19 @@ active [CLIENTS] proctype Sdk() {
   // The request fails, or it or its response is lost. A write that is in the log stays there. `OutgoingRequest.fail`
   :: d_step { request.kind -> forget() }
   // A response counts even after the deadline, because the timer may not have fired. `LocalLease.confirm`
-  :: d_step { request.stage == ANSWERED ->
+  :: d_step { request.stage == ANSWERED && request.kind != REPRIEVE ->
        when(!rule(CountFromSend), request.trustLeft = TRUST);
        when(request.kind != QUERY, client.sessionLeft = max(client.sessionLeft, request.trustLeft));
        when(request.lock, client.holdLeft = max(client.holdLeft, request.trustLeft));
+       when(request.lock, client.holdExtension = request.extension);
        when(request.lock && client.lock != HELD, client.lock = request.lock);
+       forget() }
+#define prolong(timer, ticks) when(timer > 0 || !rule(ReprieveBeforeDeadline), timer = max(timer, ticks))
+#define holdTrust (request.trustLeft - (rule(ReprieveKeepsTtl) -> request.extension - client.holdExtension : 0))
+  // A reprieve only prolongs what is still valid. `SessionLiveness.reprieve`
+  :: d_step { request.stage == ANSWERED && request.kind == REPRIEVE ->
+       prolong(client.sessionLeft, request.trustLeft);
+       when(client.lock == HELD, prolong(client.holdLeft, holdTrust));
        forget() }
   // A pushed grant counts from the last request that found the client waiting. `GrantWaiter.waitForGrant`
   :: d_step { client.lock == WAITING && session.wasGranted ->
@@ -153,17 +172,24 @@ active [CLIENTS] proctype Leader() {
   // A quorum confirms the leader after the keepalive has arrived. `ReadBarrier.wait`
   :: d_step { request.stage == ARRIVED && (request.isAtDeposed -> !rule(RenewalBarrier) : isStarted) ->
        request.stage = CONFIRMED }
+  // A quorum confirms a leader that has not started. `EarlyRenewals.#reprieveDue`
+  :: d_step { request.stage == ARRIVED && !request.isAtDeposed && !isStarted &&
+              (!CHECKPOINTS || !rule(ReprieveShortTtl)) ->
+       answer(); request.kind = REPRIEVE; request.lock = NONE }
   // The renewal waits for the outcome of an expiry, and its response waits while there is a checkpoint. `Lessor.renew`
   :: d_step { request.stage == CONFIRMED && !request.isAtDeposed && isTracked &&
               (!lease.expiry || !rule(RenewalAwaitsExpiry)) ->
        lease.left = max(lease.left, request.renewalLeft);
        when(!lease.checkpoint || !rule(RenewalClearsCheckpoint), answer()) }
   // A deposed leader responds too, but its successor never learns of the renewal. `Lessor.renew`
-  :: d_step { request.stage == CONFIRMED && request.isAtDeposed -> answer() }
+  :: d_step { request.stage == CONFIRMED && request.isAtDeposed ->
+       when(deposedEnds == HELD, forgetDeposed());  // It renews the session or expires it, but not both.
+       answer() }
   // A write renews its session when it enters the log. `WritePipeline.#prepare`, `Lessor.touch`
   :: d_step { request.stage == SENT && request.kind == WRITE && !session.hasEnded && hasRoom ->
        when(isStarted && rule(WriteRenews), lease.left = ttl);
        when(!isStarted && rule(WriteRenewsBeforeStart), lease.isTouched = true);
+       forgetDeposed();  // If the write commits, no entry that this leader lacks ever will.
        log ! WRITE, c, 0; request.stage = LOGGED }
   // The leader was paused or had no quorum. `Lessor.#extendAfterOutage`
   :: d_step { isTracked && !lease.expiry -> lease.left = ttl }
@@ -220,6 +246,13 @@ active [CLIENTS] proctype StateMachine() {
 
   // A reelected leader proposes an expiry that it queued in an earlier term, which has no effect. `leaseExpire`
   :: d_step { !rule(ExpiryTerm) && hasStaleExpiry -> endLease() }
+  // An entry that the new leader lacks can still commit, until one of its own has (Raft §5.4.2). `Lessor.#endDelay`
+  :: d_step { deposedEnds && deposedLeft == 0 && isChecked ->
+       if
+       :: deposedEnds == DELAYED -> session.lock = ENDED; session.delay = 0; grant(CLIENTS - 1 - c)
+       :: else -> when(request.stage == CONFIRMED && request.isAtDeposed, forget()); endLease()
+       fi;
+       forgetDeposed() }
   // The client releases the lock and leaves. `releaseLock`, `lockRelease`, `sessionClose`
   :: d_step { !session.hasEnded && (client.lock == ENDED || !rule(AbortBeforeRelease)) -> endLease() }
   // The TTL grows. The real command also renews the session, but P3 does not depend on that. `sessionExtend`
@@ -247,10 +280,20 @@ active proctype Cluster() {
   :: d_step {
        eachClient(countDown(client.sessionLeft); countDown(client.holdLeft); countDown(request.trustLeft));
        eachClient(countDown(request.renewalLeft); countDown(lease.left));
-       countDown(delayLeft) }
-  // A leader is elected, any number of times. What the deposed leader proposes from now on never commits, so it counts
-  // as lost. A renewal that waits for one of its entries is lost too. `LeaderRole.transition`
+       countDown(delayLeft); countDown(deposedLeft) }
+  // A leader is elected, any number of times. No quorum confirms the deposed leader from now on, so only a timer that
+  // has run out still counts. A renewal that waits for one of its entries is lost. `LeaderRole.transition`
   :: d_step {
+       if
+       :: isStarted && !CHECKPOINTS && (session.lock == DELAYED || !session.hasEnded) ->
+          deposedLeft = (session.lock == DELAYED -> delayLeft : lease.left);
+          if
+          :: deposedLeft == 0 || !rule(ConfirmBeforeTimeout) ->
+             deposedEnds = (session.lock == DELAYED -> DELAYED : HELD)
+          :: else -> deposedLeft = 0
+          fi
+       :: else
+       fi;
        for (c : 0 .. CLIENTS - 1) {
          if
          :: (request.stage == ARRIVED || request.stage == CONFIRMED) && !request.isAtDeposed ->
@@ -278,7 +321,7 @@ active proctype Cluster() {
          when(session.lock == DELAYED, delayLeft = (rule(RestartLockDelay) -> session.delay : session.delay - 1));
          lease.isTouched = false
        };
-       isStarted = true; c = 0 }
+       forgetDeposed(); isStarted = true; c = 0 }
   od
 }
 

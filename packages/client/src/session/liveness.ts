@@ -105,6 +105,17 @@ export class SessionLiveness implements HoldOwner {
     this.checkDeadlines();
   }
 
+  /**
+   * Records that a new leader had started no timer when a keepalive from `sentMs` reached it. That only prolongs what
+   * is still valid, because an earlier leader may have ended the rest (docs/internals/lock-safety.md).
+   */
+  reprieve(sentMs: number): void {
+    this.checkDeadlines();
+    if (this.hasEnded) return;
+    for (const hold of this.#holds) hold.lease.prolong(sentMs);
+    this.confirm(sentMs);
+  }
+
   /** Updates the state, and ends the session or any hold whose deadline has passed. */
   checkDeadlines(nowMs: number = this.#clock.nowMs()): void {
     if (this.hasEnded) return;

@@ -34,10 +34,13 @@ export class LocalLease {
 
   /** Records that a request sent at `sentMs` renewed the lease. Responses may arrive out of order. */
   confirm(sentMs: number): void {
-    if (this.#confirmedMs === null || sentMs > this.#confirmedMs) {
-      this.#confirmedMs = sentMs;
-      this.#ttlMs = this.#ttl.at(sentMs);
-    }
+    if (this.#confirmedMs === null || sentMs > this.#confirmedMs) this.#ttlMs = this.#ttl.at(sentMs);
+    this.prolong(sentMs);
+  }
+
+  /** Like `confirm`, but keeps the TTL even if that of the session has grown. */
+  prolong(sentMs: number): void {
+    this.#confirmedMs = Math.max(this.#confirmedMs ?? sentMs, sentMs);
     if (this.#suspectSinceMs !== null && sentMs >= this.#suspectSinceMs) this.#suspectSinceMs = null;
   }
 

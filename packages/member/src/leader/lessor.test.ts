@@ -88,6 +88,27 @@ class Fixture {
   }
 }
 
+test('an expiry that a write has overtaken needs a new confirmation, even if the TTL has passed again', () => {
+  const fixture = new Fixture([{ lease: 1, ttlMs: 1_000 }]);
+  fixture.queue = [];
+  fixture.runFor(1_100);
+  fixture.lessor.touch(1);
+  fixture.runFor(1_100);
+  assert.equal(fixture.queue.shift()?.(), null);
+  fixture.runFor(200);
+  assert.equal(fixture.queue.shift()?.()?.type, 'leaseExpire');
+});
+
+test('a lock delay ends only after a quorum has confirmed the leader', () => {
+  const fixture = new Fixture([]);
+  [fixture.queue, fixture.confirmationMs] = [[], 500];
+  fixture.lessor.applied([{ type: 'delayStarted', session: 1, sequence: 1, delayMs: 1_000 }]);
+  fixture.runFor(1_400);
+  assert.equal(fixture.queue.length, 0);
+  fixture.runFor(200);
+  assert.equal(fixture.queue.shift()?.()?.type, 'lockDelayEnd');
+});
+
 test('repeated short pauses do not keep a lease alive', () => {
   const fixture = new Fixture([{ lease: 1, ttlMs: 10_000 }]);
   // Each pause is much longer than a heartbeat, but far shorter than half the TTL.

@@ -5,6 +5,7 @@ import type { Cancel } from '../environment.ts';
 import type { ReadBarrier } from '../replication/read-barrier.ts';
 import { bounds } from '../settings.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
+import { EarlyRenewals } from './early-renewals.ts';
 import type { ExpiryAlarm } from './expiry-alarm.ts';
 import type { InternalProposer } from './internal-proposer.ts';
 import { LeaseCheckpoints, type LeaseTime } from './lease-checkpoints.ts';
@@ -53,6 +54,7 @@ export class Lessor {
   readonly #delays = new Map<string, LockRequestId>();
   readonly #delayDeadlines = new DeadlineHeap<string>();
   readonly #checkpoints: LeaseCheckpoints;
+  readonly #early: EarlyRenewals;
   readonly #alarm: ExpiryAlarm;
   #isRunning = false;
   #timer: Cancel | null = null;
@@ -66,6 +68,7 @@ export class Lessor {
     this.#proposer = proposer;
     this.#tickMs = context.settings.heartbeatMs;
     this.#alarm = expiryAlarm;
+    this.#early = new EarlyRenewals(context);
     this.#checkpoints = new LeaseCheckpoints(context, term, this, proposer);
   }
 
@@ -83,6 +86,7 @@ export class Lessor {
     this.#checkpoints.start(leases, previousTermMs);
     for (const delay of delays) this.#trackDelay(delay, delay.delayMs, nowMs);
     this.#armTimer();
+    this.#early.release();
   }
 
   /** Fails the waiting renewals. A lessor cannot be restarted. */
@@ -91,6 +95,7 @@ export class Lessor {
     this.#timer?.();
     for (const lease of this.#expiring.keys()) this.#resumeRenewals(lease);
     this.#checkpoints.stop();
+    this.#early.release();
   }
 
   applied(changes: readonly DeadlineChange[]): void {
@@ -127,8 +132,9 @@ export class Lessor {
    * Restarts the TTL of `leases`, after confirming leadership: a deposed leader must not renew (etcd #15247).
    *
    * The TTL starts when the request arrives. The client's timer started at send time, so the client times out first.
+   * Before `start`, this may call `reprieve` in place of `done`.
    */
-  renew(leases: readonly LeaseId[], done: TtlCallback): void {
+  renew(leases: readonly LeaseId[], done: TtlCallback, reprieve?: () => void): void {
     const arrivedMs = this.#context.clock.nowMs();
     const settle = (): void => {
       if (!this.#isRunning) return done(null);
@@ -144,7 +150,7 @@ export class Lessor {
     const confirm = (): void => this.#barrier.wait((confirmed) => (confirmed ? settle() : done(null)));
     // One entry can end the wait of thousands of renewals. The barrier spreads them over several turns.
     const retry = (): void => (this.#isRunning ? confirm() : done(null));
-    confirm();
+    if (reprieve === undefined || !this.#early.hold(retry, reprieve)) confirm();
   }
 
   /** Reports the remaining time of each lease, at least 1 ms, without renewing it. */
@@ -267,7 +273,7 @@ export class Lessor {
         if (!this.#confirming.delete(lease) || ttlMs === undefined) continue;
         const renewed = this.#deadlines.deadlineOf(lease) !== undefined;
         if (renewed) continue;
-        if (confirmed && tookMs <= survivablePauseMs(ttlMs)) this.#proposeExpiry(lease);
+        if (confirmed && tookMs <= survivablePauseMs(ttlMs)) this.#proposeExpiry(lease, ttlMs, startedMs);
         else this.#setDeadline(lease, nowMs + ttlMs);
       }
       this.#extendAfterOutage('no majority confirmed this leader', tookMs);
@@ -275,7 +281,8 @@ export class Lessor {
     });
   }
 
-  #proposeExpiry(lease: LeaseId): void {
+  /** Takes the time for which a quorum has confirmed this leader. */
+  #proposeExpiry(lease: LeaseId, ttlMs: number, confirmedMs: number): void {
     // The expiry deletes the metadata, so only this line can tell afterward which process lost its locks.
     const holder = this.#context.machine.describeLease(lease);
     if (holder !== null && holder.holds > 0) {
@@ -286,17 +293,25 @@ export class Lessor {
     this.#expiring.set(lease, []);
     this.#alarm.record(this.#ttlsMs.size, this.#context.clock.nowMs());
     this.#proposer.proposeInternal(() => {
-      if (this.#deadlines.deadlineOf(lease) === undefined) return { type: 'leaseExpire', lease, term: this.#term };
-      // A write of the session has overtaken this command in the queue, and its client counts on a full TTL.
+      const isOverdue = this.#deadlines.deadlineOf(lease) === undefined;
+      if (isOverdue && !this.isRenewedSince(lease, confirmedMs - ttlMs))
+        return { type: 'leaseExpire', lease, term: this.#term };
+      // A write of the session has overtaken this command in the queue, and its client counts on a full TTL. If that
+      // has passed too, the next expiry needs a confirmation of its own.
+      if (isOverdue) this.#setDeadline(lease, this.#context.clock.nowMs());
       this.#resumeRenewals(lease);
       return null;
     });
   }
 
+  /** Confirms leadership first, because a later leader may have given the holder a reprieve. */
   #endDelay(key: string): void {
-    const delay = this.#delays.get(key);
-    if (delay === undefined) return;
-    this.#proposer.proposeInternal(() => ({ type: 'lockDelayEnd', ...delay, term: this.#term }));
+    this.#barrier.wait((confirmed) => {
+      const delay = this.#delays.get(key);
+      if (delay === undefined || !this.#isRunning) return;
+      if (confirmed) this.#proposer.proposeInternal(() => ({ type: 'lockDelayEnd', ...delay, term: this.#term }));
+      else this.#delayDeadlines.set(key, this.#context.clock.nowMs() + this.#tickMs);
+    });
   }
 
   /** Restarts the TTL of every lease whose client may have been unable to renew during an outage. */

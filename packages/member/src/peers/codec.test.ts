@@ -132,6 +132,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   }),
   fc.record({
     type: fc.constant('renewed' as const),
+    isReprieve: fc.boolean(),
     lost: fc.array(fc.nat()),
     request: number,
     ttlsMs: fc.option(fc.array(ttl, { maxLength: 9 })),

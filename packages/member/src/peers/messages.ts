@@ -89,7 +89,13 @@ export const packedMessages = {
     holds: list(object({ session: integer, sequence: integer, fence: integer })),
   },
   /** The response to `renew`. See `RenewalCallback`. */
-  renewed: { request, ttlsMs: nullable(list(nullable(integer))), lost: list(integer) },
+  renewed: {
+    request,
+    ttlsMs: nullable(list(nullable(integer))),
+    lost: list(integer),
+    /** Members of level 2 omit it. */
+    isReprieve: optional(boolean),
+  },
 
   /** A member's progress, broadcast once a second so that every member can report on the whole cluster. */
   report: {

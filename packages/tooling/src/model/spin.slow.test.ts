@@ -17,11 +17,16 @@ const anyRival = '-DCLIENTS=1 -DTTL=3 -DLOG=3 -DCHECKPOINTS=true';
 /** Has room for most counterexamples, and is searched much faster. */
 const small = '-DCLIENTS=1 -DTTL=2 -DLOG=2 -DCHECKPOINTS=true';
 const extended = `${small} -DEXTENSION=1`;
-/** The rules whose counterexamples need two different checkpoints, and thus a TTL of three ticks, or an extension. */
+/** Only a TTL without checkpoints gets reprieves. */
+const reprieved = '-DCLIENTS=1 -DTTL=2 -DLOG=2 -DCHECKPOINTS=false -DEXTENSION=1';
+/** The rules whose counterexamples need two different checkpoints, an extension or a reprieve. */
 const boundsByRule: Readonly<Record<string, string>> = {
   KeepCheckpointInFlight: anyRival,
   LoggedTtl: extended,
   TtlAtSend: extended,
+  ReprieveBeforeDeadline: reprieved,
+  ReprieveKeepsTtl: reprieved,
+  ConfirmBeforeTimeout: reprieved,
 };
 
 const maxDepth = 1_000_000;
@@ -59,7 +64,7 @@ async function verifyWithout(rule: string | null, bounds: string): Promise<strin
   return verify(verifier, { WITHOUT: `${rule === null ? 0 : rules.length - rules.indexOf(rule)}` });
 }
 
-for (const bounds of [twoClients, anyRival, extended, small]) {
+for (const bounds of [twoClients, anyRival, extended, reprieved, small]) {
   test(`P3 holds in every state of the model with ${bounds}`, { skip }, async () => {
     const report = await verify(await compile(bounds, [bounds === small ? '-O0' : '-O2']));
     assert.match(report, /errors: 0$/m, `Spin found a counterexample:\n${report}`);

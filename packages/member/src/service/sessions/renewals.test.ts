@@ -58,9 +58,9 @@ test('a response to a previous process of the member confirms no renewal after a
   const { request } = before.renew(7);
   const after = startFollower(2);
   const { request: own } = after.renew(8);
-  after.receive({ type: 'renewed', request, lost: [], ttlsMs: [1_000] });
+  after.receive({ type: 'renewed', isReprieve: false, request, lost: [], ttlsMs: [1_000] });
   assert.deepEqual(after.results, []);
-  after.receive({ type: 'renewed', request: own, lost: [], ttlsMs: [2_000] });
+  after.receive({ type: 'renewed', isReprieve: false, request: own, lost: [], ttlsMs: [2_000] });
   assert.deepEqual(after.results, [[2_000]]);
 });
 
@@ -68,7 +68,7 @@ test('the renewals of one turn are answered separately, so that none waits for t
   const { receive, renew, renewals, results } = startFollower();
   renewals.renew([7], [], () => assert.fail('the leader holds this renewal back'));
   const { leases, request } = renew(8);
-  receive({ type: 'renewed', request, lost: [], ttlsMs: leases.map(() => 1_000) });
+  receive({ type: 'renewed', isReprieve: false, request, lost: [], ttlsMs: leases.map(() => 1_000) });
   assert.deepEqual(results, [[1_000]]);
 });
 

@@ -7,8 +7,12 @@ import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import type { Tuning } from '../../tuning.ts';
 
-/** Like `TtlCallback`. `lost` has the positions of the holds that have ended. */
-export type RenewalCallback = (ttlsMs: Parameters<TtlCallback>[0], lost: readonly number[]) => void;
+/** Like `TtlCallback`. `lost` has the positions of the holds that have ended. `EarlyRenewals` explains a reprieve. */
+export type RenewalCallback = (
+  ttlsMs: Parameters<TtlCallback>[0],
+  lost: readonly number[],
+  isReprieve?: boolean,
+) => void;
 
 type Renewal = Pick<Packed<'renew'>, 'holds' | 'isReadOnly' | 'leases'>;
 
@@ -25,7 +29,7 @@ interface InFlight {
  * messages of one turn still share a frame and a round of heartbeats.
  */
 export class Renewals {
-  readonly #machine: Pick<StateMachine, 'isHeld'>;
+  readonly #machine: Pick<StateMachine, 'isHeld' | 'revision'>;
   readonly #messenger: PeerMessenger;
   readonly #timers: Timers;
   readonly #tuning: Tuning;
@@ -42,7 +46,9 @@ export class Renewals {
     this.#timers = timers;
     this.#tuning = tuning;
     messenger.on('renew', (peer, message) => this.#handleRequest(peer, message));
-    messenger.on('renewed', (_, { lost, request, ttlsMs }) => this.#settle(request, ttlsMs, lost));
+    messenger.on('renewed', (_, { isReprieve, lost, request, ttlsMs }) =>
+      this.#settle(request, ttlsMs, lost, isReprieve === true),
+    );
   }
 
   /** Whether there is a leader, or an election that has only just begun. */
@@ -71,7 +77,9 @@ export class Renewals {
 
   #handleRequest(peer: MemberId, message: Packed<'renew'>): void {
     const { request } = message;
-    this.#callLessor(message, (ttlsMs, lost) => this.#messenger.send(peer, { type: 'renewed', request, ttlsMs, lost }));
+    this.#callLessor(message, (ttlsMs, lost, isReprieve) =>
+      this.#messenger.send(peer, { type: 'renewed', request, ttlsMs, lost, isReprieve: isReprieve ?? false }),
+    );
   }
 
   /** The lessor responds behind a read barrier that began after this call, which makes the check linearizable. */
@@ -79,7 +87,15 @@ export class Renewals {
     const respond: TtlCallback = (ttlsMs) => done(ttlsMs, ttlsMs === null ? [] : this.#findLost(holds));
     if (this.#localLeader === null) respond(null);
     else if (isReadOnly) this.#localLeader.lessor.timeToLive(leases, respond);
-    else this.#localLeader.lessor.renew(leases, respond);
+    else
+      this.#localLeader.lessor.renew(leases, respond, () =>
+        done(null, [], !holds.some((hold) => this.#hasEnded(hold))),
+      );
+  }
+
+  /** A new leader may not have applied the latest grants yet. */
+  #hasEnded(hold: HoldRef): boolean {
+    return hold.fence <= this.#machine.revision && !this.#machine.isHeld(hold);
   }
 
   #findLost(holds: readonly HoldRef[]): number[] {

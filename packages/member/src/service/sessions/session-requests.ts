@@ -3,6 +3,7 @@ import {
   type Keepalive,
   type LeaseId,
   type LeaseTimes,
+  limits,
   type Outcome,
   ProtocolError,
   type SessionClaim,
@@ -151,7 +152,8 @@ export class SessionRequests {
         client.notify({ type: 'sessionEnded', session, cause: 'fenced' });
       renewable = leases.filter((lease) => !isForeign(lease));
     }
-    const done: RenewalCallback = (ttlsMs, lost) => {
+    const done: RenewalCallback = (ttlsMs, lost, isReprieve) => {
+      if (isReprieve === true && renewable === leases) return request.fail(this.#reprieve());
       if (ttlsMs === null) return request.fail(unconfirmedError('keepalive'));
       const ttls = renewable.map((lease, i) => ({ lease, ttlMs: ttlsMs[i] ?? null }));
       request.complete({
@@ -164,6 +166,13 @@ export class SessionRequests {
       });
     };
     return { request, execute: () => this.#keepalives.submit({ leases: renewable, holds, done }) };
+  }
+
+  /** It is an error, because only a client that checks its own deadline may count it as a renewal. */
+  #reprieve(): ProtocolError {
+    const reprievedTtlMs = Math.min(this.#context.tuning.leaseCheckpoints.aboveTtlMs, limits.maxTtlMs);
+    const message = 'the new leader still replicates the writes of the previous one';
+    return new ProtocolError('UNAVAILABLE', message, 'not-applied', { reprievedTtlMs });
   }
 
   leaseTimes(request: Request, { id, leases }: LeaseTimes): Job {
