@@ -58,6 +58,12 @@ export const bounds = {
   /** The shortest wait for a new standby connection after a failure, and the interval of its checks. */
   standbyRetryMs: 5_000,
   standbyCheckMs: 60_000,
+  /** After a member has failed, a holder puts off probes and handshakes while its locks have more than the reserve. */
+  minFailoverMs: 10_000,
+  maxFailoverMs: 30_000,
+  failoverReserveMs: 7_000,
+  /** The longest that it puts them off at a time. */
+  maxSpareMs: 5_000,
   /** After this many handshakes in a row with its own member, a holder rests before each further one. */
   maxDiscardedStandbys: 3,
   standbyRestMs: 3_600_000,

@@ -111,7 +111,7 @@ export class ClientCore {
         else if (!isRepeat && this.watches.count > 0) environment.warn?.(`watches are paused: ${error.message}`);
         if (!isRepeat) this.events.emit('unauthenticated', error);
       },
-      patienceMs: () => this.#capByTtl(bounds.responseSilenceMs),
+      patienceMs: () => Math.max(this.#capByTtl(bounds.responseSilenceMs), this.#spareMs),
       liveSession: () => this.sessions.liveId,
       answered: (connection, welcome) => history.answered(connection, welcome),
       isOverdue: () => this.sessions.keepalives.isOverdue,
@@ -308,8 +308,15 @@ export class ClientCore {
     return this.watches.count + this.statsSubscribers > 0 || this.link.state === 'reconnecting';
   }
 
+  /** How long the client can put off probes and handshakes, because the members are busy with a failover. */
+  get #spareMs(): number {
+    const { spareMs } = this.sessions;
+    return spareMs > 0 && this.exchange.isOnlyKeepingSessions ? spareMs : 0;
+  }
+
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   #silenceLimitMs(): number | null {
+    if (this.#spareMs > 0) return null;
     const responseMs = this.#capByTtl(bounds.responseSilenceMs);
     // A keepalive that is as late as the last one needs no probe, which would double a busy cluster's load.
     const { lateMs, shortestTtlMs } = this.sessions.keepalives;

@@ -263,6 +263,12 @@ export class Exchange implements LinkListener {
     return this.#unsentCount === 0 && this.isDrained();
   }
 
+  /** Whether no request is pending, other than keepalives and resumes. */
+  get isOnlyKeepingSessions(): boolean {
+    const { keepalive, sessionResume } = controlResultTypes;
+    return this.#listPending().every(({ spec }) => spec.resultType === keepalive || spec.resultType === sessionResume);
+  }
+
   /** Whether any request is waiting to be sent, or has been in flight for at least `thresholdMs`. */
   hasDelayedRequests(thresholdMs: number): boolean {
     if (this.#unsentCount > 0) return true;

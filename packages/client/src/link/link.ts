@@ -30,6 +30,8 @@ export interface LinkListener extends MoveListener {
   /** The link has switched to a new connection. The member has no state from the previous one. */
   connected?(welcome: Welcome, connection: Connection): void;
   disconnected?(): void;
+  /** An open connection has ended, whether or not it was in use. */
+  lostMember?(): void;
   /** The connection stays, and requests that were held back may be sent on it. */
   stayed?(): void;
   /** Another member has answered. The link switches to it at a call of `leave` at which it is the better one. */
@@ -414,6 +416,7 @@ export class Link {
 
   #ended(connection: Connection, end: ConnectionEnd, hadLatestToken: boolean): void {
     const { url } = connection;
+    if (connection.welcome !== null) for (const listener of this.#listeners) listener.lostMember?.();
     const isUnauthenticated = end.error?.code === 'UNAUTHENTICATED';
     if (connection === this.#connection) {
       if (this.#need !== null) this.#endpoints.failed(url, this.#environment.clock.nowMs(), end);

@@ -116,22 +116,17 @@ export class LivenessProbe implements LinkListener {
     this.#probeTookMs = this.#respondedMs - (this.#probedMs ?? this.#respondedMs);
     this.#probedMs = null;
     this.#noteQuorum(message.hasQuorum, this.#respondedMs);
+    if (this.#link.isReady) return isPong;
     // A renewal can be handled before the deadlines are checked, so it must not run the application's listeners (P3).
-    if (!isPong || this.#link.isReady) return isPong;
-    if (this.#hasQuorum) this.#link.stay();
+    if (!isPong) this.#probe();
+    else if (this.#hasQuorum) this.#link.stay();
     else this.#link.leave(noQuorum, 'quorum');
-    return true;
+    return isPong;
   }
 
   /** When the member last showed that it can give the client what it waits for. */
   get #heardMs(): number {
     return this.#timing.isWaiting() ? this.#respondedMs : Math.max(this.#respondedMs, this.#progressMs);
-  }
-
-  #noteQuorum(hasQuorum: boolean, nowMs: number): void {
-    this.#setQuorum(hasQuorum);
-    if (hasQuorum) this.#withoutQuorumSinceMs = this.#reportAtMs = null;
-    else this.#noteNoQuorum(nowMs);
   }
 
   #setQuorum(hasQuorum: boolean): void {
@@ -142,7 +137,12 @@ export class LivenessProbe implements LinkListener {
   }
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
-  #noteNoQuorum(nowMs: number): void {
+  #noteQuorum(hasQuorum: boolean, nowMs: number): void {
+    this.#setQuorum(hasQuorum);
+    if (hasQuorum) {
+      this.#withoutQuorumSinceMs = this.#reportAtMs = null;
+      return;
+    }
     this.wake();
     this.#noQuorumMs = nowMs;
     this.#withoutQuorumSinceMs ??= nowMs;
@@ -204,8 +204,7 @@ export class LivenessProbe implements LinkListener {
     // A member that sends events but never responds is unusable too.
     if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs)
       return ['the member does not respond to requests', 'member'];
-    const noQuorumSinceMs = this.#withoutQuorumSinceMs;
-    const isUseless = noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs;
+    const isUseless = this.#withoutQuorumSinceMs !== null && nowMs - this.#withoutQuorumSinceMs >= patienceMs;
     return isUseless && this.#link.hasAlternatives && !this.#timing.isOnlyRenewing() ? [noQuorum, 'quorum'] : null;
   }
 

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { createClient } from '../connect.ts';
-import { connectedMember } from '../internal.ts';
+import { connectedMember, perform } from '../internal.ts';
 import type { Environment } from '../platform/environment.ts';
 
 /** Returns a holder at a follower, once it has its standby connection. */
@@ -33,6 +33,16 @@ test('a holder stops probing a member whose renewals are steadily late', async (
   network.framesSent.length = 0;
   await harness.sleep(30_000);
   assert.deepEqual(new Set(network.framesSent.flat().map(({ type }) => type)), new Set(['keepalive']));
+});
+
+test('a holder sends fewer keepalives to a cluster that has fallen behind', async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  network.filters.delay = () => 3_000;
+  await harness.sleep(15_000);
+  network.framesSent.length = 0;
+  await harness.sleep(60_000);
+  lock.assertHeld();
+  assert.equal(network.framesSent.flat().filter(({ type }) => type === 'keepalive').length, 9);
 });
 
 test('a holder leaves if only its own member is slow', async (context) => {
@@ -66,6 +76,36 @@ test("a holder renews its lock while its claim waits behind another client's lar
   await lock.release();
 });
 
+/** Returns a holder whose leader is about to fail, while one follower lacks 30 seconds' worth of data. */
+async function startBehindImport(context: TestContext) {
+  const started = await startHolder(context);
+  const { cluster } = started.harness;
+  const { client: importer } = await started.harness.client({ endpoints: [cluster.endpoints[cluster.leader! - 1]!] });
+  await started.network.kill(started.member);
+  await importer.put('large', cluster.virtualTime.random.source().bytes(1_500_000));
+  cluster.throttlePeers(50_000);
+  await started.network.restart(started.member);
+  return { ...started, importer };
+}
+
+test("a holder keeps its lock while a new leader's first entry waits behind a large value", async (context) => {
+  const { harness, importer, lock, network } = await startBehindImport(context);
+  await network.kill(harness.cluster.leader!);
+  await importer.put('small', '', { timeoutMs: 60_000 });
+  lock.assertHeld();
+  await lock.release();
+});
+
+test('a revoked holder that a new leader has reprieved stops before the next one gets the lock', async (context) => {
+  const { harness, importer, lock, network } = await startBehindImport(context);
+  network.filters.replace = (message) => (message.type === 'revoked' ? [] : message);
+  const name = { kind: 'lock', name: new TextEncoder().encode('held') } as const;
+  await perform(importer, { type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
+  await network.kill(harness.cluster.leader!);
+  await importer.lock('held', { timeoutMs: 90_000 });
+  assert.equal(lock.signal.aborted, true);
+});
+
 test('a renewal waits for the end of an election, and is not refused and repeated', async (context) => {
   const { harness, lock, network } = await startHolder(context);
   const { cluster } = harness;
@@ -95,6 +135,39 @@ test('a holder replaces its standby connection only once the cluster has time fo
   network.filters = {};
   await harness.sleep(10_000);
   assert.equal(network.connections.length, 3);
+});
+
+test('a holder that has just lost a connection sends no probe while its lock has time left', async (context) => {
+  const { harness, lock, member, network } = await startHolder(context);
+  network.connections.find(({ isStandby }) => isStandby)?.cut();
+  network.filters.delay = (_, { memberId }) => (memberId === member ? 60_000 : 0);
+  network.framesSent.length = 0;
+  while (lock.remainingMs() > 7_500) await harness.sleep(100);
+  assert.deepEqual(new Set(network.framesSent.flat().map(({ type }) => type)), new Set(['keepalive']));
+  await harness.sleep(30_000);
+  lock.assertHeld();
+});
+
+test('a prompt renewal ends that patience', async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  network.connections.find(({ isStandby }) => isStandby)?.cut();
+  await harness.sleep(15_000);
+  network.current?.silence();
+  let leastMs = Number.POSITIVE_INFINITY;
+  for (let i = 0; i < 100; i++, await harness.sleep(100)) leastMs = Math.min(leastMs, lock.remainingMs());
+  assert.ok(leastMs > 7_000, `the lock had only ${leastMs} ms left`);
+});
+
+test('a holder of the killed leader is ready right after the election, without a handshake', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client({
+    endpoints: [harness.cluster.endpoints[harness.cluster.leader! - 1]!],
+  });
+  await client.lock('held');
+  await harness.sleep(6_000);
+  await network.kill(harness.cluster.leader!);
+  await harness.sleep(3_000);
+  assert.deepEqual([client.state, network.connections.length], ['ready', 2]);
 });
 
 test('a holder whose proxy always picks the same member stops trying for a standby connection', async (context) => {

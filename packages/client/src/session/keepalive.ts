@@ -1,6 +1,7 @@
 import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Deadline } from '../call/call.ts';
+import { ConclaveError } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Hold, verifyGuards } from './hold.ts';
@@ -68,6 +69,12 @@ export class KeepaliveLoop {
 
   get #intervalMs(): number {
     return this.shortestTtlMs * intervalShare;
+  }
+
+  /** A cluster that has fallen behind catches up only if it gets fewer keepalives. A short TTL has no time for that. */
+  get #restMs(): number {
+    if (this.#lateMs <= bounds.promptRenewalMs || this.shortestTtlMs < limits.defaultTtlMs) return 0;
+    return Math.min(this.#lateMs, this.#intervalMs / 2);
   }
 
   sessionAdded(): void {
@@ -170,6 +177,7 @@ export class KeepaliveLoop {
     const holds = sessions.flatMap(({ liveness }) => [...liveness.holds]);
     // A hold keeps the session's earlier, shorter TTL until a keepalive has confirmed it.
     for (const { lease } of holds) this.#dueMs = Math.min(this.#dueMs, nowMs + lease.ttlMs * intervalShare);
+    const dueMs = this.#dueMs;
     const overflow = holds.splice(wireLimits.maxHoldsPerKeepalive);
     this.#confirmByQuery(overflow, deadline);
     try {
@@ -195,10 +203,13 @@ export class KeepaliveLoop {
         if (ttlMs !== null) find(lease)?.renewed(ttlMs, result.defaultTtlMs, sentMs);
       const tookMs = this.#environment.clock.nowMs() - sentMs;
       this.#lateMs = Math.max(0, tookMs - batchMs - this.#sleepDetector.blockedSince(sentMs));
+      if (!this.#isFailing && this.#dueMs === dueMs) this.#dueMs += this.#restMs;
       this.#listener.renewed();
-    } catch {
-      this.#isFailing = true;
-      this.#renewWithin(this.#intervalMs / 4);
+    } catch (error) {
+      const maxTtlMs = error instanceof ConclaveError ? Number(error.details['reprievedTtlMs'] ?? 0) : 0;
+      this.#isFailing = maxTtlMs === 0;
+      if (this.#isFailing) this.#renewWithin(this.#intervalMs / 4);
+      for (const { liveness, ttlMs } of sessions) if (ttlMs <= maxTtlMs) liveness.reprieve(nowMs);
     }
   }
 

@@ -24,6 +24,7 @@ export class Sessions implements LinkListener {
   readonly #sessions = new Set<SessionIdentity>();
   /** The sessions that the client opened on its own, by the TTL that they asked for, and when each was last needed. */
   readonly #implicit = new Map<number | null, { readonly session: SessionIdentity; neededMs: number }>();
+  #lostMemberMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(
@@ -43,8 +44,10 @@ export class Sessions implements LinkListener {
     this.keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, {
       beforeRenewal: () => this.#closeUnused(),
       renewed: () => {
-        if (this.#hasLocks && this.keepalives.lateMs <= link.patienceMs(bounds.promptRenewalMs))
-          link.keepStandby(this.keepalives.shortestTtlMs);
+        if (this.keepalives.lateMs > link.patienceMs(bounds.promptRenewalMs)) return;
+        // The members have time again, and the next failure must be noticed early. At first, they only seem to have.
+        if (environment.clock.nowMs() - this.#lostMemberMs > bounds.minFailoverMs) this.#lostMemberMs = -Infinity;
+        if (this.#hasLocks) link.keepStandby(this.keepalives.shortestTtlMs);
       },
     });
   }
@@ -53,6 +56,17 @@ export class Sessions implements LinkListener {
   get needsProbe(): boolean {
     for (const { grantWaiters } of this.#sessions) if (this.keepalives.isFailing || grantWaiters.size > 0) return true;
     return false;
+  }
+
+  /** The time that all sessions can do without a renewal, if a member has failed lately. Otherwise 0. */
+  get spareMs(): number {
+    const { maxFailoverMs, failoverReserveMs: reserveMs, maxSpareMs } = bounds;
+    if (this.#sessions.size === 0 || this.#environment.clock.nowMs() - this.#lostMemberMs > maxFailoverMs) return 0;
+    const sparesMs = Array.from(
+      this.#sessions,
+      ({ liveness, ttlMs }) => liveness.remainingMs() - Math.max(reserveMs, ttlMs / 3),
+    );
+    return Math.max(0, Math.min(maxSpareMs, ...sparesMs));
   }
 
   get #hasLocks(): boolean {
@@ -134,6 +148,10 @@ export class Sessions implements LinkListener {
         void entry.session.close();
       }
     }
+  }
+
+  lostMember(): void {
+    this.#lostMemberMs = this.#environment.clock.nowMs();
   }
 
   connected(): void {
