@@ -75,7 +75,8 @@ export class AdapterSimulation {
     for (const api of this.#apis.get(client) ?? []) {
       const action = { type: 'put', key: 'k0' } as const;
       while ((await this.#call(api, { action, value: this.#world.calls.nextValue })) === null);
-      while (!(await this.#hold(api)));
+      // Each attempt that times out leaves a session to expire. With small limits, those alone can fill the log.
+      while (!(await this.#hold(api))) await client.process.sleep(this.#random.between(0, 2 * client.ttlMs));
     }
   }
 
