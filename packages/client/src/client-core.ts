@@ -59,6 +59,8 @@ export class ClientCore {
   readonly watches: Watches;
   readonly waitForReady: boolean;
   readonly author: string | null;
+  /** The addresses that the application gave. */
+  readonly endpoints: readonly string[];
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
   /** Number of `cron` and `runAsLeader` loops, by their lock's kind and name. */
@@ -88,6 +90,7 @@ export class ClientCore {
     this.environment = environment;
     this.waitForReady = waitForReady;
     this.author = author;
+    this.endpoints = endpoints;
     this.#usesImplicitSession = identity === 'session';
     this.events = new Emitter(environment.report, ['state', 'unauthenticated']);
     const source = new CredentialSource(environment, credentials, async (token) => {

@@ -93,22 +93,25 @@ export {
   writeRules,
 } from './call/call.ts';
 export { asConclaveError, ConclaveError, withUnknownOutcome } from './call/error.ts';
-export { findBigInts, parseJson, stringifyJson } from './call/json.ts';
+export { findBigInts, parseJson, replaceNumerals, stringifyJson } from './call/json.ts';
 export { checkJsonSize } from './call/json-size.ts';
 export { toValue, withoutByteOrderMark } from './call/text.ts';
 export { beginCall, getCore, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export {
+  decrypts,
   documentKey,
   formatIssues,
-  keepDigits,
+  guardDocument,
   parseDocument,
   readDocument,
+  refusalError,
   standardSchema,
 } from './config/document.ts';
 export { findShapeProblem } from './config/document-shape.ts';
 export { freezeValue } from './config/freeze.ts';
 export { configSetRules } from './config/open.ts';
+export { type Refusal, readRefusal, refusalLifetimeMs, refusalSuffix } from './config/refusal.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export { CallGroup } from './exchange/call-group.ts';

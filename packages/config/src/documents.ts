@@ -38,6 +38,7 @@ import {
 import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { deleteReports } from './fleet.ts';
+import { checkLoadable, isJson } from './loadable.ts';
 import {
   configLimits,
   instancesPrefix,
@@ -49,7 +50,7 @@ import {
   releaseSettings,
   requiresRelease,
 } from './records.ts';
-import { findCopiedSecret, secretsIn } from './secrets/secret-text.ts';
+import { refusalKey } from './refusals.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
 import { supersede, untilSuperseded } from './supersede.ts';
 import { replacedBy, type Transaction, transition } from './transition.ts';
@@ -101,7 +102,8 @@ const changeRules: Rules<DocumentChange> = {
 /**
  * Writes documents in one transaction. Those whose policy requires a release are proposed instead, in one release for
  * each group with equal `approval` and `rollout` settings.
- * @throws `POLICY_VIOLATION` if a value breaks its schema, or a document already has an open release.
+ * @throws `POLICY_VIOLATION` if a value is not JSON, exceeds a limit or breaks its schema, or a document already has an
+ * open release.
  */
 export async function setConfigs(
   client: Client,
@@ -133,14 +135,6 @@ function checkChanges(changes: readonly DocumentChange[]): void {
   });
 }
 
-/** Members check this too, but only for a managed document. A copy often has no policy yet. */
-function refuseCopiedSecret(key: string, text: string): void {
-  const copied = findCopiedSecret(key, secretsIn(text));
-  if (copied === null) return;
-  const details = { rule: 'secret', key, path: copied.path };
-  throw new ConclaveError('POLICY_VIOLATION', `the new value of ${key} ${copied.message}`, { details });
-}
-
 interface PolicyCondition {
   /** The revision that the policy must still have, or 0 if there must be none. */
   readonly ifPolicy?: number | undefined;
@@ -154,7 +148,7 @@ async function writeConfigs(
 ): Promise<SetResult> {
   const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
   checkChanges(changes);
-  for (const { name, text } of changes) refuseCopiedSecret(keyOf(client, name), text);
+  for (const { name, text } of changes) checkLoadable(keyOf(client, name), text);
   const write: WriteOptions = force ? { emergency: 'forced', ...call } : call;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) => [
@@ -199,7 +193,10 @@ async function writeConfigs(
   });
 }
 
-/** Like `setConfigs` for one document that must still be `base`, but keeps its lease and accepts any bytes. */
+/**
+ * Like `setConfigs` for one document that must still be `base`, but keeps its lease. An ordinary key may have `config/`
+ * in its name too, so it accepts any bytes as long as neither they nor `base` are JSON.
+ */
 export async function replaceDocument(
   client: Client,
   name: string,
@@ -211,9 +208,11 @@ export async function replaceDocument(
   const { force: isForced, ifPolicy, ...write } = options;
   // A release needs a document that exists, so only an owner can undo a deletion that the policy guards.
   const force = isForced === true || (base === null && write.emergency === 'rollback');
-  if (text !== null && lease === null)
+  const isDocument = isJson(text) || (base !== null && isJson(toExactText(base.value)));
+  if (isDocument && text !== null && lease === null)
     return writeConfigs(client, [{ name, text, ifRevision }], { ...write, force }, { ifPolicy });
-  // A managed document is always text and has no lease, so this write cannot become a release.
+  if (isDocument) checkLoadable(keyOf(client, name), text ?? '');
+  // A managed document is always JSON and has no lease, so this write cannot become a release.
   const result = await client.put(documentKey(name), value, {
     ...write,
     ifRevision,
@@ -306,9 +305,12 @@ export async function updatePolicy(
   checkArgumentCount('updatePolicy', arguments, 4);
   check('change', change, callback);
   const { initialText, ...call } = beginCall(client, options, { ...writeRules, initialText: checkedLater });
-  if (initialText !== undefined) toValue(initialText, 'initialText');
   const { root } = unwrap(client);
   const key = keyOf(client, name);
+  if (initialText !== undefined) {
+    toValue(initialText, 'initialText');
+    checkLoadable(key, initialText);
+  }
   return untilCommitted(client, call, async (attempt) => {
     const stored = await readStored(root, key, pickCallOptions(attempt));
     const policy = change(stored.policy);
@@ -356,6 +358,7 @@ export async function deleteConfig(client: Client, name: string, options: WriteO
       // A transaction that also writes the policy may change the document directly.
       then.push({ put: policyKey(key), value: policy.value });
     }
+    if (allows('keys write', refusalKey(key))) then.push({ delete: refusalKey(key) });
     const unchanged = readsPolicy ? [isAt(policyKey(key), policy?.modRevision ?? 0)] : [];
     const result = await root.txn({ if: unchanged, then }, attempt);
     if (!result.ok) return null;
@@ -365,7 +368,7 @@ export async function deleteConfig(client: Client, name: string, options: WriteO
     // Reports that stay are deleted by the next release of a document with this name.
     const mayCleanUp = allows('keys read', instancesPrefix(key)) && allows('keys write', instancesPrefix(key));
     // An error would tell the caller that nothing was deleted.
-    if (hadRelease === true && mayCleanUp) await deleteReports(root, key, attempt).catch(() => {});
+    if (isOwner && hadRelease === true && mayCleanUp) await deleteReports(root, key, attempt).catch(() => {});
     return { revision: result.revision, deleted };
   });
 }

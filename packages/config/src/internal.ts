@@ -10,10 +10,21 @@ export * from './fleet.ts';
 export { readVersions } from './history.ts';
 export { workDefaults } from './instance/trial.ts';
 export { withJson } from './json-edit.ts';
-export { childrenOf, compactText, type JsonNode, locateJson, pointer, stepsOf } from './json-text.ts';
+export {
+  childrenOf,
+  compactText,
+  exactNumber,
+  type JsonNode,
+  locateJson,
+  mayBeRounded,
+  pointer,
+  stepsOf,
+} from './json-text.ts';
 export { findLiveRelease, undoLiveRelease } from './live-release.ts';
+export { checkLoadable, isJson } from './loadable.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
+export { findRefusal, listRefused } from './refusals.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
 export { hasRightToLeft, reveal, revealTogether } from './reveal.ts';
 export * from './secrets/encryption.ts';

@@ -120,6 +120,9 @@ export function stepsOf(path: string): string[] {
   return steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
+/** A number keeps its value in JavaScript, unless it has over 15 digits or is near the limits. */
+export const mayBeRounded: RegExp = /[\d.]{16}|\de[+-]?\d{3}/i;
+
 const numeral = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 
 /** Normalizes a JSON number without rounding: `1.50`, `15e-1` and `1.5` all become `15e-1`. */

@@ -6,7 +6,15 @@ import {
   type SchemaIssue,
   type StandardSchema,
 } from '@conclave/client';
-import { check, checkArgumentCount, parseJson, standardSchema, stringifyJson, unwrap } from '@conclave/client/internal';
+import {
+  check,
+  checkArgumentCount,
+  decrypts,
+  parseJson,
+  standardSchema,
+  stringifyJson,
+  unwrap,
+} from '@conclave/client/internal';
 import { createDecrypt } from './secrets/encryption.ts';
 import { secretHolders } from './secrets/holders.ts';
 import { decryptSecrets } from './secrets/secret-text.ts';
@@ -55,7 +63,7 @@ export async function secretConfig<T>(
       throw withoutMessage(error);
     }
   };
-  return client.config(name, { '~standard': { version: 1, vendor: 'conclave', validate } }, rest);
+  return client.config(name, { '~standard': { version: 1, vendor: 'conclave', validate, ...decrypts } }, rest);
 }
 
 /** Keeps only the stack frames of a schema's exception. */

@@ -17,11 +17,8 @@ import {
 import { untilCommitted } from './conflicts.ts';
 import { differences } from './difference.ts';
 import { replaceDocument } from './documents.ts';
-import { pointer } from './json-text.ts';
+import { mayBeRounded, pointer } from './json-text.ts';
 import { configLimits } from './records.ts';
-
-/** A number with a fraction or an exponent keeps its value, unless it has over 15 digits or is near the limits. */
-const mayBeRounded = /[\d.]{16}|e[+-]?\d{3}/i;
 
 /** Options for `updateConfig`. */
 export interface UpdateOptions<T> extends WriteOptions {
@@ -50,7 +47,7 @@ export interface UpdateResult {
  * @throws `NOT_FOUND` if the document does not exist and there is no `default`.
  * @throws `INVALID_ARGUMENT` if the document or the result is not JSON, or has more than 100 levels, if the document
  * has a fraction that JavaScript would round, or if `edit` returns another value.
- * @throws `POLICY_VIOLATION` if the result breaks the stored schema, or the document has an open release.
+ * @throws `POLICY_VIOLATION` if the result exceeds a limit or breaks the stored schema, or the document has an open release.
  * @throws `OVERLOADED` after 100 conflicts with other writers.
  */
 export async function updateConfig<T extends object = Record<string, unknown>>(

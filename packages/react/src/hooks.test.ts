@@ -175,7 +175,7 @@ test('a whole number is exact, or an error if the schema rounds it', async (cont
   const [exact, rounding] = [z.object({ id: z.bigint() }), z.object({ id: z.coerce.number() })];
   const Ids = (): string => `[${useConfig('ids', exact).value?.id} ${useConfig('ids', rounding).error?.message}]`;
   page.render(h(Ids));
-  await page.shows('[9007199254740993 config ids: id: is too long for a number: read it as a bigint]');
+  await page.shows('[9007199254740993 config ids at revision 3: id: is too long for a number: read it as a bigint]');
 });
 
 test('the hooks refuse an extra argument, and the provider an unknown prop', () => {

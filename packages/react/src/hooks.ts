@@ -4,11 +4,11 @@ import {
   checkArgumentCount,
   documentKey,
   electionKey,
-  formatIssues,
   freezeValue,
-  keepDigits,
+  guardDocument,
   limits,
   parseDocument,
+  refusalError,
   shortText,
   standardSchema,
   unwrap,
@@ -84,15 +84,17 @@ function validate<T>(
 ): T {
   if (entry === undefined) throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
   const document = parseDocument(entry.value);
-  const output = document.issues === null ? schema['~standard'].validate(document.value) : document;
+  if (document.issues !== null) throw refusalError(name, entry.modRevision, document.issues);
+  const verify = guardDocument(document, schema);
+  const output = schema['~standard'].validate(document.value);
   if (output instanceof Promise) {
     // Zod turns an exception into a rejection.
     output.catch(report);
     throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: the schema must be synchronous and must not throw`);
   }
-  const result = document.issues === null ? keepDigits(document, output) : output;
+  const result = verify(output);
   if (result.issues === undefined) return freezeValue(result.value);
-  throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: ${formatIssues(result.issues)}`);
+  throw refusalError(name, entry.modRevision, result.issues);
 }
 
 const keyTexts = new WeakMap<Entry, KeyText>();

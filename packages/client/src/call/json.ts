@@ -24,7 +24,7 @@ export function readJson(text: string): { readonly value: unknown; readonly hasB
   if (!hasLongNumeral(source) || !hasUnsafeNumber(root.value)) return root;
   // This copy has the same shape, with the text of each long number in its place.
   const quoted: unknown = JSON.parse(
-    source.replace(token, (all, number = '') => (number.length > maxSafeLength ? `"${all}"` : all)),
+    replaceNumerals(source, (number) => (number.length > maxSafeLength ? `"${number}"` : number)),
   );
   const pairs: [Container, Container][] = [[root, { value: quoted }]];
   for (const [values, texts] of pairs) {
@@ -36,6 +36,11 @@ export function readJson(text: string): { readonly value: unknown; readonly hasB
     }
   }
   return root;
+}
+
+/** Replaces the text of each number in valid JSON. */
+export function replaceNumerals(json: string, replace: (numeral: string) => string): string {
+  return json.replace(token, (all, numeral?: string) => (numeral === undefined ? all : replace(numeral)));
 }
 
 function isContainer(value: unknown): value is Container {

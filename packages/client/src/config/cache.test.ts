@@ -7,9 +7,12 @@ import { ConclaveError } from '../call/error.ts';
 import { createClient } from '../connect.ts';
 import { encodeCache } from './cache.ts';
 
-const spec = { name: 'limits', key: 'config/limits', schema: limitsSchema, fallback: null };
-const saved = (text: string, savedMs = 0, revision = 1): string =>
-  encodeCache(savedMs, [spec], [{ text, revision, value: null }]);
+/** Returns a cache of `limits` from the harness's cluster. */
+function saved({ cluster }: Harness, text: string | null, revision = 1): string {
+  const origin = { clusterId: 'test', foundedAtMs: null, incarnation: 1, endpoints: cluster.endpoints };
+  const documents = [text === null ? null : { text, revision, value: null }];
+  return encodeCache({ savedMs: 0, origin, documents }, ['config/limits']);
+}
 
 test('an application starts from the cache, and switches to the cluster once it is reachable', async (context) => {
   const harness = await Harness.start(context);
@@ -31,6 +34,7 @@ test('an application starts from the cache, and switches to the cluster once it 
   await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
   assert.deepEqual([limits.value.perSecond, limits.fromCache], [5, true]);
   assert.ok(limits.stalenessMs >= 60_000);
+  assert.match(network.warnings.join(), /^config limits: timed out.*Starting from the cache: revision \d+, saved at /);
   const previous: number[] = [];
   limits.on('change', (change) => previous.push(change.previous.perSecond, change.value.perSecond));
   await writer.put('config/limits', '{"perSecond":6}');
@@ -48,7 +52,7 @@ test('the value stays the same object if the cluster confirms the cached version
   const { revision } = await client.put('config/limits', '{"perSecond":5}');
   network.cutOff();
   const cache = new MemoryCache();
-  cache.text = saved('{"perSecond":5}', 0, revision);
+  cache.text = saved(harness, '{"perSecond":5}', revision);
   await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
   const { value } = limits;
   assert.ok(limits.fromCache);
@@ -67,7 +71,7 @@ test('members that restart do not replace the cached value with an older one', a
   for (const id of harness.cluster.ids) await harness.cluster.kill(id);
   const { client } = await harness.client({ waitForReady: false });
   const cache = new MemoryCache();
-  cache.text = saved('{"perSecond":5}', 0, revision);
+  cache.text = saved(harness, '{"perSecond":5}', revision);
   await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
   const seen: unknown[] = [];
   limits.on('change', ({ value }) => seen.push(value));
@@ -85,7 +89,7 @@ test('a member without a quorum that responds first does not replace a newer cac
   for (const id of [2, 3]) await harness.cluster.kill(id);
   await using _connected = await client.mirror({ key: 'config/limits' });
   const cache = new MemoryCache();
-  cache.text = saved('{"perSecond":5}', 0, revision + 1);
+  cache.text = saved(harness, '{"perSecond":5}', revision + 1);
   const limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 200 });
   await limits.close();
   assert.deepEqual([limits.value.perSecond, limits.fromCache, cache.saves], [5, true, 0]);
@@ -97,7 +101,7 @@ test('a cluster that was restored to a revision before the cache still overrides
   await client.put('config/limits', '{"perSecond":4}');
   network.cutOff();
   const cache = new MemoryCache();
-  cache.text = saved('{"perSecond":5}', 0, 1_000);
+  cache.text = saved(harness, '{"perSecond":5}', 1_000);
   await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
   assert.ok(limits.fromCache);
   network.down.clear();
@@ -110,7 +114,7 @@ test('a valid document in the cluster overrides the cache, and an invalid one do
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const cache = new MemoryCache();
-  cache.text = saved('{"perSecond":5}');
+  cache.text = saved(harness, '{"perSecond":5}');
   await client.put('config/limits', '{"perSecond":6}');
   {
     await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 30_000 });
@@ -147,7 +151,7 @@ test('after an invalid write, an instance refuses a cache that has missed the la
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const cache = new MemoryCache();
-  cache.text = saved('{"perSecond":5}', 0, (await client.put('config/limits', '{"perSecond":5}')).revision);
+  cache.text = saved(harness, '{"perSecond":5}', (await client.put('config/limits', '{"perSecond":5}')).revision);
   for (const text of ['{"perSecond":6}', 'broken', '{}']) await client.put('config/limits', text);
   const opening = client.config('limits', limitsSchema, { cache, cacheAfterMs: 30_000 });
   await assert.rejects(opening, { code: 'INVALID_ARGUMENT' });
@@ -161,7 +165,7 @@ test('after a deletion, an instance starts from its cache only if that has the l
     [stale, '{"perSecond":5}'],
     [latest, '{"perSecond":6}'],
   ] as const)
-    cache.text = saved(text, 0, (await client.put('config/limits', text)).revision);
+    cache.text = saved(harness, text, (await client.put('config/limits', text)).revision);
   await client.delete('config/limits');
   await assert.rejects(client.config('limits', limitsSchema, { cache: stale, cacheAfterMs: 30_000 }), {
     code: 'NOT_FOUND',
@@ -171,16 +175,19 @@ test('after a deletion, an instance starts from its cache only if that has the l
   assert.equal(limits.value.perSecond, 6);
 });
 
-for (const [problem, text] of [
-  ['truncated', saved('{"perSecond":5}').slice(0, -3)],
-  ['in an unknown format', '{"format":2}'],
-  ['invalid under the current schema', saved('{"perSecond":"5"}')],
-  ['missing the document', encodeCache(0, [spec], [null])],
-] as const) {
+for (const [problem, create] of Object.entries<(harness: Harness) => string>({
+  truncated: (harness) => saved(harness, '{"perSecond":5}').slice(0, -3),
+  'from a release that recorded no origin': () =>
+    '{"format":1,"savedMs":0,"documents":{"limits":{"text":"{\\"perSecond\\":5}","revision":1}}}',
+  'invalid under the current schema': (harness) => saved(harness, '{"perSecond":"5"}'),
+  'missing the document': (harness) => saved(harness, null),
+  'from another namespace': (harness) => saved(harness, '{"perSecond":5}').replace('config/', 'staging/config/'),
+  'from another cluster': (harness) => saved(harness, '{"perSecond":5}').replace('"test"', '"other"'),
+})) {
   test(`a cache that is ${problem} is ignored and reported`, async (context) => {
     const harness = await Harness.start(context, 1);
     const { client, network } = await harness.client();
-    const cache = new MemoryCache();
+    const [cache, text] = [new MemoryCache(), create(harness)];
     cache.text = text;
     await client.put('config/limits', '{"perSecond":6}');
     await using limits = await client.config('limits', limitsSchema, { cache });
@@ -202,6 +209,25 @@ for (const [problem, text] of [
     network.down.clear();
   });
 }
+
+test('a client that has reached no cluster uses only a cache that was saved for one of its endpoints', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const cache = new MemoryCache();
+  cache.text = saved(harness, '{"perSecond":5}');
+  const network = new TestNetwork(harness.cluster);
+  network.down.add(1);
+  const start = async (endpoints: readonly string[], name = 'limits'): Promise<unknown> => {
+    await using client = await createClient(network.environment, { endpoints, waitForReady: false });
+    await using limits = await client.config(name, limitsSchema, { cache, default: { perSecond: 1 } });
+    limits.on('cacheFailed', () => {});
+    return [limits.value.perSecond, limits.fromCache];
+  };
+  assert.deepEqual(await start(['ws://m1:1/staging']), [1, false]);
+  assert.deepEqual(await start(['ws://m1:1/new', ...harness.cluster.endpoints]), [5, true]);
+  assert.deepEqual(await start(harness.cluster.endpoints, 'other'), [1, false]);
+  cache.text = saved(harness, null);
+  assert.deepEqual(await start(harness.cluster.endpoints), [1, false]);
+});
 
 test('a failed cache write does not stop updates', async (context) => {
   const harness = await Harness.start(context, 1);

@@ -1,5 +1,7 @@
-import type { Revision } from '@conclave/protocol';
+import type { ProtocolError, Revision } from '@conclave/protocol';
 import { ConclaveError } from '../call/error.ts';
+import type { ClientCore } from '../client-core.ts';
+import { type ClusterIdentity, checkCluster } from '../link/cluster-check.ts';
 import { type DocumentSpec, formatIssues, readDocument } from './document.ts';
 
 /**
@@ -23,30 +25,64 @@ export interface ValidDocument {
 /** One version of each document, in the order of the specs. `null` for a document that uses its default. */
 export type Versions = readonly (ValidDocument | null)[];
 
+/** The cluster from which documents came, and the addresses at which the application looked for it. */
+export interface Origin extends ClusterIdentity {
+  readonly endpoints: readonly string[];
+}
+
 export interface CacheContents {
   /** Wall-clock time of the save. */
   readonly savedMs: number;
+  readonly origin: Origin;
   readonly documents: Versions;
 }
 
-const formatVersion = 1;
+const formatVersion = 2;
 
-export function encodeCache(savedMs: number, specs: readonly DocumentSpec[], documents: Versions): string {
-  const entries = specs.map(({ name }, index) => {
-    const saved = documents[index] ?? null;
-    return [name, saved && { text: saved.text, revision: saved.revision }] as const;
-  });
-  return JSON.stringify({ format: formatVersion, savedMs, documents: Object.fromEntries(entries) });
+/** `keys` has the whole key of each document, which includes its namespace. */
+export function encodeCache({ documents, origin, savedMs }: CacheContents, keys: readonly string[]): string {
+  const entries = documents.map((saved, index) => [
+    keys[index],
+    saved && { text: saved.text, revision: saved.revision },
+  ]);
+  return JSON.stringify({ format: formatVersion, savedMs, origin, documents: Object.fromEntries(entries) });
 }
 
-/** Parses the cache and validates it against the current schemas. Throws if it is unusable. */
-export async function decodeCache(text: string, specs: readonly DocumentSpec[]): Promise<CacheContents> {
-  const { documents: byName, format, savedMs } = fieldsOf(JSON.parse(text));
-  if (format !== formatVersion || typeof savedMs !== 'number') throw invalidCache('unknown format');
-  const saved = new Map(Object.entries(fieldsOf(byName)));
+/**
+ * Parses the cache and validates it against the current schemas. Returns `null` if it has nothing but defaults, and
+ * throws if it is unusable.
+ */
+export async function decodeCache(
+  text: string,
+  specs: readonly DocumentSpec[],
+  keys: readonly string[],
+): Promise<CacheContents | null> {
+  const { documents: byKey, format, origin, savedMs } = fieldsOf(JSON.parse(text));
+  if (format !== formatVersion || typeof savedMs !== 'number') throw invalidCache('another release has saved it');
+  const { clusterId, endpoints } = fieldsOf(origin);
+  if (typeof clusterId !== 'string' || !Array.isArray(endpoints)) throw invalidCache('unknown format');
+  const saved = new Map(Object.entries(fieldsOf(byKey)));
+  const missing = keys.find((key) => !saved.has(key));
+  if (missing !== undefined) throw invalidCache(`it was saved for ${[...saved.keys()].join(', ')}, not for ${missing}`);
   const documents: (ValidDocument | null)[] = [];
-  for (const spec of specs) documents.push(await decodeDocument(saved.get(spec.name) ?? null, spec));
-  return { savedMs, documents };
+  for (const [index, spec] of specs.entries()) documents.push(await decodeDocument(saved.get(keys[index]!), spec));
+  return documents.every((document) => document === null) ? null : { savedMs, origin: origin as Origin, documents };
+}
+
+/**
+ * Returns why a client must not use what came from `origin`, or `null`. Until it has reached its cluster, it knows
+ * nothing about it but its addresses.
+ */
+export function findOriginError(origin: Origin, { endpoints, link }: ClientCore): ConclaveError | null {
+  const error = invalidCache(`it was saved for the cluster ${origin.clusterId} at ${origin.endpoints.join(', ')}`);
+  if (link.cluster === null) return endpoints.some((url) => origin.endpoints.includes(url)) ? null : error;
+  try {
+    checkCluster(origin, link.cluster);
+    return null;
+  } catch (cause) {
+    // Any other error means that a member of the same cluster lags.
+    return (cause as ProtocolError).code === 'INVALID_ARGUMENT' ? error : null;
+  }
 }
 
 async function decodeDocument(saved: unknown, spec: DocumentSpec): Promise<ValidDocument | null> {

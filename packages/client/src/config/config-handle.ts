@@ -5,6 +5,7 @@ import { bindMethods } from '../call/bind-methods.ts';
 import { Condition, type Deadline, noDeadline, signalRules, toCallOptions, waitFor } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
 import { ConclaveError, timeoutError } from '../call/error.ts';
+import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { KeySpace } from '../keys/key-space.ts';
@@ -12,10 +13,19 @@ import { list } from '../keys/list.ts';
 import type { MirrorChange } from '../mirror/change.ts';
 import { MirrorHandle } from '../mirror/mirror.ts';
 import type { View } from '../mirror/view.ts';
-import { type CacheContents, CacheWriter, type ConfigCache, decodeCache, encodeCache, type Versions } from './cache.ts';
+import {
+  type CacheContents,
+  CacheWriter,
+  type ConfigCache,
+  decodeCache,
+  encodeCache,
+  findOriginError,
+  type Versions,
+} from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents } from './config.ts';
-import { formatIssues, readDocument, type Shape } from './document.ts';
+import { formatIssues, readDocument, refusalError, type Shape } from './document.ts';
 import { freezeValue } from './freeze.ts';
+import { RefusalReporter } from './refusal.ts';
 import type { Cause, Rollout, RolloutGuest } from './rollout.ts';
 import type { SchemaIssue } from './standard-schema.ts';
 import { TrackedDocument } from './tracked-document.ts';
@@ -27,6 +37,9 @@ export class ConfigHandle<T> implements Config<T> {
   readonly #label: string;
   readonly #shape: Shape<T>;
   readonly #documents: readonly TrackedDocument[];
+  /** The whole key of each document. */
+  readonly #keys: readonly string[];
+  readonly #refusals: readonly RefusalReporter[];
   readonly #mirror: MirrorHandle;
   readonly #events: Emitter<ConfigEvents<T>>;
   readonly #changed: Condition;
@@ -34,6 +47,8 @@ export class ConfigHandle<T> implements Config<T> {
   readonly #writer: CacheWriter | null;
   /** The value and the change that led to it. `null` until `start` has found a value. */
   #current: ConfigChange<T> | null = null;
+  /** That of `#current`, until a release makes its candidate the stable value. */
+  #revision: Revision = 0;
   /** The stable versions behind `#current`, which a rollout may have replaced with candidates. */
   #stable: Versions = [];
   #rollout: RolloutGuest | null = null;
@@ -44,8 +59,8 @@ export class ConfigHandle<T> implements Config<T> {
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #cacheError: unknown;
-  /** The revision of the cached value, once the cache has been read. `null` without a cache. */
-  #cachedRevision: Promise<Revision> | null = null;
+  /** What the cache had at the start. `null` without a cache. */
+  #loading: Promise<CacheContents | null> | null = null;
   /** When the cached value was saved, or `null` if the value comes from the cluster. */
   #savedMs: number | null = null;
   /** Problems that came up before the application could add listeners. */
@@ -66,6 +81,8 @@ export class ConfigHandle<T> implements Config<T> {
     this.#writer = cache === null ? null : new CacheWriter(cache, (error) => this.#cacheFailed(error));
     const keys = shape.documents.map(({ key }) => key);
     this.#mirror = new MirrorHandle(core, space, keys, undefined, async (view, change) => this.#validate(view, change));
+    this.#keys = keys.map((key) => toText(space.key(key)));
+    this.#refusals = keys.map((key) => new RefusalReporter(core, space.key(key), this.#mirror.signal));
     this.#label = `config ${shape.documents.map(({ name }) => name).join()}`;
     this.#changed = new Condition(core.environment, this.#label, this.#mirror.signal);
   }
@@ -73,23 +90,27 @@ export class ConfigHandle<T> implements Config<T> {
   /** Resolves once the cluster, the defaults or the cache provide a valid value. */
   async start(deadline: Deadline, cacheAfterMs: number = bounds.cacheAfterMs): Promise<void> {
     const useCacheAtMs = this.#core.environment.clock.nowMs() + cacheAfterMs;
-    const loading = this.#cache === null ? null : this.#load(this.#cache, deadline);
-    this.#cachedRevision = loading?.then((contents) => revisionOf(contents?.documents ?? [])) ?? null;
-    const cached = loading === null ? null : await loading;
-    const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
-    if (cached !== null) {
-      await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
-      if (this.#isUnusable && (await this.#hasMissedValue(cached, deadline))) await this.#waitForCluster(deadline);
-      else if (this.#current === null) this.#useCached(cached);
+    this.#loading = this.#cache === null ? null : this.#load(this.#cache, deadline);
+    const loaded = this.#loading === null ? null : await this.#loading;
+    if (loaded !== null || this.#canStartFromDefaults)
+      await this.#waitForCluster({ ...deadline, atMs: Math.min(deadline.atMs, useCacheAtMs) });
+    const originError = loaded === null ? null : findOriginError(loaded.origin, this.#core);
+    if (originError !== null) this.#cacheFailed(originError);
+    if (loaded !== null && originError === null) {
+      if (this.#isUnusable && (await this.#hasMissedValue(loaded, deadline))) await this.#waitForCluster(deadline);
+      else if (this.#current === null) this.#useCached(loaded);
     } else if (this.#canStartFromDefaults) {
-      await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
       // A connected member is probably only slow, and a default may be far from the stored value.
       if (this.#current === null && this.#core.link.isReady) await this.#waitForCluster(deadline);
       if (this.#current === null && !this.#isRejecting) this.#useDefaults();
-    } else {
+    } else if (this.#current === null) {
       await this.#waitForCluster(deadline);
     }
-    if (this.#current === null) throw this.#startError();
+    if (this.#current === null) {
+      // The process is likely to exit.
+      await Promise.all(this.#refusals.map(async ({ attempted }) => attempted));
+      if (this.#current === null) throw this.#startError();
+    }
     this.#mirror.persist(this.#label);
     // Give the caller a chance to add listeners first.
     this.#core.environment.timers.soon(() => {
@@ -107,6 +128,9 @@ export class ConfigHandle<T> implements Config<T> {
       signal: this.signal,
       reach: async (revision, options) => this.#mirror.waitFor(revision, options),
       applied: async () => this.#applied(),
+      refuse: (index, revision, reason) => {
+        if (this.#documents[index]?.isRejected === false) this.#refusals[index]?.update(revision, reason);
+      },
       publish: (cause) => this.#publish(this.#stable, cause, cause.revision),
     });
   }
@@ -217,11 +241,7 @@ export class ConfigHandle<T> implements Config<T> {
     try {
       const options = { label: 'load', deadline: { atMs: atMs + bounds.timeoutGraceMs }, lastError: (): null => null };
       const text = await waitFor(this.#core.environment, Promise.resolve(cache.load()), options);
-      if (text === null) return null;
-      const contents = await decodeCache(text, this.#shape.documents);
-      for (const [index, document] of this.#documents.entries())
-        document.wasValid ||= contents.documents[index] !== null;
-      return contents;
+      return text === null ? null : await decodeCache(text, this.#shape.documents, this.#keys);
     } catch (error) {
       this.#cacheFailed(error);
       return null;
@@ -230,18 +250,26 @@ export class ConfigHandle<T> implements Config<T> {
 
   /** Uses the cached value until the cluster has valid documents. */
   #useCached({ documents, savedMs }: CacheContents): void {
+    this.#markValid(documents);
     for (const [index, document] of this.#documents.entries())
       if (!document.usesDefault) document.valid ??= documents[index] ?? null;
     this.#publish(documents, null);
     this.#savedMs = savedMs;
+    const [cause, saved] = [this.#unusableError?.message ?? this.#label, new Date(savedMs).toJSON()];
+    this.#core.environment.warn?.(`${cause}. Starting from the cache: revision ${this.#revision}, saved at ${saved}`);
+  }
+
+  #markValid(cached: Versions): void {
+    for (const [index, document] of this.#documents.entries()) document.wasValid ||= cached[index] !== null;
   }
 
   #startError(): ConclaveError {
-    const { code, message } = this.#unusableError ?? { code: 'NOT_FOUND', message: 'config: there is no document' };
+    const { code, details, message } =
+      this.#unusableError ?? new ConclaveError('NOT_FOUND', 'config: there is no document');
     const cause = this.#cacheError;
     const detail = cause instanceof Error ? cause.message : 'unknown error';
     const suffix = cause === undefined ? '' : `; the cache also failed: ${detail}`;
-    return new ConclaveError(code, message + suffix, { cause });
+    return new ConclaveError(code, message + suffix, { cause, details });
   }
 
   get value(): T {
@@ -249,7 +277,7 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   get revision(): Revision {
-    return (this.#current as ConfigChange<T>).revision;
+    return this.#revision;
   }
 
   get fromCache(): boolean {
@@ -303,19 +331,25 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   async #validate(view: View, change: MirrorChange | null): Promise<void> {
-    const cachedRevision = this.#current === null || this.fromCache ? this.#cachedRevision : null;
-    if (cachedRevision !== null && view.revision < (await cachedRevision) && (await this.#isSuperseded(view))) return;
+    const cached = this.#loading !== null && (this.#current === null || this.fromCache) ? await this.#loading : null;
+    if (cached !== null && findOriginError(cached.origin, this.#core) === null) {
+      this.#markValid(cached.documents);
+      if (view.revision < revisionOf(cached.documents) && (await this.#isSuperseded(view))) return;
+    }
     let isNew = this.#current === null;
     let hasDeletion = false;
-    for (const document of this.#documents) {
+    for (const [index, document] of this.#documents.entries()) {
       if (!(await document.update(view.get(document.spec.key)))) continue;
-      const { isInvalid, issues, spec } = document;
+      const { isInvalid, isRejected, issues, revision, spec } = document;
+      this.#refusals[index]?.update(revision, isRejected ? formatIssues(issues ?? []) : null);
       // An invalid version leaves the value unchanged.
       isNew ||= document.isUsable;
       hasDeletion ||= isInvalid && document.usesDefault;
       if (isInvalid && issues !== null) {
-        this.#emitOrDefer(() => this.#warnIfUnobserved(document, issues));
-        this.#emitOrDefer(() => this.#events.emit('invalid', issues, change?.revision ?? view.revision, spec.name));
+        this.#emitOrDefer(() => this.#warnIfUnobserved(document, revision, issues));
+        this.#emitOrDefer(() =>
+          this.#events.emit('invalid', issues, revision || (change?.revision ?? view.revision), spec.name),
+        );
       }
     }
     const unusable = this.#documents.find(({ isUsable }) => !isUsable);
@@ -324,12 +358,12 @@ export class ConfigHandle<T> implements Config<T> {
       this.#savedMs = null;
       // A deletion leaves no version that has its revision.
       if (isNew) this.#publish(this.#lastValid, change, hasDeletion ? view.revision : 0);
-      if (isNew || wasCached) this.#save();
+      if (isNew || wasCached) this.#save(this.#lastValid);
     } else {
-      const problem = `config ${unusable.spec.name}: ${formatIssues(unusable.issues ?? [])}`;
-      this.#unusableError = unusable.isRejected
-        ? new ConclaveError('INVALID_ARGUMENT', problem)
-        : new ConclaveError('NOT_FOUND', `${problem}, and there is no default`);
+      const { isRejected, issues, revision, spec } = unusable;
+      this.#unusableError = isRejected
+        ? refusalError(spec.name, revision, issues ?? [])
+        : new ConclaveError('NOT_FOUND', `config ${spec.name}: there is no document, and there is no default`);
     }
     this.#rollout?.validated();
     this.#changed.notify();
@@ -349,20 +383,24 @@ export class ConfigHandle<T> implements Config<T> {
     return false;
   }
 
-  #warnIfUnobserved({ spec, valid }: TrackedDocument, issues: readonly SchemaIssue[]): void {
+  #warnIfUnobserved({ spec, valid }: TrackedDocument, revision: Revision, issues: readonly SchemaIssue[]): void {
     if (this.#events.hasListeners('invalid')) return;
     const fallback = valid === null ? 'the default' : 'the last valid value';
-    this.#core.environment.warn?.(`config ${spec.name} is invalid, so ${fallback} applies (${formatIssues(issues)})`);
+    const at = revision === 0 ? '' : ` at revision ${revision}`;
+    this.#core.environment.warn?.(
+      `config ${spec.name} is invalid${at}, so ${fallback} applies (${formatIssues(issues)})`,
+    );
   }
 
   #publish(stable: Versions, change: Omit<Cause, 'revision'> | null, minRevision = 0): void {
     this.#stable = stable;
-    const documents = this.#rollout === null ? stable : this.#rollout.select(stable);
-    if (documents === null) return;
+    const { isNew, versions: documents } = this.#rollout?.select(stable) ?? { isNew: true, versions: stable };
+    this.#revision = revisionOf(documents);
+    if (!isNew) return;
     const before = this.#current;
     const values = this.#shape.documents.map(({ fallback }, index) => (documents[index] ?? fallback)?.value);
     const value = freezeValue(this.#shape.assemble(values));
-    const revision = Math.max(minRevision, revisionOf(documents));
+    const revision = Math.max(minRevision, this.#revision);
     const { author = null, reason = null } = change ?? {};
     const current = { value, previous: before === null ? value : before.value, revision, author, reason };
     this.#current = current;
@@ -376,8 +414,12 @@ export class ConfigHandle<T> implements Config<T> {
     return this.#documents.map(({ valid }) => valid);
   }
 
-  #save(): void {
-    this.#writer?.save(encodeCache(this.#core.environment.clock.wallMs(), this.#shape.documents, this.#lastValid));
+  #save(documents: Versions): void {
+    const { endpoints, environment, link } = this.#core;
+    if (this.#writer === null || link.cluster === null) return;
+    const { clusterId, foundedAtMs, incarnation } = link.cluster;
+    const origin = { clusterId, foundedAtMs, incarnation, endpoints };
+    this.#writer.save(encodeCache({ savedMs: environment.clock.wallMs(), origin, documents }, this.#keys));
   }
 
   #cacheFailed(error: unknown): void {

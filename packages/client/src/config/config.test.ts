@@ -48,13 +48,13 @@ test('running and new instances agree on the default after a deletion', async (c
   const options = { default: { perSecond: 1 } };
   await client.put('config/l', '{"perSecond":5}');
   await using running = await client.config('l', schema, options);
-  const seen: number[] = [];
-  running.on('change', ({ value }) => seen.push(value.perSecond));
+  const seen: number[][] = [];
+  running.on('change', (change) => seen.push([change.value.perSecond, change.revision]));
   const { revision } = await client.delete('config/l');
   await until(() => warnings.length > 0);
   assert.match(warnings.join(), /so the default applies \(there is no document\)/);
   await using started = await client.config('l', schema, options);
-  assert.deepEqual([running.value, seen, running.revision], [started.value, [1], revision]);
+  assert.deepEqual([running.value, seen, running.revision], [started.value, [[1, revision]], started.revision]);
 });
 
 test('a slow consumer of changes skips to the latest value, across a reconnect', async (context) => {

@@ -21,7 +21,7 @@ export type ConfigDocuments<T> = { readonly [Field in keyof T]: ConfigDocument<T
 export interface ConfigSetOptions extends CallOptions {
   /**
    * Saves valid documents, and provides them at startup if the cluster is unreachable, or an invalid write has
-   * replaced them. Default: no cache.
+   * replaced them. They are used only for the same cluster, namespace and names. Default: no cache.
    */
   readonly cache?: ConfigCache;
   /**
@@ -47,6 +47,7 @@ export interface ConfigChange<T> {
   readonly value: T;
   /** The value that was delivered before this one. Intermediate values may have been skipped. */
   readonly previous: T;
+  /** Like that of the `Config`, except that a deletion and a rollback have their own, so that it never falls. */
   readonly revision: Revision;
   /** The writer's `author` and `reason`. `null` if not set, or if several changes were merged. */
   readonly author: string | null;
@@ -74,7 +75,10 @@ export interface Config<T> extends AsyncDisposable {
    * instance of a class other than `Map`, `Set` and `Date` stays as the schema returned it.
    */
   readonly value: T;
-  /** The revision of the last write or deletion that `value` reflects, or 0 if there is none. */
+  /**
+   * The revision of the last write that `value` reflects, as in the history, or 0 for a default. A candidate has the ID
+   * of its release until that completes. All instances with the same version of a document report the same revision.
+   */
   readonly revision: Revision;
   /**
    * Milliseconds since a member with a quorum last reported on the value, or `Infinity` if none has. For a cached

@@ -1,6 +1,8 @@
-import { limits, toExactText } from '@conclave/protocol';
+import { limits, type Revision, toExactText } from '@conclave/protocol';
 import { check, type Rule } from '../call/argument.ts';
+import { ConclaveError } from '../call/error.ts';
 import { findBigInts, parseJson, readJson } from '../call/json.ts';
+import { hideCiphertext } from './ciphertext.ts';
 import { findShapeProblem } from './document-shape.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
@@ -74,7 +76,8 @@ export async function readDocument(content: string | Uint8Array | null, { schema
   const document = parseDocument(content);
   if (document.issues !== null) return document;
   try {
-    const result = keepDigits(document, await schema['~standard'].validate(document.value));
+    const verify = guardDocument(document, schema);
+    const result = verify(await schema['~standard'].validate(document.value));
     if (result.issues !== undefined) return { issues: result.issues.slice(0, maxIssues) };
     return { ...document, value: result.value };
   } catch (error) {
@@ -84,8 +87,20 @@ export async function readDocument(content: string | Uint8Array | null, { schema
 
 type Result<T> = Awaited<ReturnType<Validates<T>['~standard']['validate']>>;
 
+/** Marks the `~standard` of a schema that is meant to get ciphertext. */
+export const decrypts = { conclaveDecrypts: true } as const;
+
+/** Call this before `schema` gets `document.value`, and pass its result through the returned function. */
+export function guardDocument<T>(document: Parsed, schema: Validates<T>): (result: Result<T>) => Result<T> {
+  const findCiphertext = 'conclaveDecrypts' in schema['~standard'] ? () => null : hideCiphertext(document);
+  return (result) => {
+    const issue = findCiphertext(result.issues === undefined ? result.value : null);
+    return issue === null ? keepDigits(document, result) : { issues: [issue] };
+  };
+}
+
 /** Turns a schema's result into issues if the schema has rounded a whole number, as `z.coerce.number()` does. */
-export function keepDigits<T>({ hasBigInt, text }: Parsed, result: Result<T>): Result<T> {
+function keepDigits<T>({ hasBigInt, text }: Parsed, result: Result<T>): Result<T> {
   if (result.issues !== undefined || !hasBigInt) return result;
   // The schema may have changed its input.
   for (const [path, exact] of findBigInts(parseJson(text))) {
@@ -98,6 +113,12 @@ export function keepDigits<T>({ hasBigInt, text }: Parsed, result: Result<T>): R
 
 function invalid(message: string): Document {
   return { issues: [{ message }] };
+}
+
+/** The error of a reader that cannot use the version of a document with that revision. */
+export function refusalError(name: string, revision: Revision, issues: readonly SchemaIssue[]): ConclaveError {
+  const message = `config ${name} at revision ${revision}: ${formatIssues(issues)}`;
+  return new ConclaveError('INVALID_ARGUMENT', message, { details: { revision } });
 }
 
 export function formatIssues(issues: readonly SchemaIssue[]): string {

@@ -24,12 +24,15 @@ export interface RolloutHost {
   reach(revision: Revision, options: CallOptions): Promise<void>;
   /** Resolves once the application has finished handling the latest change. */
   applied(): Promise<void>;
+  /** Tells operators why the stable version of a document is of no use although it is valid, or `null` once it is. */
+  refuse(index: number, revision: Revision, reason: string | null): void;
   /** Calls `select` again. */
   publish(cause: Cause): void;
 }
 
 /** Why a value changed. */
 export interface Cause {
+  /** The least revision of the `change` event, so that those of successive events do not fall. */
   readonly revision: Revision;
   readonly author: string | null;
   readonly reason: string | null;
@@ -37,8 +40,8 @@ export interface Cause {
 
 /** A rollout as one `Config` sees it. */
 export interface RolloutGuest {
-  /** Returns the versions to deliver instead of the stable ones, or `null` if the application has them already. */
-  select(stable: Versions): Versions | null;
+  /** Returns the versions to deliver instead of the stable ones. `isNew` is false if only their revisions differ. */
+  select(stable: Versions): { readonly versions: Versions; readonly isNew: boolean };
   /** Called after stored versions were validated. */
   validated(): void;
   listenerFailed(error: unknown): void;

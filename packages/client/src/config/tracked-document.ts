@@ -1,3 +1,4 @@
+import type { Revision } from '@conclave/protocol';
 import type { Entry } from '../keys/entry.ts';
 import type { ValidDocument } from './cache.ts';
 import { type DocumentSpec, readDocument } from './document.ts';
@@ -19,6 +20,11 @@ export class TrackedDocument {
 
   constructor(spec: DocumentSpec) {
     this.spec = spec;
+  }
+
+  /** The `modRevision` of the stored version, or 0 if there is none. */
+  get revision(): Revision {
+    return this.#entry?.modRevision ?? 0;
   }
 
   get usesDefault(): boolean {
@@ -53,7 +59,7 @@ export class TrackedDocument {
     }
     if (document.issues !== null) return true;
     const { text, value } = document;
-    const revision = entry?.modRevision ?? 0;
+    const { revision } = this;
     // The first version from the cluster is usually the one that the cache provided.
     const isSame = !wasInvalid && this.valid?.revision === revision && this.valid.text === text;
     this.valid = { text, revision, value };

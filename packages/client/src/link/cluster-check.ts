@@ -2,7 +2,7 @@ import { originalClusterId, ProtocolError, type Welcome } from '@conclave/protoc
 import { ConclaveError } from '../call/error.ts';
 
 /** The history that a client has seen. Founders that reuse a secret derive the same ID, but found at another time. */
-type ClusterIdentity = Pick<Welcome, 'clusterId' | 'foundedAtMs' | 'incarnation'>;
+export type ClusterIdentity = Pick<Welcome, 'clusterId' | 'foundedAtMs' | 'incarnation'>;
 
 const advice = 'check the endpoints, or restart the client';
 

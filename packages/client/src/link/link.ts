@@ -116,8 +116,8 @@ export class Link {
     return this.isAnswering ? (this.#connection?.welcome ?? null) : null;
   }
 
-  get incarnation(): number {
-    return this.#cluster?.incarnation ?? 0;
+  get cluster(): Welcome | null {
+    return this.#cluster;
   }
 
   /** True if a reachable member has reported that it has no quorum, even if the client has since disconnected. */
@@ -375,7 +375,7 @@ export class Link {
     const move = this.#move;
     if (move === null) return this.#trim();
     if (connection.url !== move.url) return;
-    const isExpected = memberId === move.member && incarnation === this.incarnation;
+    const isExpected = memberId === move.member && incarnation === this.#cluster?.incarnation;
     if (!isExpected || !connection.answer.hasQuorum) return this.#endMove();
     move.drain(this.#listeners, (isDrained) => {
       if (!isDrained) return this.#endMove();

@@ -109,6 +109,7 @@ export class MirrorHandle implements Mirror {
   #restores = 0;
   /** Set if no call waits for the first snapshot any more, because a config has started without it. */
   #isUnattended = false;
+  #label = 'the mirror';
 
   constructor(
     core: ClientCore,
@@ -140,6 +141,7 @@ export class MirrorHandle implements Mirror {
   /** Keeps following after a member's refusal, for a reader that cannot be told by an exception. */
   persist(label: string): void {
     this.#isUnattended = true;
+    this.#label = label;
     this.#watcher.persist((error) => this.#core.environment.report(error, `${label} is not updated, and keeps trying`));
   }
 
@@ -226,7 +228,7 @@ export class MirrorHandle implements Mirror {
 
   async close(): Promise<void> {
     await this.#watcher.close();
-    this.#ended.abort(new ConclaveError('CANCELLED', 'the mirror is closed'));
+    this.#ended.abort(new ConclaveError('CANCELLED', `${this.#label} is closed`));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

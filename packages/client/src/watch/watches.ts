@@ -43,12 +43,12 @@ export class Watches implements LinkListener, StreamWire {
     if (this.#isClosed) throw clientClosedError();
     const limit = wireLimits.maxWatchesPerConnection;
     if (this.#streams.size >= limit) {
-      const message = `a client can have at most ${limit} watches`;
+      const message = `a client can have at most ${limit} watches, mirrors and configs: reuse each one, or close() it`;
       throw new ConclaveError('LIMIT_EXCEEDED', message, { details: { limit } });
     }
     const stream = new WatchStream(this, options);
     this.#streams.add(stream);
-    if (this.#link.isConnected) stream.connected({ incarnation: this.#link.incarnation, revision: 0 });
+    if (this.#link.isConnected) stream.connected({ incarnation: this.#link.cluster?.incarnation ?? 0, revision: 0 });
     this.create(stream);
     return stream;
   }

@@ -82,7 +82,7 @@ export class FollowedConfig implements RolloutGuest {
    * A document cannot change while its release is open, so one newer stable value means that the release has ended.
    * That voids all its candidates, even if the trial has not seen the end yet.
    */
-  select(stable: Versions): Versions | null {
+  select(stable: Versions): ReturnType<RolloutGuest['select']> {
     const isCurrent = ([key, { revision }]: [string, ValidDocument]): boolean =>
       revision > (stable[this.keys.indexOf(key)]?.revision ?? 0);
     const releases = [...this.#shown.values()].map(({ candidates }) => [...candidates]);
@@ -95,7 +95,7 @@ export class FollowedConfig implements RolloutGuest {
     });
     this.#delivered = selected;
     this.#wasCandidate = selected.map((version, index) => version !== stable[index]);
-    return isSame ? null : selected;
+    return { versions: selected, isNew: !isSame };
   }
 
   listenerFailed(error: unknown): void {

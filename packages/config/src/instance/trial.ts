@@ -75,8 +75,6 @@ export class Trial {
   #rolling: Rolling;
   /** The latest write of `trying` reports. */
   #reporting: Promise<boolean> = Promise.resolve(false);
-  /** The revision of the latest `trying` report. */
-  #startRevision = 0;
   /** The latest health check. Checks never overlap. */
   #checked: Promise<unknown> = Promise.resolve();
   /** Whether a failed health check fails the trial, because the candidates are applied and any grace period is over. */
@@ -260,7 +258,7 @@ export class Trial {
   /** Gives the candidates to every `Config` that lacks them, or to none. */
   async #adopt(): Promise<void> {
     const { configs } = this.#context;
-    const { name, release, revision: releaseRevision, texts } = this.#rolling;
+    const { id, name, release, revision: releaseRevision, texts } = this.#rolling;
     const joining = [...configs].filter(
       (config) => !this.#adopted.has(config) && config.keys.some((key) => texts.has(key)),
     );
@@ -272,15 +270,18 @@ export class Trial {
     if (this.#isLeaving) return;
     this.#reporting = this.#reportTrying([...texts.keys()], releaseRevision);
     if (!(await this.#reporting)) return;
-    const revision = this.#startRevision;
     const validated = await this.#call(schemaFailed, async () =>
-      Promise.all(joining.map(async (config) => [config, await config.validate(texts, revision, signal)] as const)),
+      Promise.all(joining.map(async (config) => [config, await config.validate(texts, id, signal)] as const)),
     );
     signal.throwIfAborted();
     const listenerFailed = (error: unknown): void => this.#fail(this.#explain('a listener failed', error));
     for (const [config, candidates] of validated) {
       this.#adopted.add(config);
-      config.show(name, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
+      config.show(
+        name,
+        { candidates, listenerFailed },
+        { revision: id, author: release.author, reason: release.reason },
+      );
     }
     await this.#call('a listener failed', async () => Promise.all(joining.map(async ({ host }) => host.applied())));
   }
@@ -303,7 +304,6 @@ export class Trial {
     );
     if (result.ok) {
       for (const key of keys) this.#reported.add(key);
-      this.#startRevision = result.revision;
       return true;
     }
     for (const [index, entry] of result.results.entries()) {
@@ -377,7 +377,7 @@ export class Trial {
       await Promise.allSettled([...this.#adopted].map(async (config) => config.reach(revision, options)));
     }
     const reason = this.#failure ?? (revision === null ? 'the session has ended' : 'the release was rolled back');
-    const cause = { revision: revision ?? this.#startRevision, author: null, reason };
+    const cause = { revision: revision ?? this.#rolling.revision, author: null, reason };
     for (const config of this.#adopted) config.withdraw(this.#rolling.name, cause);
   }
 }

@@ -130,7 +130,7 @@ const planted: readonly Bug[] = [
         file: 'client/src/config/config-handle.ts',
         find: '    this.#current = current;\n',
         replace: `    this.#current = current;
-    this.#writer?.save(encodeCache(this.#core.environment.clock.wallMs(), this.#shape.documents, documents));
+    this.#save(documents);
 `,
       },
     ],

@@ -156,7 +156,7 @@ export class Application {
       load: async () => this.#files.get(file) ?? null,
       save: async (contents) => {
         const { documents } = JSON.parse(contents) as { documents: Record<string, { text: string }> };
-        const texts = new Map(Object.entries(documents).map(([name, { text }]) => [name, text]));
+        const texts = new Map(Object.entries(documents).map(([key, { text }]) => [key.replace('config/', ''), text]));
         this.#observe(run, (observer) => observer.onCached?.(run, texts));
         if (run.client.process.isAlive) this.#files.set(file, contents);
       },
