@@ -49,6 +49,7 @@ function causeOf(errors: readonly OutputUnit[], subschemas: Subschemas): OutputU
 function quote(constraint: unknown, subschemas: Subschemas): string {
   const withPointers = (name: string, value: unknown): unknown => {
     if (name === '$anchor') return undefined;
+    if (typeof value === 'bigint') return JSON.rawJSON(`${value}`);
     const target = name === '$ref' && typeof value === 'string' ? subschemas[value] : undefined;
     return target === undefined ? value : Object.keys(subschemas).find((path) => subschemas[path] === target);
   };

@@ -1,10 +1,11 @@
+import { parseJson as parseExactly } from '@conclave/client/internal';
 import { configLimits } from '@conclave/config/internal';
 import { findRepeatedField, scanJson } from '@conclave/protocol';
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Parses JSON with at most `maxItems` array items and fields, ignoring a byte order mark. The message of its
+ * Parses JSON as the SDK does, if it has at most `maxItems` array items and fields. The message of its
  * `SyntaxError` completes a sentence, and never quotes a value.
  */
 export function parseJson(bytes: Uint8Array, maxItems: number = Number.POSITIVE_INFINITY): unknown {
@@ -37,7 +38,7 @@ function decode(bytes: Uint8Array): string {
 
 function parseText(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseExactly(text);
   } catch (error) {
     // V8 gives either a position or an excerpt.
     const position = /^[^"]* at position (\d+)/.exec((error as Error).message)?.[1];

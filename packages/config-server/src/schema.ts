@@ -1,6 +1,7 @@
 // Reads a JSON Schema. The standard tells a validator to ignore what it does not understand, so a typo would leave a
 // document unprotected. Here a keyword is enforced, is an annotation, or makes the whole schema invalid.
 import type { SchemaObject as Schema } from '@cfworker/json-schema';
+import { parseJson, stringifyJson } from '@conclave/client/internal';
 import { pointer } from '@conclave/config/internal';
 import { formats } from './formats.ts';
 import { isObject } from './json.ts';
@@ -57,8 +58,10 @@ function listOr(item: Read, other: Read): Read {
 const schema: Read = (operand, path, subschema) => subschema(operand, path);
 const anything: Read = (operand) => operand;
 const text = plain('a string', (operand) => typeof operand === 'string');
-const number = plain('a number', (operand) => typeof operand === 'number');
-const count = plain('an integer of at least 0', (operand) => Number.isInteger(operand) && (operand as number) >= 0);
+const isNumber = (operand: unknown): operand is number | bigint => ['number', 'bigint'].includes(typeof operand);
+const number = plain('a number', isNumber);
+const isCount = (operand: unknown): boolean => isNumber(operand) && Number.isInteger(Number(operand)) && operand >= 0;
+const count: Read = (...input) => Number(plain('an integer of at least 0', isCount)(...input));
 const typeName = choice('null', 'boolean', 'integer', 'number', 'string', 'array', 'object');
 const dialects = ['https://json-schema.org/draft/2020-12/schema', 'http://json-schema.org/draft-07/schema'];
 
@@ -108,7 +111,7 @@ const keywordsByType: Readonly<Record<string, Readonly<Record<string, Read>>>> =
     maximum: number,
     exclusiveMinimum: number,
     exclusiveMaximum: number,
-    multipleOf: plain('a positive number', (operand) => typeof operand === 'number' && operand > 0),
+    multipleOf: plain('a positive number', (operand) => isNumber(operand) && operand > 0 && operand < Infinity),
   },
   string: {
     minLength: count,
@@ -200,7 +203,7 @@ export function readSchema(root: unknown): Subschemas {
     const target = `${first}${isPointer ? decodePercents(hash.slice(1)) : ''}`;
     if (first === undefined || subschemas[target] === undefined)
       throw new SchemaError(`${path}/$ref`, 'must point to a part of this schema');
-    const other = others.find((each) => JSON.stringify(subschemas[each]) !== JSON.stringify(subschemas[first]));
+    const other = others.find((each) => stringifyJson(subschemas[each]) !== stringifyJson(subschemas[first]));
     if (other !== undefined) throw new SchemaError(`${path}/$ref`, `could mean ${first || 'the root'} or ${other}`);
     if (secrets.some((secret) => `${secret}/`.startsWith(`${target}/`)))
       throw new SchemaError(`${path}/$ref`, 'must not lead to a secret field, which would not be secret there');
@@ -272,9 +275,9 @@ function readFormat(format: string, parent: Schema, path: string): Schema[] {
   requireType(parent, isNumeric ? 'number' : 'string', path);
   if (isNumeric) {
     if (!format.includes('int')) return [];
-    const size = 2 ** Number(bits ?? 64);
-    const minimum = unsigned ? 0 : -size / 2;
-    return [{ multipleOf: 1, minimum, exclusiveMaximum: minimum + size }];
+    const size = 2n ** BigInt(bits ?? 64);
+    const minimum = unsigned ? 0n : -size / 2n;
+    return [parseJson(`{"multipleOf":1,"minimum":${minimum},"exclusiveMaximum":${minimum + size}}`) as Schema];
   }
   if (Object.hasOwn(formats, format)) return [{ format }];
   // Zod names formats of its own, such as cidrv4, and defines each one by a pattern.

@@ -1,6 +1,7 @@
 // Runs schemas, which may be hostile. A member calls this only in a child process (`validator.ts`).
 import { validate as evaluate, type Schema } from '@cfworker/json-schema';
 import { findShapeProblem } from '@conclave/client/internal';
+import { withExactNumbers } from './exact-numbers.ts';
 import { explain } from './explain.ts';
 import { formats } from './formats.ts';
 import { parseStrictJson } from './json.ts';
@@ -28,9 +29,11 @@ export async function validate(validation: Validation): Promise<Problem | null> 
   if (hasInfinity(json)) return notJson(`has a number beyond ±${Number.MAX_VALUE}`);
   try {
     const subschemas = readSchema(schema);
-    if (secretProblem !== null || json === undefined) return secretProblem;
-    limitUniqueItems(subschemas, json);
-    const { errors, valid } = evaluate(json, subschemas[''] as Schema, { formats });
+    if (secretProblem !== null || value === null) return secretProblem;
+    const { errors, valid } = withExactNumbers(new TextDecoder().decode(value), json, subschemas, (judged) => {
+      limitUniqueItems(subschemas, judged);
+      return evaluate(judged, subschemas[''] as Schema, { formats });
+    });
     return valid ? null : explain(errors, subschemas, json);
   } catch (error) {
     if (error instanceof SchemaError) return { in: 'schema', rule: 'schema', path: error.path, message: error.message };
