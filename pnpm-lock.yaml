@@ -585,6 +585,9 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
   packages/client:
     dependencies:

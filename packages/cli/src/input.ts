@@ -21,7 +21,7 @@ export async function readInput<T>(label: string, reading: Promise<T>): Promise<
   });
 }
 
-function readInputSync<T>(label: string, read: () => T, hint = ''): T {
+export function readInputSync<T>(label: string, read: () => T, hint = ''): T {
   try {
     return read();
   } catch (error) {
@@ -36,12 +36,6 @@ export function readFlagFile(flag: string, path: string, rules: InputRules): str
 
 export async function readJson(label: string, source: InputSource): Promise<JsonInput> {
   return parseJson(label, await readInput(label, readText(source, valueInput)));
-}
-
-/** For many small files, this takes a fraction of the time of `readJson`. */
-export function readJsonFile(path: string): JsonInput {
-  const text = readInputSync(path, () => readTextSync(path, valueInput));
-  return parseJson(path, text);
 }
 
 export function parseJson(label: string, text: string, hint = ''): JsonInput {

@@ -11,7 +11,7 @@ import {
   type Problem,
 } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
-import { clientFlags, defaultTimeoutMs, parseTarget, suggestLocalCluster } from '../client.ts';
+import { type Connection, clientFlags, defaultTimeoutMs, parseTarget, suggestLocalCluster } from '../client.ts';
 import {
   agree,
   areSplit,
@@ -27,6 +27,7 @@ import { toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
+import { checkDocuments } from './check-documents.ts';
 import type { Finding } from './check-finding.ts';
 import { checkLocks } from './check-locks.ts';
 
@@ -58,12 +59,13 @@ export const check: Command = command({
   summary: 'Diagnose cluster problems and suggest fixes.',
   details: [
     'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
-    'A lock that has been held for a minute while other requests wait for it is a problem too.',
+    'A lock that has been held for a minute while other requests wait for it is a problem too, and so is a',
+    'document that an application has refused in the last five minutes, until the document changes.',
     'Wrong credentials or TLS settings are an error, even with --wait.',
     '',
     'Use --wait between the restarts of members. It counts a member that is behind, or does not have its role yet, as',
-    'a problem. A slow disk, frequent elections, mass expiry, failing tasks, expiring tokens and stuck locks are then',
-    'notes.',
+    'a problem. A slow disk, frequent elections, mass expiry, failing tasks, expiring tokens, stuck locks and',
+    'refused documents are then notes.',
   ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: checkFlags,
@@ -172,11 +174,16 @@ async function examine(
     ...(await checkProgress(survey, timeoutMs, isWaiting ? 'problem' : 'note')),
     ...details.flatMap((member) => (member === null ? [] : checkWatchLag(member))),
     ...checkReleases(survey),
-    // Reading a lock needs a leader, and there is a problem anyway without one.
-    ...(status.leader === null
-      ? []
-      : await checkLocks({ client, call: { timeoutMs: timeoutMs / 2 } }, isWaiting).catch(describeUncheckedLocks)),
+    // Reading needs a leader, and there is a problem anyway without one.
+    ...(status.leader === null ? [] : await checkContents({ client, call: { timeoutMs: timeoutMs / 2 } }, isWaiting)),
   ];
+}
+
+async function checkContents(connection: Connection, isWaiting: boolean): Promise<Finding[]> {
+  const checks = Object.entries({ locks: checkLocks, documents: checkDocuments }).map(async ([subject, run]) =>
+    run(connection, isWaiting).catch((error: unknown) => describeUnchecked(subject, error)),
+  );
+  return (await Promise.all(checks)).flat();
 }
 
 function describeProblem({ detail, kind, member, severity, sinceMs }: Problem): Finding {
@@ -251,10 +258,10 @@ async function checkProgress(
   });
 }
 
-function describeUncheckedLocks(error: unknown): Finding[] {
+function describeUnchecked(subject: string, error: unknown): Finding[] {
   if (!ConclaveError.is(error)) throw error;
   return [
-    { severity: 'note', message: `The locks were not checked: ${error.message}.`, remedy: 'Check again shortly.' },
+    { severity: 'note', message: `The ${subject} were not checked: ${error.message}.`, remedy: 'Check again shortly.' },
   ];
 }
 

@@ -75,7 +75,9 @@ test('export, a new cluster and apply give equal documents and policies, and the
   );
   // The order of a policy's fields does not matter.
   writeFiles('copy', { 'policies/exact.json': { rollout, approval: 'admin', schema: { type: 'object' } } });
-  assert.deepEqual(await run('apply copy', 0, second.environment), { code: 0, stdout: 'no changes', stderr: '' });
+  const { stderr, stdout } = await run('apply copy', 0, second.environment);
+  assert.equal(stdout, 'no changes');
+  assert.match(stderr, /^.*unborn\.json is for the document unborn, which is neither.*$/);
   assert.equal((await other.list('any')).revision, revision);
 });
 
@@ -99,11 +101,11 @@ test('export and apply delete nothing, and name what only one side has', async (
 });
 
 test('apply refuses a directory with nothing to read, or with a file or folder that it would skip', async () => {
-  writeFiles('yaml', { 'documents/limits.yaml': 'a: 1' });
-  assert.match((await apply('yaml', 2)).stderr, /limits\.yaml is not named NAME\.json.*\n.*has no documents/);
+  writeFiles('toml', { 'documents/limits.toml': 'a = 1' });
+  assert.match((await apply('toml', 2)).stderr, /limits\.toml is not named NAME\.json.*\n.*has no documents/);
   writeFiles('empty', { 'documents/.gitkeep': '' });
   await apply('empty', 2);
-  const strays = ['documents/b.yml', 'documents/b.JSON', 'policies/a.jsn', 'policy/a.json', 'polices/a.json'];
+  const strays = ['documents/a.YAML', 'documents/b.JSON', 'policies/a.jsn', 'policy/a.json', 'polices/a.json'];
   for (const [i, stray] of strays.entries()) {
     writeFiles(`stray${i}`, { 'documents/a.json': '1', 'documents/README.md': '', 'docs/a': '', [stray]: '{}' });
     assert.match((await apply(`stray${i}`, 1)).stderr, /^.* is not (named|read).*\n.*cannot be applied.*$/, stray);
@@ -144,7 +146,7 @@ test('apply lists the problems of all files, and then writes nothing', async () 
   const { stderr } = await run('apply broken --namespace broken/', 1);
   assert.match(
     stderr,
-    /^syntax: .*syntax\.json: it is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*valid keys are schema, approval, .*\norphan: /,
+    /^.*orphan\.json is for.*\nsyntax: .*syntax\.json: it is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*valid keys are schema, approval, .*\norphan: /,
   );
   assert.equal(await currentRevision(), before);
 });

@@ -77,6 +77,11 @@ class Host {
     return fs.readdirSync(this.directory).filter((name) => name.startsWith('.'));
   }
 
+  /** The hidden files, apart from the lock of a command that runs. */
+  get leftovers(): string[] {
+    return this.hiddenFiles.filter((name) => !name.endsWith('-lock'));
+  }
+
   get #options(): { readonly cwd: string; readonly env: Readonly<Record<string, string>> } {
     return { cwd: this.directory, env: cluster.environment };
   }
@@ -173,7 +178,7 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
     await set('proxy', stable.replace('200 one', '200 two'));
     assert.equal((await ended('proxy')).state, 'completed');
     await serves('two');
-    await until(() => hosts.every((host) => host.hiddenFiles.length === 0));
+    await until(() => hosts.every((host) => host.leftovers.length === 0));
     assert.deepEqual(
       hosts.map((host) => host.read('checks')),
       ['xxx', 'x', 'x'],
@@ -240,7 +245,7 @@ test('a failed reload restores the old file, shows in the live key and is tried 
   assert.match(host.read('loaded') ?? '', /^ba/);
   fs.writeFileSync(host.path('fixed'), '');
   await until(async () => (await error()) === undefined);
-  assert.deepEqual([host.read(), host.hiddenFiles], ['b', []]);
+  assert.deepEqual([host.read(), host.leftovers], ['b', []]);
 });
 
 test('a repair stays in the file while the program is down, and is reloaded after a restart of render', async () => {
@@ -393,6 +398,35 @@ test('SIGTERM withdraws a candidate, and so does a start without the cluster aft
   await using restarted = host.start('--reload', logReload, '--endpoints', 'ws://127.0.0.1:1');
   assert.equal((await restarted.waitForExit(waitTimeoutMs)).code, 3);
   assert.deepEqual([host.read(), host.read('loaded'), host.hiddenFiles], ['a', 'abaca', []]);
+});
+
+test('--once leaves a candidate to the command that runs, also from within its --reload', async () => {
+  const host = new Host('restarted');
+  await manage('restarted', 'good', 0);
+  const once = [process.execPath, ...conclaveArguments(['config', 'render', 'restarted', 'app.conf', '--once'])];
+  const restart = `${once.map((word) => `'${word}'`).join(' ')} && cp app.conf loaded`;
+  await using _render = host.start('--reload', restart, '--health', 'grep -q good loaded');
+  await host.until('loaded', 'good');
+  await set('restarted', 'broken');
+  assert.match((await ended('restarted')).outcome ?? '', /--health exited with 1/);
+  await set('restarted', 'good again');
+  assert.equal((await ended('restarted')).state, 'completed');
+});
+
+test('a candidate fails if the file loses it, and a second command waits for the end of the first', async () => {
+  const host = new Host('shared');
+  await manage('shared', 'a', forever);
+  await using first = host.start('--instance', 'first');
+  await host.until('app.conf', 'a');
+  await set('shared', 'b');
+  await host.until('app.conf', 'b');
+  await using second = host.start('--instance', 'second');
+  await second.line(/waits for its end/, waitTimeoutMs);
+  assert.equal(host.read(), 'b');
+  fs.writeFileSync(host.path(), 'a');
+  assert.match((await ended('shared')).outcome ?? '', /something else has changed app\.conf/);
+  await first.kill();
+  await second.line(/has the stable value/, waitTimeoutMs);
 });
 
 test('on a full disk, a rollback still works and only a larger value waits for space', {

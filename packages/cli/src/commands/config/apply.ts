@@ -35,10 +35,10 @@ const headings: Readonly<Record<Exclude<Action, 'keep'>, string>> = {
 export const apply: Command = command({
   summary: 'Make the documents and policies of the namespace match a directory.',
   details: [
-    'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
-    'writes new documents and changed policies, in the order of the plan. Last, one transaction writes or proposes the',
-    'changed values, of at most 32 documents that have a policy. Formatting and the order of fields are no change.',
-    'It deletes nothing, and is safe to run again.',
+    'DIR has the layout that `config export` writes, and each file may be YAML instead: NAME.yaml or NAME.yml.',
+    'The command checks every file and prints a plan first. It then writes new documents and changed policies, in the',
+    'order of the plan. Last, one transaction writes or proposes the changed values, of at most 32 documents that have',
+    'a policy. The format and the order of fields are no change. It deletes nothing, and is safe to run again.',
     'It refuses a file that would undo a rollback or a forced change. It never ends an open release,',
     'but exits with 1 if an earlier `apply` has proposed a value that DIR no longer has, as after a revert.',
   ],

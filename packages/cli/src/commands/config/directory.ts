@@ -1,4 +1,5 @@
-// The files of `export` and `apply`: DIR/documents/NAME.json and DIR/policies/NAME.json.
+// The files of `export` and `apply`: DIR/documents/NAME.json and DIR/policies/NAME.json, or NAME.yaml or NAME.yml.
+import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { suggestName } from '@conclave/client/internal';
@@ -8,12 +9,24 @@ import { printError, warnOnce } from '../../output.ts';
 export type Folder = 'documents' | 'policies';
 
 const folders: readonly Folder[] = ['documents', 'policies'];
+/** That of new files. */
 const extension = '.json';
+const extensions = [extension, '.yaml', '.yml'];
+const expectedNames = 'NAME.json, NAME.yaml or NAME.yml';
 /** The limit of common file systems. */
 const maxFileNameBytes = 255;
 
+/** Returns the path that a new file gets. */
 export function fileOf(directory: string, folder: Folder, name: string): string {
   return join(directory, folder, name + extension);
+}
+
+/** Returns the path of the name's file, or `null`. Throws if it has several. */
+export function findFile(directory: string, folder: Folder, name: string): string | null {
+  const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
+  const paths = extensions.map((ending) => join(directory, folder, name + ending)).filter(isFile);
+  if (paths.length > 1) throw new UsageError(`${paths.join(' and ')} have the same name: delete all but one`);
+  return paths[0] ?? null;
 }
 
 /** Returns the names that have a file. */
@@ -28,19 +41,18 @@ export async function namesToApply(directory: string): Promise<Record<Folder, Se
   for (const folder of folders) {
     const files = await filesIn(directory, folder);
     names[folder] = new Set(toNames(files));
-    for (const file of files.filter((each) => !/\.(?:json|md)$/.test(each))) {
+    for (const file of files.filter((each) => nameOf(each) === null && !each.endsWith('.md'))) {
       const path = join(directory, folder, file);
-      // The source or the backup of a file that is read, such as limits.yaml or limits.json~ beside limits.json.
-      if (names[folder].has(file.replace(/\.json[^/]+$|\.[^./]*$/, '')))
-        warnOnce(`${path} is ignored, because its name does not end in ${extension}`);
-      else problems.push(`${path} is not named NAME${extension}, and only JSON is read: convert, rename or move it`);
+      // The source or the backup of a file that is read, such as limits.cue or limits.json~ beside limits.json.
+      const isRelated = names[folder].has(file.replace(/\.(?:json|ya?ml)[^/]+$|\.[^./]*$/, ''));
+      if (isRelated && nameOf(file.toLowerCase()) === null)
+        warnOnce(`${path} is ignored, because it is not named ${expectedNames}`);
+      else problems.push(`${path} is not named ${expectedNames}: convert, rename or move it`);
     }
   }
   for (const problem of problems) printError(problem);
   if (names.documents.size + names.policies.size === 0)
-    throw new UsageError(
-      `${directory} has no documents/NAME.json or policies/NAME.json, as \`config export\` writes them`,
-    );
+    throw new UsageError(`${directory} has no documents/NAME.json or policies/NAME.json, nor such YAML files`);
   if (problems.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
   return names;
 }
@@ -77,8 +89,13 @@ function ignoreMissing(error: unknown): never[] {
   throw error;
 }
 
+function nameOf(file: string): string | null {
+  const ending = extensions.find((each) => file.endsWith(each));
+  return ending === undefined ? null : file.slice(0, -ending.length);
+}
+
 function toNames(files: readonly string[]): string[] {
-  return files.flatMap((file) => (file.endsWith(extension) ? file.slice(0, -extension.length) : [])).toSorted();
+  return [...new Set(files.flatMap((file) => nameOf(file) ?? []))].toSorted();
 }
 
 /** Throws unless each name has a file of its own inside the directory, from which `namesIn` gets the name back. */

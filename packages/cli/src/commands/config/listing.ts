@@ -12,8 +12,10 @@ import type { NamespaceFlags } from '../../namespace.ts';
 import { formatCount, report, warnOnce } from '../../output.ts';
 import { listScopes, tabulate } from '../../scopes.ts';
 import { checkNamespace } from '../../unknown-names.ts';
-import { checkNames, type Folder, fileOf, namesIn } from './directory.ts';
+import { checkNames, type Folder, fileOf, findFile, namesIn } from './directory.ts';
 import { documentFlags, withDocuments } from './document.ts';
+import { isYamlFile, readDocumentFile, updatedYaml, withPolicyDefaults } from './document-files.ts';
+import { isSame } from './reversals.ts';
 
 /** Files that are written together share the wait for the disk. */
 const maxOpenFiles = 32;
@@ -71,7 +73,7 @@ export const exportDocuments: Command = command({
   summary: 'Write all documents and policies of the namespace to a directory.',
   details: [
     'Writes DIR/documents/NAME.json byte for byte and DIR/policies/NAME.json, all as of one revision. It deletes no',
-    'files, but warns about those that the cluster lacks.',
+    'files, but warns about those that the cluster lacks. A YAML file stays YAML, and changes only where it differs.',
   ],
   json: '{documents,policies,stale}, each a list of files',
   arguments: ['DIR'],
@@ -122,13 +124,16 @@ async function saveFolder(
   entries: ByName,
   encode: (entry: Entry) => Uint8Array,
 ): Promise<Record<'saved' | 'stale', string[]>> {
-  const pathOf = (name: string): string => fileOf(directory, folder, name);
+  const pathOf = (name: string): string => findFile(directory, folder, name) ?? fileOf(directory, folder, name);
   const all = [...entries];
   for (const path of new Set([join(directory, folder), ...all.map(([name]) => dirname(pathOf(name)))]))
     await makeDirectory(path);
   const save = async ([name, entry]: [string, Entry]): Promise<void> => {
-    await using file = await openOutputFile(pathOf(name));
-    await file.write(encode(entry));
+    const path = pathOf(name);
+    if (isYamlFile(path) && (await isCurrent(path, folder, entry.text()))) return;
+    const content = isYamlFile(path) ? Buffer.from(await updatedYaml(path, entry.text())) : encode(entry);
+    await using file = await openOutputFile(path);
+    await file.write(content);
     await file.commit();
   };
   for (let start = 0; start < all.length; start += maxOpenFiles) {
@@ -138,6 +143,11 @@ async function saveFolder(
   }
   const stale = (await namesIn(directory, folder)).filter((name) => !entries.has(name));
   return { saved: [...entries.keys()].map(pathOf), stale: stale.map(pathOf) };
+}
+
+async function isCurrent(path: string, folder: Folder, stored: string): Promise<boolean> {
+  const { text, value } = await readDocumentFile(path);
+  return isSame(folder === 'policies' ? stringifyJson(withPolicyDefaults(value)) : text, stored);
 }
 
 function indentJson(entry: Entry): Uint8Array {

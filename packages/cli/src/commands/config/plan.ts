@@ -1,26 +1,18 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
 
-import { findRepeatedField, limits, stringifyJson, unwrap } from '@conclave/client/internal';
+import { limits, stringifyJson, suggestName, unwrap } from '@conclave/client/internal';
 import type { Difference, Policy, StoredDocument } from '@conclave/config';
-import {
-  differences,
-  findCopiedSecret,
-  isOpen,
-  keyOf,
-  readAllStored,
-  requiresRelease,
-  secretsIn,
-} from '@conclave/config/internal';
+import { checkLoadable, differences, isOpen, keyOf, readAllStored, requiresRelease } from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
-import { type JsonInput, readJsonFile } from '../../input.ts';
-import { formatError, printError } from '../../output.ts';
-import { type Folder, fileOf, namesToApply } from './directory.ts';
+import { formatError, printError, warnOnce } from '../../output.ts';
+import { type Folder, fileOf, findFile, namesToApply } from './directory.ts';
+import { exactValue, readDocumentFile, withPolicyDefaults } from './document-files.ts';
 import { checkPolicyNames, warnOfUncheckedNames } from './policy-names.ts';
-import { findReversal, isSame } from './reversals.ts';
+import { findReversal, hasValue } from './reversals.ts';
 
 /**
  * How a value gets into the cluster. `create` and `migrate` write it in one transaction with its new policy, if it has
@@ -70,12 +62,15 @@ export async function makePlan(
   const keys = all.map((name) => keyOf(client, name));
   for (const [index, stored] of (await readAllStored(unwrap(client).root, keys, call)).entries()) {
     const name = all[index]!;
-    const read = (folder: Folder): JsonInput | null =>
-      names[folder].has(name) ? readJsonFile(fileOf(directory, folder, name)) : null;
+    // A link to nowhere is listed but not found, and reading it says so.
+    const pathIn = (folder: Folder): string | null =>
+      names[folder].has(name) ? (findFile(directory, folder, name) ?? fileOf(directory, folder, name)) : null;
     try {
-      const [document, file] = [read('documents'), read('policies')];
-      const policy = file && toPolicy(stored.key, file.value);
-      wanted.push({ name, stored, policy, text: document && withStoredFormat(document.text, stored) });
+      const [path, policyPath] = [pathIn('documents'), pathIn('policies')];
+      const text = path === null ? null : withStoredFormat((await readDocumentFile(path)).text, stored);
+      const policy = policyPath === null ? null : await readPolicy(stored.key, policyPath);
+      if (policyPath !== null && (text ?? stored.text) === null) checkUnusedPolicy(policyPath, name, stored, names);
+      wanted.push({ name, stored, policy, text });
     } catch (error) {
       problems.set(name, formatError(error));
     }
@@ -110,19 +105,27 @@ export async function makePlan(
   return { changes, names };
 }
 
-/** Checks a policy as a member does, and orders its settings. Unlike `parsePolicy`, it keeps long numbers exact. */
-function toPolicy(key: string, value: unknown): Policy {
-  const policy = parsePolicy(key, Buffer.from(stringifyJson(value)));
-  const { schema } = value as Policy;
-  return schema === undefined ? policy : { ...policy, schema };
+/** Checks a policy as a member does, and orders its settings. */
+async function readPolicy(key: string, path: string): Promise<Policy> {
+  const value = exactValue(path, await readDocumentFile(path));
+  return parsePolicy(key, Buffer.from(stringifyJson(withPolicyDefaults(value))));
+}
+
+/** A policy may precede its document. But a new one with a slip in its name would leave a document unprotected. */
+function checkUnusedPolicy(path: string, name: string, stored: StoredDocument, names: Plan['names']): void {
+  const problem = `${path} is for the document ${name}, which is neither in documents/ nor in the cluster`;
+  const unprotected = [...names.documents.difference(names.policies)];
+  const twin = unprotected.find((other) => other.toLowerCase() === name.toLowerCase());
+  const suggestion = twin === undefined ? suggestName(name, unprotected) : `. Did you mean ${twin}?`;
+  if (suggestion !== '' && stored.policy === null) throw new Error(problem + suggestion);
+  warnOnce(problem + suggestion);
 }
 
 /** Returns the cluster's text if it has the same value as `text`, so that all later steps can compare texts. */
 function withStoredFormat(text: string, { release, text: stable }: StoredDocument): string {
   const known = [isOpen(release) ? (release?.text ?? null) : null, stable];
   if (known.includes(text)) return text;
-  // Programs disagree on the value of a text with a repeated field, so removing one is a change.
-  return known.find((other) => other !== null && isSame(other, text) && findRepeatedField(other) === null) ?? text;
+  return known.find((other) => hasValue(other, text)) ?? text;
 }
 
 /** Returns whether the value is part of the final transaction. */
@@ -149,10 +152,9 @@ async function planDocument(wanted: Wanted): Promise<Change> {
     throw new Error(
       'it was deleted, and its policy requires releases: remove the file, or use `config rollback` first',
     );
-  const copied = policy === null && changesValue ? findCopiedSecret(stored.key, secretsIn(text)) : null;
-  if (copied !== null) throw new Error(`the value ${copied.message}`);
   const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text, stored) : null;
   if (problem !== null) throw new Error(problem);
+  if (policy === null && changesValue) checkLoadable(stored.key, text);
   const change = {
     name,
     stored,

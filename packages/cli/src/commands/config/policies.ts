@@ -14,15 +14,18 @@ import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { readJson } from '../../input.ts';
 import { type Cell, printJson, printLine, report, reportRemoved, warnOnce } from '../../output.ts';
 import { type DocumentFlags, documentFlags, mayWrite, notFound, withDocument } from './document.ts';
+import { exactValue, readDocumentFile, readDocumentFromStdin } from './document-files.ts';
 import { checkPolicyNames } from './policy-names.ts';
 import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
 export const schema: Command = command({
   summary: 'Print or store the JSON Schema that every value of the document must match.',
-  details: ['FILE has a schema of draft 2020-12 or draft 7, which must accept the stored value. Pass - to read stdin.'],
+  details: [
+    'FILE has a schema of draft 2020-12 or draft 7 as JSON or YAML. Pass - to read stdin.',
+    'The schema must accept the stored value.',
+  ],
   json: '{name,schema,revision?}',
   arguments: ['NAME', '[FILE]'],
   mayBeStdin: '[FILE]',
@@ -111,9 +114,9 @@ function cleared({ recipients, schema: kept }: Policy): Policy {
 }
 
 async function readSchema(file: string): Promise<Schema> {
-  const { value } = await (file === '-' ? readJson('the schema', process.stdin) : readJson(file, file));
+  const label = file === '-' ? 'the schema' : file;
   // The member checks it.
-  return value as Schema;
+  return exactValue(label, await (file === '-' ? readDocumentFromStdin(label) : readDocumentFile(file))) as Schema;
 }
 
 async function printSchema(flags: DocumentFlags, name: string): Promise<void> {

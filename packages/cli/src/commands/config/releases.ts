@@ -1,5 +1,6 @@
+import { unwrap } from '@conclave/client/internal';
 import { approveRelease, inspectConfig, inspectRelease, listInstances } from '@conclave/config';
-import { awaitsApproval } from '@conclave/config/internal';
+import { awaitsApproval, findRefusal } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { integer, toggle } from '../../command-line/flag.ts';
@@ -16,7 +17,8 @@ export const status: Command = command({
     'stderr, and exits with 1 if the release is rolled back.',
   ],
   json: [
-    '{name,release,instances,rejecting:[{id,reason}]}, where release is null or',
+    '{name,release,instances,refused,rejecting:[{id,reason}]}, where refused is null or {revision,reason}, and release',
+    'is null or',
     '{state,revision,author,reason,approver?,comment?,outcome?,step?,waitingFor,documents:[{key,differences,progress}]}',
   ].join('\n'),
   arguments: ['NAME'],
@@ -37,10 +39,15 @@ export const status: Command = command({
           : await inspectRelease(client, name, { ...call, revision });
       const instances = await listInstances(client, name, call);
       const rejecting = instances.flatMap(({ error, id }) => (error === undefined ? [] : { id, reason: error }));
-      if (flags.json) printJson({ name, release: shown && jsonRelease(shown), instances: instances.length, rejecting });
+      const refusal = await findRefusal(unwrap(client).root, stored.key, call);
+      const refused = refusal && { revision: refusal.revision, reason: refusal.reason };
+      const release = flags.json && shown !== null ? jsonRelease(shown) : null;
+      if (flags.json) printJson({ name, release, instances: instances.length, refused, rejecting });
       else {
         if (shown === null) printLine(`${name} has no release, and ${formatCount(instances.length, 'instance')}`);
         else printRelease(shown);
+        if (refused !== null)
+          printLine(`an application refuses ${name} at revision ${refused.revision}: ${refused.reason}`);
         printInstances('rejects the stable value', rejecting);
       }
       return flags.wait && shown?.release.state === 'rolled-back' ? exitCode.negative : exitCode.ok;

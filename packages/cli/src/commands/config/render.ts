@@ -1,8 +1,16 @@
 import { once } from 'node:events';
 import { hostname } from 'node:os';
-import { ConclaveError, type StandardSchema } from '@conclave/client';
-import { documentKey, formatIssues, parseDocument, parseJson, withoutByteOrderMark } from '@conclave/client/internal';
+import type { StandardSchema } from '@conclave/client';
+import {
+  decrypts,
+  documentKey,
+  parseDocument,
+  parseJson,
+  refusalError,
+  withoutByteOrderMark,
+} from '@conclave/client/internal';
 import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
+import { defaultTimeoutMs } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
@@ -12,11 +20,12 @@ import { interruption } from '../../signals.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
 import { runHook } from './hooks.ts';
 import { documentsPrefix } from './listing.ts';
-import { RenderedFile } from './rendered-file.ts';
 import { Renderer, type Version } from './renderer.ts';
 import { readIdentity } from './secrets.ts';
 
-const anyJson: StandardSchema = { '~standard': { version: 1, vendor: 'conclave', validate: (value) => ({ value }) } };
+const anyJson: StandardSchema = {
+  '~standard': { version: 1, vendor: 'conclave', validate: (value) => ({ value }), ...decrypts },
+};
 
 /** Refuses to render secrets, because the program would use the ciphertext as its password. */
 const withoutIdentity: Decrypt = async ({ key }) => {
@@ -29,8 +38,9 @@ export const render: Command = command({
     'A document that is a JSON string is written as its text, and any other as it is stored.',
     'Each CMD runs in a shell, gets the path of the file in $CONCLAVE_FILE, and must exit with 0.',
     'If one fails, FILE keeps or gets back its old content, unless that fails too.',
+    'While another `render` command runs for FILE, this one waits, or with --once leaves FILE to it.',
   ],
-  json: '{name,file,revision,candidate,changed}, one line for each value',
+  json: '{name,file,revision,candidate,changed}, one line for each value. revision and candidate are null if FILE is left to another',
   arguments: ['NAME', 'FILE'],
   keepsUmask: true,
   flags: {
@@ -52,6 +62,8 @@ export const render: Command = command({
     ...documentFlags,
   },
   async run(flags, name, path) {
+    // Other commands should not pay for loading SQLite.
+    const { RenderedFile } = await import('./rendered-file.ts');
     const file = new RenderedFile(path, flags);
     const decrypt = flags.identity === undefined ? withoutIdentity : await readIdentity(flags.identity);
     const install = async ({ isCandidate, revision, text: stored, value }: Version): Promise<void> => {
@@ -63,8 +75,18 @@ export const render: Command = command({
       printOrSkip(flags.json ? JSON.stringify(data) : `${path} ${changed ? 'now' : 'already'} has ${what}`);
     };
     const { instance: id = hostname(), label, ttlMs } = flags;
-    const health = async (): Promise<void> => runHook(flags, 'health', path);
+    const health = async (): Promise<void> => {
+      await runHook(flags, 'health', path);
+      await file.checkCandidate();
+    };
     const renderer = new Renderer({ id, labels: Object.fromEntries(label), health, ...given({ ttlMs }) }, install);
+    await using lock = flags.once ? await file.borrow(flags.timeoutMs ?? defaultTimeoutMs) : await file.takeOver();
+    if (lock === null) {
+      const data = { name, file: path, revision: null, candidate: null, changed: false };
+      return printOrSkip(
+        flags.json ? JSON.stringify(data) : `${path} stays as it is, because another \`render\` command looks after it`,
+      );
+    }
     // A crash may have left a candidate in the file, and that candidate may be why the cluster is unreachable.
     await file.restore().catch((error: unknown) => {
       if (!(error instanceof NegativeResult)) throw error;
@@ -76,8 +98,7 @@ export const render: Command = command({
       if (flags.once) {
         if (entry === null) throw notFound(flags, name);
         const document = parseDocument(entry.value);
-        if (document.issues !== null)
-          throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: ${formatIssues(document.issues)}`);
+        if (document.issues !== null) throw refusalError(name, entry.modRevision, document.issues);
         return install({ ...document, revision: entry.modRevision, isCandidate: false });
       }
       try {

@@ -1,18 +1,21 @@
 import { constants, type Stats } from 'node:fs';
 import { link, lstat, lutimes, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { moveOver, resolveDestination } from '@conclave/trust/files';
-import { UsageError } from '../../exit.ts';
-import { quoteForShell } from '../../output.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { quoteForShell, warnOnce } from '../../output.ts';
 import { isWindows } from '../../platform.ts';
+import { tryLock } from './file-lock.ts';
 import { type Hooks, runHook } from './hooks.ts';
 import { hasCode, isReplaceable, overwrite, replaceFile, siblingOf } from './replace-file.ts';
 
 /** How many stable values are remembered, to recognize a rollback. */
 const maxProvenValues = 8;
+const lockPollMs = 100;
 
 /**
- * A file and the program that reads it. Calls must not overlap.
+ * A file and the program that reads it. Only `checkCandidate` may overlap other calls.
  *
  * While the file holds a candidate, the stable file stays next to it as a backup. Going back is therefore a rename,
  * which works after a crash, without the cluster and on a full disk. An empty marker file says that a reload is due.
@@ -22,6 +25,8 @@ export class RenderedFile {
   readonly #hooks: Hooks;
   /** The latest stable values that the program has loaded. */
   #proven: readonly string[] = [];
+  /** The candidate that the program has loaded, or `null`. */
+  #candidate: Buffer | null = null;
   /** Covers for the marker if the disk is too full for it. */
   #isReloadDue = false;
 
@@ -30,9 +35,42 @@ export class RenderedFile {
     this.#hooks = hooks;
   }
 
+  /** Waits until no other command looks after the file, however long that takes. */
+  async takeOver(): Promise<AsyncDisposable> {
+    for (; ; await sleep(lockPollMs)) {
+      const lock = await tryLock((await this.#locate()).path, 'lasting');
+      if (typeof lock !== 'string') return lock;
+      if (lock === 'lasting')
+        warnOnce(`another \`render\` command looks after ${this.#name}, so this one waits for its end`);
+    }
+  }
+
+  /** Like `takeOver`, but returns `null` if the file exists and another command keeps it, for good or for `waitMs`. */
+  async borrow(waitMs: number): Promise<AsyncDisposable | null> {
+    for (const untilMs = performance.now() + waitMs; ; await sleep(lockPollMs)) {
+      const { path, stats } = await this.#locate();
+      const lock = await tryLock(path, 'brief');
+      if (typeof lock !== 'string') return lock;
+      const isLate = performance.now() >= untilMs;
+      if (stats !== null && (lock === 'lasting' || isLate)) return null;
+      if (isLate)
+        throw new NegativeResult(`another \`render\` command looks after ${this.#name}, and has not written it`);
+    }
+  }
+
+  /** Rejects if the file has lost its candidate, because the program may then be running another value. */
+  async checkCandidate(): Promise<void> {
+    const candidate = this.#candidate;
+    if (candidate === null) return;
+    const content = await readFile((await this.#locate()).path).catch(ignoreMissing);
+    if (candidate === this.#candidate && content?.equals(candidate) !== true)
+      throw new NegativeResult(`something else has changed ${this.#name}, so the program may not run the candidate`);
+  }
+
   /** Makes the program run with `text`, and returns whether it did not already. */
   async install(text: string, isCandidate: boolean): Promise<boolean> {
     const content = Buffer.from(text);
+    this.#candidate = null;
     const { path } = await this.#locate();
     const read = async (): Promise<Buffer | undefined> => readFile(path).catch(ignoreMissing);
     this.#isReloadDue ||= (await lstat(markerOf(path)).catch(ignoreMissing)) !== undefined;
@@ -55,13 +93,14 @@ export class RenderedFile {
       else if (isNew && !isRollback && old !== undefined) await this.#revertIfBetter(old, content);
       throw error;
     });
-    if (!isCandidate)
-      this.#proven = [text, ...this.#proven.filter((other) => other !== text)].slice(0, maxProvenValues);
+    if (isCandidate) this.#candidate = content;
+    else this.#proven = [text, ...this.#proven.filter((other) => other !== text)].slice(0, maxProvenValues);
     return isChange;
   }
 
   /** Goes back to the stable value if the file holds a candidate. */
   async restore(): Promise<void> {
+    this.#candidate = null;
     if (await this.#withdrawCandidate()) await this.#reloadIfDue();
   }
 

@@ -22,6 +22,7 @@ const maxRetryMs = 300_000;
 export class Renderer implements Rollout {
   readonly #install: (version: Version) => Promise<void>;
   readonly #instance: Rollout;
+  #host: RolloutHost | null = null;
   #guest: RolloutGuest | null = null;
   #wanted: Version | null = null;
   /** Resolves once no installation is pending, with the error of the last one or `null`. */
@@ -54,13 +55,12 @@ export class Renderer implements Rollout {
     }));
     const guest = this.#instance.attach({ ...host, documents, applied: async () => void (await this.#outcome) });
     this.#guest = guest;
-    let shown = host.stable[0] as ValidDocument;
-    this.#want({ ...shown, isCandidate: false });
+    this.#host = host;
+    this.#want({ ...(host.stable[0] as ValidDocument), isCandidate: false });
     return {
       select: (stable) => {
         const selected = guest.select(stable);
-        // The rollout selects nothing when a completion turns the candidate into the stable value.
-        shown = selected?.[0] ?? shown;
+        const shown = selected.versions[0] as ValidDocument;
         this.#want({ ...shown, isCandidate: shown.text !== stable[0]?.text });
         return selected;
       },
@@ -90,6 +90,7 @@ export class Renderer implements Rollout {
       if (error !== null) printError(`conclave config: ${formatError(error)}`);
       if (version.isCandidate) return error;
       this.#issues = error === null ? null : [{ message: formatError(error) }];
+      this.#host?.refuse(0, version.revision, error === null ? null : formatError(error));
       this.#guest?.validated();
       if (error !== null) setTimeout(() => this.#enqueue(version, Math.min(2 * retryMs, maxRetryMs)), retryMs);
       return error;

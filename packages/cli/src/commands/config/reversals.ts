@@ -1,6 +1,6 @@
 // A directory lags behind what people do in an emergency. Applying it must not bring the bad value back.
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import { unwrap } from '@conclave/client/internal';
+import { findRepeatedField, unwrap } from '@conclave/client/internal';
 import { type Difference, listConfigHistory, type StoredDocument } from '@conclave/config';
 import { differences, isOpen, policyKey, readReleased } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
@@ -73,6 +73,11 @@ export function formatReason({ emergency, reason }: Pick<KeyRevision, 'emergency
 /** Returns whether two texts have the same value, however they are formatted. */
 export function isSame(a: string | null, b: string | null): boolean {
   return a === b || differences(a, b).length === 0;
+}
+
+/** Like `isSame`. But programs disagree on the value of a text with a repeated field, so removing one is a change. */
+export function hasValue(stored: string | null, text: string): boolean {
+  return stored !== null && isSame(stored, text) && findRepeatedField(stored) === null;
 }
 
 /** Returns whether `a` and `b` change some field of `base` in the same way. */

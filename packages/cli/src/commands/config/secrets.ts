@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { isDeepStrictEqual } from 'node:util';
@@ -28,10 +27,11 @@ import { required, text } from '../../command-line/flag.ts';
 import { confirm, yes } from '../../confirm.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { readIdentityFile } from '../../identity-file.ts';
-import { readInput, readJson, valueInput } from '../../input.ts';
+import { readInput, valueInput } from '../../input.ts';
 import { printError, report, warnOnce } from '../../output.ts';
-import { fileOf } from './directory.ts';
+import { fileOf, findFile } from './directory.ts';
 import { type DocumentFlags, documentFlags, notFound, withDocument } from './document.ts';
+import { isYamlFile, readDocumentFile, updatedYaml } from './document-files.ts';
 import { documentsPrefix } from './listing.ts';
 import { force, reportWrite, writeDocument } from './values.ts';
 
@@ -163,14 +163,16 @@ async function editSecrets(
       await reportWrite(flags, connection, name, written);
     });
   }
-  const [file, policyFile] = [fileOf(dir, 'documents', name), fileOf(dir, 'policies', name)];
-  const stored = existsSync(file) ? (await readJson(file, file)).text : null;
-  if (!existsSync(policyFile)) throw new UsageError(`${policyFile} does not exist`);
-  const policy = (await readJson(policyFile, policyFile)).value as Policy | null;
+  const [existing, policyFile] = [findFile(dir, 'documents', name), findFile(dir, 'policies', name)];
+  const file = existing ?? fileOf(dir, 'documents', name);
+  const stored = existing === null ? null : (await readDocumentFile(existing)).text;
+  if (policyFile === null)
+    throw new UsageError(`${fileOf(dir, 'policies', name)} does not exist, nor does a YAML file`);
+  const policy = (await readDocumentFile(policyFile)).value as Policy | null;
   const edited = await editMarked({ key: documentsPrefix(flags) + name, policy, text: stored });
   const changed = edited !== stored;
   await makeDirectory(dirname(file));
-  if (changed) await writeOutputFile(file, edited);
+  if (changed) await writeOutputFile(file, isYamlFile(file) ? await updatedYaml(file, edited) : edited);
   report(flags, { file, changed }, changed ? `changed ${file}` : 'no changes');
 }
 

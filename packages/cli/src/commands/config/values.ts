@@ -5,7 +5,7 @@ import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
-import { parseJson, readJson } from '../../input.ts';
+import { parseJson } from '../../input.ts';
 import { formatError, jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
 import { printChanges } from './differences.ts';
 import {
@@ -17,7 +17,9 @@ import {
   notFound,
   withDocument,
 } from './document.ts';
+import { readDocumentFromStdin } from './document-files.ts';
 import { printNextSteps, warnIfUnattended } from './release-status.ts';
+import { hasValue } from './reversals.ts';
 
 export const force: Flag<boolean> = toggle('skip approval and rollout, and roll back any open release');
 export const reapply: Flag<boolean> = toggle('apply values even if that undoes a rollback or a forced change');
@@ -41,8 +43,8 @@ export const get: Command = command({
 export const set: Command = command({
   summary: 'Replace the document, or propose a release if its policy requires one.',
   details: [
-    'Put JSON in single quotes, or pass - to read stdin. --force is for emergencies. It needs the permission to write',
-    'the policy, and the schema still applies.',
+    'Put JSON in single quotes, or pass - to read JSON or YAML from stdin. --force is for emergencies. It needs the',
+    'permission to write the policy, and the schema still applies.',
   ],
   json: '{revision,proposed}, where revision is null if nothing changed',
   arguments: ['NAME', 'JSON'],
@@ -54,16 +56,13 @@ export const set: Command = command({
   },
   async run(flags, name, source) {
     const hint = `. In a shell, put it in single quotes: '{"enabled":true}'. To read a file, use - < FILE`;
-    const { text } =
+    const { isYaml, text } =
       source === '-'
-        ? await readJson('the document', process.stdin)
-        : parseJson('the document', withoutByteOrderMark(source), hint);
+        ? await readDocumentFromStdin('the document')
+        : { ...parseJson('the document', withoutByteOrderMark(source), hint), isYaml: false };
     await withDocument(flags, name, async (connection) => {
-      const written = await writeDocument(flags, connection, {
-        name,
-        text,
-        ...given({ ifRevision: flags.ifRevision }),
-      });
+      const change = { name, text, ...given({ ifRevision: flags.ifRevision }) };
+      const written = await writeDocument({ force: flags.force, ignoresFormat: isYaml }, connection, change);
       await reportWrite(flags, connection, name, written);
     });
   },
@@ -100,12 +99,12 @@ interface Written {
 
 /** Writes or proposes a value. */
 export async function writeDocument(
-  flags: { readonly force: boolean },
+  flags: { readonly force: boolean; readonly ignoresFormat?: boolean },
   connection: WriteConnection,
   change: DocumentChange,
 ): Promise<Written> {
   const { client, write } = connection;
-  const place = await findValue(connection, change);
+  const place = await findValue(connection, change, flags.ignoresFormat === true);
   if (place === 'document' || (place === 'release' && !flags.force))
     return { revision: null, proposed: place === 'release' };
   const result = await setConfigs(client, [change], { ...write, force: flags.force });
@@ -118,7 +117,9 @@ export async function writeDocument(
 async function findValue(
   connection: Connection,
   { ifRevision, name, text }: DocumentChange,
+  ignoresFormat: boolean,
 ): Promise<'document' | 'release' | null> {
+  const matches = (other: string | null = null): boolean => other === text || (ignoresFormat && hasValue(other, text));
   const { call, client } = connection;
   const [{ root }, key] = [unwrap(client), keyOf(client, name)];
   if (!(await mayRead(connection, [key])) || !(await mayWrite(connection, key))) return null;
@@ -127,8 +128,8 @@ async function findValue(
   if (ifRevision !== undefined && ifRevision !== (stored?.modRevision ?? 0)) return null;
   const seesRelease = await mayRead(connection, [releaseKey(key)]);
   const release = seesRelease ? toRelease(await root.get(releaseKey(key), { ...call, revision })) : null;
-  if (isOpen(release)) return release?.text === text ? 'release' : null;
-  return stored?.lease === null && toExactText(stored.value) === text ? 'document' : null;
+  if (isOpen(release)) return matches(release?.text) ? 'release' : null;
+  return stored?.lease === null && matches(toExactText(stored.value)) ? 'document' : null;
 }
 
 /** Prints what a write has changed, and what to do next. */
