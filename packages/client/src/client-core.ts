@@ -3,15 +3,8 @@ import { bounds } from './bounds.ts';
 import { type CallOptions, type Deadline, toDeadline, type WriteOptions, waitBriefly, waitFor } from './call/call.ts';
 import { Emitter } from './call/emitter.ts';
 import { ConclaveError, clientClosedError } from './call/error.ts';
-import {
-  type ControlFields,
-  type ControlOptions,
-  type ControlResult,
-  type ControlType,
-  Exchange,
-  encode,
-  type ResultOf,
-} from './exchange/exchange.ts';
+import type { ControlFields, ControlResult, ControlType } from './exchange/control.ts';
+import { type ControlOptions, Exchange, encode, type ResultOf } from './exchange/exchange.ts';
 import { HistoryCheck } from './exchange/history-check.ts';
 import type { Reply } from './exchange/request.ts';
 import { findNamespaceMistake, type Key } from './keys/key-space.ts';

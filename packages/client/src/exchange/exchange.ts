@@ -23,6 +23,7 @@ import { asConclaveError, ConclaveError, canceledError, clientClosedError } from
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import type { Environment } from '../platform/environment.ts';
+import { type ControlFields, type ControlResult, type ControlType, controlResultTypes } from './control.ts';
 import {
   DeadlineTimer,
   InFlightRequests,
@@ -39,30 +40,6 @@ import { RequestSpan } from './trace.ts';
 export type ResultOf<T extends string> = Extract<
   Result,
   { readonly type: T extends 'sessionClose' ? 'leaseRevoke' : T }
->;
-
-/** The control requests, each with the type of its result. */
-const controlResultTypes = {
-  accessRequest: 'access',
-  authenticate: 'access',
-  backupRead: 'backupChunk',
-  issuerCheck: 'issuerChecked',
-  keepalive: 'keepaliveResponse',
-  leaseTimes: 'leaseTimesResponse',
-  ping: 'pong',
-  proofRequest: 'proof',
-  sessionOpen: 'sessionOpen',
-  sessionResume: 'sessionsResumed',
-  statsRequest: 'statsResponse',
-  statusRequest: 'status',
-  transferLeadership: 'transferred',
-} as const;
-
-export type ControlType = keyof typeof controlResultTypes;
-export type ControlFields<T extends ControlType> = Omit<Extract<ClientMessage, { type: T }>, 'id' | 'type'>;
-export type ControlResult<T extends ControlType> = Extract<
-  MemberMessage | Result,
-  { type: (typeof controlResultTypes)[T] }
 >;
 
 export interface RequestOptions {
