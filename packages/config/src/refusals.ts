@@ -5,7 +5,7 @@ import { configKeys, limits } from '@conclave/protocol';
 
 export const refusalKey = (key: string): string => configKeys.instances + key + refusalSuffix;
 
-/** Returns the refusal of the stored version of a document, or `null` if there is no recent one. Takes its whole key. */
+/** Returns the refusal of the stored version of a document, or `null` if none is recent. Takes its whole key. */
 export async function findRefusal(root: Client, key: string, options: CallOptions): Promise<Refusal | null> {
   const refusal = readRefusal((await root.get(refusalKey(key), options))?.value);
   if (refusal === null || unwrap(root).environment.clock.wallMs() - refusal.atMs > refusalLifetimeMs) return null;

@@ -47,7 +47,8 @@ export interface UpdateResult {
  * @throws `NOT_FOUND` if the document does not exist and there is no `default`.
  * @throws `INVALID_ARGUMENT` if the document or the result is not JSON, or has more than 100 levels, if the document
  * has a fraction that JavaScript would round, or if `edit` returns another value.
- * @throws `POLICY_VIOLATION` if the result exceeds a limit or breaks the stored schema, or the document has an open release.
+ * @throws `POLICY_VIOLATION` if the result exceeds a limit or breaks the stored schema, or the document has an open
+ * release.
  * @throws `OVERLOADED` after 100 conflicts with other writers.
  */
 export async function updateConfig<T extends object = Record<string, unknown>>(

@@ -23,12 +23,12 @@ export async function checkDocuments({ call, client }: Connection, isWaiting: bo
     if (refusal === null) return [];
     const namespace = namespaceOfDocument(key);
     const name = key.slice(namespace.length + configKeys.document.length);
-    const rollback = formatCommand({ namespace: namespace || undefined }, 'rollback', name);
+    const history = formatCommand({ namespace: namespace || undefined }, 'history', name);
     return [
       {
         severity: isWaiting ? 'note' : 'problem',
         message: `An application refuses the document ${key} at revision ${refusal.revision}: ${refusal.reason}.`,
-        remedy: `Running instances keep an older value, and new ones may not start. Correct it, or run \`${rollback}\`.`,
+        remedy: `Running instances keep an older value, and new ones may not start. Correct the document or the application (see \`${history}\`).`,
       },
     ];
   };

@@ -34,17 +34,36 @@ const explanations: Partial<Record<YAMLError['code'], string>> = {
   RESOURCE_EXHAUSTION: `has more than ${configLimits.maxJsonDepth} levels of nesting`,
 };
 
+/** The usual causes of a syntax error that the library reports elsewhere, or in other words. */
+const suspects: readonly (readonly [RegExp, string])[] = [
+  [/^(?:<{7}|={7}|>{7})/m, 'has the marker of a merge conflict'],
+  [/^```/m, 'has the fence of a Markdown code block'],
+  [/^ *\u00a0|:\u00a0/m, 'has the invisible character U+00A0'],
+  [/^ *[\w.-]+:[^\s:/]+$/m, 'needs a space after its colon'],
+];
+
+/** A tool that converts line ends twice leaves two carriage returns. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll(/\r\r?\n|\r/g, '\n');
+}
+
 /** Throws `InputError`, which names the line and never quotes a value. */
 export function yamlToJson(text: string): string {
   // A block of text in the last line would otherwise depend on whether the editor ends the file with a line break.
-  const source = text.replaceAll(/\r\n?/g, '\n').replace(/(?<!\n)$/, '\n');
+  const source = withLineFeeds(text).replace(/(?<!\n)$/, '\n');
   const lineCounter = new LineCounter();
-  const converter = new Converter(lineCounter);
+  const converter = new Converter(source, lineCounter);
   const options = { lineCounter, prettyErrors: false, resolveKnownTags: false, stringKeys: true, uniqueKeys: false };
   const documents = parseAllDocuments(source, options);
   for (const { directives, errors, range, warnings } of documents) {
-    for (const { code, message, pos } of [...errors, ...warnings])
-      converter.refuse(pos[0], explanations[code] ?? `is not valid YAML: ${message.replace(/: .*/s, '')}`);
+    for (const { code, message, pos } of [...errors, ...warnings]) {
+      for (const [pattern, problem] of suspects) {
+        const at = source.slice(0, source.indexOf('\n', pos[1]) + 1 || undefined).search(pattern);
+        if (at !== -1 && /IMPLICIT_KEY|MISSING_CHAR/.test(code)) converter.refuse(at, problem);
+      }
+      const problem = explanations[code] ?? `is not valid YAML: ${message.replace(/: .*/s, '')}`;
+      converter.refuse(Math.min(pos[0], source.length - 1), problem);
+    }
     if (directives.yaml.version !== '1.2') converter.refuse(range[0], 'begins YAML 1.1, but only 1.2 is read');
   }
   // Templates often leave a last `---` behind.
@@ -62,11 +81,13 @@ export function yamlToJson(text: string): string {
 }
 
 class Converter {
+  readonly #source: string;
   readonly #lines: LineCounter;
   /** `null` while the anchor's own value is being read. */
   readonly #anchors = new Map<string, Part | null>();
 
-  constructor(lines: LineCounter) {
+  constructor(source: string, lines: LineCounter) {
+    this.#source = source;
     this.#lines = lines;
   }
 
@@ -97,15 +118,20 @@ class Converter {
     return part;
   }
 
-  #scalar({ range: [at], source, type, value }: Scalar.Parsed): Part {
-    // Web pages and word processors indent with such characters, and YAML takes them for a part of the name.
-    const invisible = type === 'PLAIN' ? /(?:^-?|:)([\p{Zs}\p{Cf}](?<! ))|([\p{Cc}](?<![\t\n]))/u.exec(source) : null;
-    if (invisible !== null) {
-      const code = (invisible[1] ?? invisible[2])!.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0');
-      this.refuse(at, `has the invisible character U+${code}`);
-    }
-    if (type === 'PLAIN' && /^[“”„‘’].*[“”‘’]$/s.test(source))
-      this.refuse(at, `has the quote ${source[0]} in place of "`);
+  /** Refuses text without quotes that is valid YAML, but almost never means what it looks like. */
+  #checkPlain(raw: string, at: number): void {
+    // Web pages and word processors leave such characters, and YAML takes them for a part of the name or the value.
+    const edges = /(?<=^-?|:)[\p{Zs}\p{Cf}](?<! )|[\p{Zs}\p{Cf}](?<! )(?=#|$)|\p{Cc}(?<![\t\n])/u;
+    const code = edges.exec(raw)?.[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
+    if (code !== undefined) this.refuse(at, `has the invisible character U+${code}`);
+    if (/^[“”„‘’].*[“”‘’]$/s.test(raw)) this.refuse(at, `has the quote ${raw[0]} in place of "`);
+    const lines = raw.split(/\n\s*/);
+    if (lines.length > 1 && lines.every((line) => /^(?:[-–—•]|[\w.-]+:)/.test(line)))
+      this.refuse(at, `begins one text of several lines. A field needs ": ", and a list item "- ". ${quoteIt}`);
+  }
+
+  #scalar({ range: [at, end], source, type, value }: Scalar.Parsed): Part {
+    if (type === 'PLAIN') this.#checkPlain(this.#source.slice(at, end), at);
     if (typeof value !== 'number') return scalar(value);
     if (/^0[xo]/.test(source)) return scalar(JSON.rawJSON(`${BigInt(source)}`));
     const [, minus = '', whole, fraction, exponent = ''] = /^(?:\+|(-))?(\d*)(?:\.(\d*))?(e.+)?$/i.exec(source) ?? [];
@@ -133,6 +159,7 @@ class Converter {
       const { range, source: name, type } = key as Scalar.Parsed;
       const { length } = this.convert(key, level);
       if (names.has(name)) this.refuse(range[0], `has the field ${JSON.stringify(name)} a second time`);
+      if (value === null && name.includes(':')) this.refuse(range[0], 'needs a space after its colon');
       names.add(name);
       // Merge keys are from YAML 1.1, but nearly every file with anchors has them.
       const isMerge = name === '<<' && type === 'PLAIN';

@@ -29,7 +29,13 @@ test('values mean what YAML 1.2 says, and numbers keep their digits', () => {
 
 test('line ends, trailing spaces and a missing last line break change nothing', () => {
   const clean = '# Limits\nname: "a\n  b"\nlist:\n  - 1 # one\ntext: |\n  first\n  last\n';
-  const variants = [clean.replaceAll('\n', '\r\n'), clean.replaceAll('\n', '\r'), clean.trimEnd(), `${clean}\n\n`];
+  const variants = [
+    clean.replaceAll('\n', '\r\n'),
+    clean.replaceAll('\n', '\r'),
+    clean.replaceAll('\n', '\r\r\n'),
+    clean.trimEnd(),
+    `${clean}\n\n`,
+  ];
   for (const variant of [...variants, clean.replace('list:', 'list: \t')])
     assert.equal(convert(variant), '{"name":"a b","list":[1],"text":"first\\nlast\\n"}');
 });
@@ -52,12 +58,18 @@ test('what JSON cannot express, or its author cannot mean, is refused with its l
     ['a: "C:\\Users\\SECRET"', /^line 1 has a backslash/],
     ['a: SECRET: b', /^line 1 has a second colon/],
     ['a: {{ SECRET }}', /^line 1 has a key that is not text/],
+    ['a:\n  b:2\n  c:3', /^line 2 begins one text of several lines/],
+    ['a:\n  – x\n  – y', /^line 2 begins one text of several lines/],
+    ['a: {x:1, y:2}', /^line 1 needs a space after its colon/],
+    ['a: 1\nb:2', /^line 2 needs a space after its colon/],
+    ['a: false\u200b', /^line 1 has the invisible character U\+200B/],
+    ['a: 1\u00a0# comment', /^line 1 has the invisible character U\+00A0/],
     ['a: .inf', /^line 1 has a number that JSON cannot express/],
     ['mode: 0755', /^line 1 has a number with a leading zero/],
     ['a: 1\n<<: 2', /^line 2 must have a map/],
     ['%YAML 1.1\n---\na: no', /only 1\.2 is read/],
     ['a:SECRET', /^line 1 is neither a field nor a list/],
-    ['<<<<<<< HEAD\na: 1\n=======\na: 2\n>>>>>>> main', /^line \d/],
+    ['<<<<<<< HEAD\na: 1\n=======\na: 2\n>>>>>>> main', /^line 1 has the marker of a merge conflict/],
     ['# only a comment', /^it is empty/],
     ['---\n', /^it is empty/],
     [`${'['.repeat(101)}${']'.repeat(101)}`, /more than 100 levels/],
@@ -73,6 +85,18 @@ test('an update keeps comments, anchors and the digits of all that stays', () =>
     '# Head\r\nbase: &base\r\n  id: 1234567890123456789 # The ID\r\n  rate: 1.50 # Per second\r\ncopy:\r\n  <<: *base\r\n';
   const base = '{"id":1234567890123456789,"rate":2}';
   assert.equal(updateYaml(source, `{"base":${base},"copy":${base}}`), source.replace('1.50', '2'));
+});
+
+test('comments stay with their items and fields, and a block of text stays one', () => {
+  assert.equal(updateYaml('- a # One\n- b # Two\n- c # Three\n', '["b","c"]'), '- b # Two\n- c # Three\n');
+  assert.equal(updateYaml('- a # One\n- b # Two\n', '["b","c"]'), '- b # Two\n- "c"\n');
+  assert.equal(updateYaml('text: |\n  a\n  b\n', '{"text":"a\\nc\\n"}'), 'text: |\n  a\n  c\n');
+  const merged = 'a: &a {x: 1, y: 2}\nb:\n  <<: *a\n  z: 1 # Why\n';
+  assert.equal(
+    updateYaml(merged, '{"a":{"x":1,"y":2},"b":{"x":1,"z":1}}'),
+    'a: &a {x: 1, y: 2}\nb:\n  z: 1 # Why\n  x: 1\n',
+  );
+  assert.throws(() => updateYaml(merged, '{"b":{"x":1,"y":2,"z":1}}'), /removes or moves the anchor &a/);
 });
 
 test('an update gives exactly the wanted value, also where aliases shared the old one', () => {

@@ -6,7 +6,7 @@ import type { SchemaIssue } from './standard-schema.ts';
 const message = 'is an encrypted secret: read it with secretConfig() from @conclave/config/secrets';
 
 /**
- * Replaces each ciphertext in `document.value` with a getter, because a schema can copy or transform a field in any way.
+ * Replaces each ciphertext in `document.value` with a getter, because a schema can transform a field in any way.
  * The returned function takes the schema's output. It returns an issue if the schema has read or kept such a field.
  */
 export function hideCiphertext(document: { text: string; value: unknown }): (output: unknown) => SchemaIssue | null {

@@ -422,6 +422,7 @@ test('a candidate fails if the file loses it, and a second command waits for the
   await host.until('app.conf', 'b');
   await using second = host.start('--instance', 'second');
   await second.line(/waits for its end/, waitTimeoutMs);
+  assert.match((await host.once('--namespace', 'other/')).stderr, /with config\/shared, not other\/config\/shared/);
   assert.equal(host.read(), 'b');
   fs.writeFileSync(host.path(), 'a');
   assert.match((await ended('shared')).outcome ?? '', /something else has changed app\.conf/);

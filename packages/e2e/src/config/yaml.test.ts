@@ -105,7 +105,8 @@ test('stdin and a schema may be YAML, but a typo in JSON is not taken for it', a
   write('schema.yaml', 'required: [a]\n');
   await sh("echo 'a: 1' | conclave config set piped -; conclave config schema piped schema.yaml");
   assert.match(await sh("echo 'b: 1' | conclave config set piped -", 1), /lacks the required field \/a/);
-  assert.match(await sh("echo '{a:1}' | conclave config set piped -", 2), /not valid JSON/);
+  for (const text of ['{a:1}', '"a": 1,', 'Error: connection refused'])
+    assert.match(await sh(`echo '${text}' | conclave config set piped -`, 2), /not valid JSON/);
 });
 
 test('check and status name a document that an application refuses, until it changes', async () => {

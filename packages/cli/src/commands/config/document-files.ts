@@ -1,7 +1,7 @@
 // Reads and writes documents, schemas and policies, which may be JSON or YAML. The cluster gets only JSON.
 import { stringifyJson } from '@conclave/client/internal';
 import { differences, isJson, mayBeRounded, rolloutDefaults } from '@conclave/config/internal';
-import { readText, readTextSync } from '@conclave/trust/input';
+import { InputError, readText, readTextSync } from '@conclave/trust/input';
 import { UsageError } from '../../exit.ts';
 import { type JsonInput, parseJson, readInput, readInputSync, valueInput } from '../../input.ts';
 
@@ -9,6 +9,8 @@ export interface DocumentInput extends JsonInput {
   /** Whether `text` was made from YAML, so that its formatting means nothing. */
   readonly isYaml: boolean;
 }
+
+const maxMessageLength = 1_000;
 
 export function isYamlFile(path: string): boolean {
   return /\.ya?ml$/i.test(path);
@@ -25,9 +27,13 @@ export async function readDocumentFromStdin(label: string): Promise<DocumentInpu
   return parse(label, text, looksLikeYaml(text));
 }
 
-/** Text that begins like JSON is held to its rules, because YAML would find a meaning in many a typo. */
+/**
+ * Text that begins like JSON is held to its rules, because YAML would find a meaning in many a typo. It would also in
+ * the one line of words that a failed program prints, such as `Error: not found`.
+ */
 function looksLikeYaml(text: string): boolean {
-  return /^\s*(?:[#%]|-[-\s]|[^\s[{/].*:)/.test(text) && !isJson(text);
+  const isMessage = text.length <= maxMessageLength && /^[^\n#]*: \p{L}[^\s#]* +[^\s#][^\n]*\s*$/u.test(text);
+  return /^\s*(?:[#%]|-[-\s]|(?![\s[{"]|\/[/*]).+:)/.test(text) && !isMessage && !isJson(text);
 }
 
 async function parse(label: string, text: string, isYaml: boolean): Promise<DocumentInput> {
@@ -41,7 +47,12 @@ async function parse(label: string, text: string, isYaml: boolean): Promise<Docu
 export async function updatedYaml(path: string, json: string): Promise<string> {
   const { updateYaml } = await import('../../yaml/update.ts');
   if (!isJson(json)) throw new UsageError(`cannot update ${path}: the stored document is not JSON`);
-  return readInputSync(path, () => updateYaml(readTextSync(path, valueInput), json));
+  const source = readInputSync(path, () => readTextSync(path, valueInput));
+  try {
+    return updateYaml(source, json);
+  } catch (error) {
+    throw error instanceof InputError ? new UsageError(`cannot update ${path}: ${error.message}`) : error;
+  }
 }
 
 /** Returns the value of a schema or a policy. Both are stored as they were parsed, which must not change a number. */

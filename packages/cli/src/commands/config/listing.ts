@@ -85,8 +85,11 @@ export const exportDocuments: Command = command({
       return (await readByName(connection, [[below(prefix), below(policyKey(prefix))]])).flat();
     });
     checkNames(new Set([...documents.keys(), ...policies.keys()]));
-    const values = await saveFolder(directory, 'documents', documents, ({ value }) => value);
-    const records = await saveFolder(directory, 'policies', policies, indentJson);
+    // A file that cannot be updated must not leave the directory half written.
+    const documentFiles = await prepareFolder(directory, 'documents', documents, ({ value }) => value);
+    const policyFiles = await prepareFolder(directory, 'policies', policies, indentJson);
+    const values = await saveFolder(directory, 'documents', documents, documentFiles);
+    const records = await saveFolder(directory, 'policies', policies, policyFiles);
     const files = { documents: values.saved, policies: records.saved, stale: [...values.stale, ...records.stale] };
     for (const path of files.stale)
       warnOnce(`${path} is not in the cluster: delete it, or \`config apply\` creates it`);
@@ -117,21 +120,40 @@ async function readByName({ call, client }: Connection, groups: readonly PrefixR
   );
 }
 
-/** Returns the files that it wrote, and the others in the folder. */
-async function saveFolder(
+/** The content of each file by its path, or `null` if it stays as it is. */
+type Contents = ReadonlyMap<string, Uint8Array | null>;
+
+function pathOf(directory: string, folder: Folder, name: string): string {
+  return findFile(directory, folder, name) ?? fileOf(directory, folder, name);
+}
+
+async function prepareFolder(
   directory: string,
   folder: Folder,
   entries: ByName,
   encode: (entry: Entry) => Uint8Array,
+): Promise<Contents> {
+  const contents = new Map<string, Uint8Array | null>();
+  for (const [name, entry] of entries) {
+    const path = pathOf(directory, folder, name);
+    if (!isYamlFile(path)) contents.set(path, encode(entry));
+    else if (await isCurrent(path, folder, entry.text())) contents.set(path, null);
+    else contents.set(path, Buffer.from(await updatedYaml(path, entry.text())));
+  }
+  return contents;
+}
+
+/** Returns the files of the entries, and the others in the folder. */
+async function saveFolder(
+  directory: string,
+  folder: Folder,
+  entries: ByName,
+  contents: Contents,
 ): Promise<Record<'saved' | 'stale', string[]>> {
-  const pathOf = (name: string): string => findFile(directory, folder, name) ?? fileOf(directory, folder, name);
-  const all = [...entries];
-  for (const path of new Set([join(directory, folder), ...all.map(([name]) => dirname(pathOf(name)))]))
-    await makeDirectory(path);
-  const save = async ([name, entry]: [string, Entry]): Promise<void> => {
-    const path = pathOf(name);
-    if (isYamlFile(path) && (await isCurrent(path, folder, entry.text()))) return;
-    const content = isYamlFile(path) ? Buffer.from(await updatedYaml(path, entry.text())) : encode(entry);
+  const all = [...contents];
+  for (const path of new Set([join(directory, folder), ...contents.keys().map(dirname)])) await makeDirectory(path);
+  const save = async ([path, content]: (typeof all)[number]): Promise<void> => {
+    if (content === null) return;
     await using file = await openOutputFile(path);
     await file.write(content);
     await file.commit();
@@ -142,7 +164,7 @@ async function saveFolder(
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
   const stale = (await namesIn(directory, folder)).filter((name) => !entries.has(name));
-  return { saved: [...entries.keys()].map(pathOf), stale: stale.map(pathOf) };
+  return { saved: [...contents.keys()], stale: stale.map((name) => pathOf(directory, folder, name)) };
 }
 
 async function isCurrent(path: string, folder: Folder, stored: string): Promise<boolean> {

@@ -65,9 +65,10 @@ export const render: Command = command({
     // Other commands should not pay for loading SQLite.
     const { RenderedFile } = await import('./rendered-file.ts');
     const file = new RenderedFile(path, flags);
+    const key = documentsPrefix(flags) + name;
     const decrypt = flags.identity === undefined ? withoutIdentity : await readIdentity(flags.identity);
     const install = async ({ isCandidate, revision, text: stored, value }: Version): Promise<void> => {
-      const plain = await decryptSecrets(documentsPrefix(flags) + name, stored, decrypt);
+      const plain = await decryptSecrets(key, stored, decrypt);
       const content = typeof value === 'string' ? (parseJson(plain) as string) : plain;
       const changed = await file.install(withoutByteOrderMark(content), isCandidate);
       const what = `${isCandidate ? 'a candidate' : 'the stable value'} of ${name} (revision ${revision})`;
@@ -80,7 +81,9 @@ export const render: Command = command({
       await file.checkCandidate();
     };
     const renderer = new Renderer({ id, labels: Object.fromEntries(label), health, ...given({ ttlMs }) }, install);
-    await using lock = flags.once ? await file.borrow(flags.timeoutMs ?? defaultTimeoutMs) : await file.takeOver();
+    await using lock = flags.once
+      ? await file.borrow(key, flags.timeoutMs ?? defaultTimeoutMs)
+      : await file.takeOver(key);
     if (lock === null) {
       const data = { name, file: path, revision: null, candidate: null, changed: false };
       return printOrSkip(

@@ -35,27 +35,30 @@ export class RenderedFile {
     this.#hooks = hooks;
   }
 
-  /** Waits until no other command looks after the file, however long that takes. */
-  async takeOver(): Promise<AsyncDisposable> {
+  /** Waits until no other command looks after the file, however long that takes. Takes the document's whole key. */
+  async takeOver(key: string): Promise<AsyncDisposable> {
     for (; ; await sleep(lockPollMs)) {
-      const lock = await tryLock((await this.#locate()).path, 'lasting');
-      if (typeof lock !== 'string') return lock;
-      if (lock === 'lasting')
-        warnOnce(`another \`render\` command looks after ${this.#name}, so this one waits for its end`);
+      const lock = await tryLock((await this.#locate()).path, { follows: key });
+      if (lock instanceof AsyncDisposableStack) return lock;
+      if (lock.follows !== null) warnOnce(`${this.#isTaken} with ${lock.follows}, so this one waits for its end`);
     }
   }
 
   /** Like `takeOver`, but returns `null` if the file exists and another command keeps it, for good or for `waitMs`. */
-  async borrow(waitMs: number): Promise<AsyncDisposable | null> {
+  async borrow(key: string, waitMs: number): Promise<AsyncDisposable | null> {
     for (const untilMs = performance.now() + waitMs; ; await sleep(lockPollMs)) {
       const { path, stats } = await this.#locate();
-      const lock = await tryLock(path, 'brief');
-      if (typeof lock !== 'string') return lock;
+      const lock = await tryLock(path, { follows: null });
+      if (lock instanceof AsyncDisposableStack) return lock;
+      if ((lock.follows ?? key) !== key) throw new NegativeResult(`${this.#isTaken} with ${lock.follows}, not ${key}`);
       const isLate = performance.now() >= untilMs;
-      if (stats !== null && (lock === 'lasting' || isLate)) return null;
-      if (isLate)
-        throw new NegativeResult(`another \`render\` command looks after ${this.#name}, and has not written it`);
+      if (stats !== null && (lock.follows !== null || isLate)) return null;
+      if (isLate) throw new NegativeResult(`${this.#isTaken}, and has not written it`);
     }
+  }
+
+  get #isTaken(): string {
+    return `another \`render\` command looks after ${this.#name}`;
   }
 
   /** Rejects if the file has lost its candidate, because the program may then be running another value. */
