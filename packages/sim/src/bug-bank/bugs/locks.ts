@@ -257,8 +257,8 @@ const planted: readonly Bug[] = [
       },
       {
         file: 'member/src/leader/lessor.ts',
-        find: "      if (this.#deadlines.deadlineOf(lease) === undefined) return { type: 'leaseExpire',",
-        replace: "      if (lease > 0) return { type: 'leaseExpire',",
+        find: '      if (isOverdue && !this.isRenewedSince(lease, confirmedMs - ttlMs))\n',
+        replace: '      if (confirmedMs + ttlMs > 0)\n',
       },
     ],
   },
