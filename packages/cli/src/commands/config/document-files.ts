@@ -33,7 +33,7 @@ export async function readDocumentFromStdin(label: string): Promise<DocumentInpu
  */
 function looksLikeYaml(text: string): boolean {
   const isMessage = text.length <= maxMessageLength && /^[^\n#]*: \p{L}[^\s#]* +[^\s#][^\n]*\s*$/u.test(text);
-  return /^\s*(?:[#%]|-[-\s]|(?![\s[{"]|\/[/*]).+:)/.test(text) && !isMessage && !isJson(text);
+  return /^\s*(?:[#%]|-[-\s]|(?![\s[{"]|\/[*/]).+:)/.test(text) && !isMessage && !isJson(text);
 }
 
 async function parse(label: string, text: string, isYaml: boolean): Promise<DocumentInput> {
