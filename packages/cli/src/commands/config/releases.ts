@@ -46,9 +46,9 @@ export const status: Command = command({
       else {
         if (shown === null) printLine(`${name} has no release, and ${formatCount(instances.length, 'instance')}`);
         else printRelease(shown);
+        printInstances('rejects the stable value', rejecting);
         if (refused !== null)
           printLine(`an application refuses ${name} at revision ${refused.revision}: ${refused.reason}`);
-        printInstances('rejects the stable value', rejecting);
       }
       return flags.wait && shown?.release.state === 'rolled-back' ? exitCode.negative : exitCode.ok;
     });
