@@ -1,4 +1,4 @@
-// What readers make of a document that is not meant for them, and how operators learn of it.
+// Readers refuse documents that they cannot use, and report that to operators.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';

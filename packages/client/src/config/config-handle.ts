@@ -59,7 +59,7 @@ export class ConfigHandle<T> implements Config<T> {
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #cacheError: unknown;
-  /** What the cache had at the start. `null` without a cache. */
+  /** The contents of the cache, which are read once at the start. `null` without a cache. */
   #loading: Promise<CacheContents | null> | null = null;
   /** When the cached value was saved, or `null` if the value comes from the cluster. */
   #savedMs: number | null = null;

@@ -240,7 +240,7 @@ export class Exchange implements LinkListener {
     return this.#unsentCount === 0 && this.isDrained();
   }
 
-  /** Whether no request is pending, other than keepalives and resumes. */
+  /** True if every pending request is a keepalive or a resume. */
   get isOnlyKeepingSessions(): boolean {
     const { keepalive, sessionResume } = controlResultTypes;
     return this.#listPending().every(({ spec }) => spec.resultType === keepalive || spec.resultType === sessionResume);

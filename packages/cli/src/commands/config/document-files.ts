@@ -6,7 +6,7 @@ import { UsageError } from '../../exit.ts';
 import { type JsonInput, parseJson, readInput, readInputSync, valueInput } from '../../input.ts';
 
 export interface DocumentInput extends JsonInput {
-  /** Whether `text` was made from YAML, so that its formatting means nothing. */
+  /** True if `text` was converted from YAML. Its formatting is then ours, and not the author's. */
   readonly isYaml: boolean;
 }
 
