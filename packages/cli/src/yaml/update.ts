@@ -47,7 +47,7 @@ type JsonObject = Extract<JsonNode, { kind: 'object' }>;
 
 function updateMap(map: YAMLMap, current: JsonObject, wanted: JsonObject, sparesAliases: boolean): YAMLMap {
   const [before, after] = [childrenOf(current), childrenOf(wanted)];
-  const nameOf = ({ key }: Pair): string => `${(key as Scalar).value}`;
+  const nameOf = ({ key }: Pair): string => String((key as Scalar).value);
   const isMerge = (pair: Pair): boolean => nameOf(pair) === '<<' && (pair.key as Scalar).type === Scalar.PLAIN;
   const own = new Map(map.items.filter((pair) => !isMerge(pair)).map((pair) => [nameOf(pair), pair]));
   // A merge cannot leave out a field.
