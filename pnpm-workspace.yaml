@@ -41,6 +41,7 @@ catalog:
   commander: 15.1.0
   croner: 11.2.3
   diff: 10.0.1
+  drizzle-orm: 0.45.4
   esbuild: 0.28.2
   etcd3: 1.1.2
   fast-check: 5.0.1

@@ -461,6 +461,7 @@ tests:
       - { series: 'conclave_lock_timeouts_total{instance="b",namespace="shop/"}', values: '0x10 6+6x20' }
       - { series: 'conclave_lock_losses_total{instance="a",namespace="shop/"}', values: '0x25 1x5' }
       - { series: 'conclave_lock_losses_total{instance="b",namespace="shop/"}', values: '0x25 1x5' }
+      - { series: 'conclave_elections_failing{instance="a",namespace="shop/"}', values: '0x10 12x20' }
       - { series: 'conclave_jobs_failed{instance="a",namespace="shop/"}', values: '0x10 1x20' }
       - { series: 'conclave_jobs_failed{instance="b",namespace="shop/"}', values: '0x10 1x20' }
       - { series: 'conclave_jobs_overdue{instance="a",namespace="shop/"}', values: '0x7 1x23' }
@@ -491,6 +492,14 @@ tests:
           - exp_labels: { severity: warning, namespace: shop/ }
             exp_annotations:
               summary: A holder in shop/ has lost its lock
+              runbook: docs/operations/runbooks/locks.md
+      - { eval_time: 10m, alertname: ConclaveElectionFailing, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: ConclaveElectionFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop/ }
+            exp_annotations:
+              summary: A leader in shop/ keeps failing
               runbook: docs/operations/runbooks/locks.md
       - { eval_time: 10m, alertname: ConclaveJobFailed, exp_alerts: [] }
       - eval_time: 30m

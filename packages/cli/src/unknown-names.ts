@@ -5,6 +5,7 @@ import { listAuditEntries, listLeases, whoami } from '@conclave/client/admin';
 import { foldSubject, getAccessRules, inspectMember, suggestName, unwrap } from '@conclave/client/internal';
 import type { Connection, KeyFlags } from './client.ts';
 import type { NamespaceFlags } from './namespace.ts';
+import { pointToKey } from './other-namespaces.ts';
 import { formatKey, type OutputFlags, warnOnce } from './output.ts';
 
 /** Suggestions come from this many keys on each side of a name. */
@@ -54,13 +55,15 @@ export async function checkPrefix(connection: Connection, prefix: string, mayBeN
 }
 
 /** Like `checkPrefix`, for one key. */
-async function checkKey(connection: Connection, key: string, mayBeNew: boolean): Promise<void> {
+async function checkKey(flags: NamespaceFlags, connection: Connection, key: string, mayBeNew: boolean): Promise<void> {
   const { call, client } = connection;
   if (!(await whoami(client, call)).allows('keys read', key)) return;
   if ((await client.list({ key }, { ...call, keysOnly: true })).entries.length > 0) return;
   const keys = await listKeysNear(connection, key);
   const isFolder = keys.some((other) => other.startsWith(key.replace(/\/?$/, '/')));
-  const advice = isFolder ? '. For the keys that start with it, pass --prefix' : suggestName(key, keys);
+  const advice = isFolder
+    ? '. For the keys that start with it, pass --prefix'
+    : (await pointToKey(flags, connection, key)) || suggestName(key, keys);
   if (!mayBeNew || advice !== '') warnOnce(`there is no key ${key}${inNamespace(connection)}${advice}`);
 }
 
@@ -99,7 +102,7 @@ export async function checkSelection(
 ): Promise<void> {
   await checkNamespace(flags, connection, flags.json || (key ?? prefix) !== undefined);
   if (flags.base64) return;
-  if (key !== undefined) await checkKey(connection, key, flags.json);
+  if (key !== undefined) await checkKey(flags, connection, key, flags.json);
   if (prefix !== undefined) await checkPrefix(connection, prefix, flags.json);
 }
 

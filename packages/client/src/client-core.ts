@@ -56,7 +56,7 @@ export class ClientCore {
   readonly endpoints: readonly string[];
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
-  /** Number of `cron` and `runAsLeader` loops, by their lock's kind and name. */
+  /** Number of `cron`, `runAsLeader` and `runShards` loops, by their lock's kind and name. */
   readonly loops: Map<string, number> = new Map();
   /** `close()` runs these first, while the client still works. */
   readonly closeTasks: Set<() => Promise<void>> = new Set();
@@ -69,6 +69,7 @@ export class ClientCore {
   #hasWarnedOfNamespace = false;
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;
+  readonly #ignoreExit: Cancel | undefined;
   readonly #credentials: CredentialSource;
   #wasRejected = false;
   #wasUnauthenticated = false;
@@ -142,6 +143,7 @@ export class ClientCore {
     const history: HistoryCheck = new HistoryCheck(this.exchange);
     for (const listener of [this.livenessProbe, this.sessions, this.exchange, history, this.watches])
       this.link.addListener(listener);
+    this.#ignoreExit = base.onExit?.((code) => this.sessions.exit(code));
   }
 
   get isClosed(): boolean {
@@ -284,6 +286,7 @@ export class ClientCore {
     }
     this.exchange.close();
     this.sessions.abandon();
+    this.#ignoreExit?.();
     this.livenessProbe.disconnected();
     this.link.close();
   }

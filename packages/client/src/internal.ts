@@ -117,6 +117,7 @@ export { createClient } from './connect.ts';
 export { CallGroup } from './exchange/call-group.ts';
 export { describeSkipped, skipCauses } from './jobs/cron-history.ts';
 export { type CronAction, controlCron, findHeldUp, type JobCheck } from './jobs/cron-state.ts';
+export { type FailedTerms, isFailing, parseFailedTerms, parseStoredTerms } from './jobs/failed-terms.ts';
 export { parseStoredJob, parseValidJob, readJob, runsForStatus } from './jobs/job-reader.ts';
 export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
 export { type JobId, readJobs, type StoredJob, wholeJobKey } from './jobs/many-jobs.ts';

@@ -1,4 +1,4 @@
-// `cron` and `once` keep locks and keys of their own, which the Jobs page explains. Other pages hide them by default.
+// `cron`, `once` and leaders keep locks and keys of their own, which other pages explain. Lists hide them by default.
 import { isJobLock } from '@conclave/client/internal';
 import { computed, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
@@ -8,7 +8,7 @@ import { route, setParameter } from './router.ts';
 export const showsJobInternals: ReadonlySignal<boolean> = computed(() => route.value.query['jobs'] === 'shown');
 
 export function isLockShown({ kind, name }: { readonly kind: string; readonly name: string }): boolean {
-  return showsJobInternals.value || kind !== 'lock' || !isJobLock(name);
+  return showsJobInternals.value || kind === 'election' || !isJobLock(name);
 }
 
 /** Returns whether a list of `prefix` hides the keys of jobs. A prefix that names their folder shows them. */

@@ -54,7 +54,7 @@ export * from './join-secret.ts';
 export * from './join-token.ts';
 export { scanJson } from './json-scan.ts';
 export * from './latin1.ts';
-export { assertMutationEnabled, type LevelRange, supportedLevels } from './level.ts';
+export { assertMutationEnabled, isMutationEnabled, type LevelRange, supportedLevels } from './level.ts';
 export * from './limits.ts';
 export type * from './lock-stats.ts';
 export { lockStatsLimits } from './lock-stats.ts';

@@ -6,7 +6,7 @@
 // 2 Every document has extended history, and a namespace that nobody created gets a budget of its own.
 //   A namespace has the role `reader`. A join secret is a private key, and a roster holds the level.
 // 3 A deletion records how its lease has ended, and a session its revoked holds. A change to the access rules ends the
-//   waits that it no longer allows. A new leader gives reprieves.
+//   waits that it no longer allows. A new leader gives reprieves. The command `sessionExit`.
 import { ProtocolError } from './error.ts';
 import type { Operation } from './operations/operation.ts';
 
@@ -20,12 +20,16 @@ export interface LevelRange {
 export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 3 };
 
 /** The level that introduced each mutation added after level 1. */
-const mutationLevels: Readonly<Partial<Record<Operation['type'], number>>> = {};
+const mutationLevels: Readonly<Partial<Record<Operation['type'], number>>> = { sessionExit: 3 };
+
+export function isMutationEnabled(type: Operation['type'], level: number): boolean {
+  return (mutationLevels[type] ?? 1) <= level;
+}
 
 /** Throws `UNSUPPORTED_VERSION` if a cluster at this level must not log the mutation. */
 export function assertMutationEnabled(type: Operation['type'], level: number): void {
-  const needed = mutationLevels[type] ?? 1;
-  if (needed <= level) return;
+  if (isMutationEnabled(type, level)) return;
+  const needed = mutationLevels[type] as number;
   const problem = `${type} needs a cluster at level ${needed}, and this one is at level ${level}`;
   const message = `${problem}: see \`conclave upgrade status\``;
   throw new ProtocolError('UNSUPPORTED_VERSION', message, 'not-applied', { level, needed });

@@ -51,7 +51,7 @@ export const LockFigures = struct({
 export interface RankedLock extends Infer<typeof RankedLock> {}
 export const RankedLock = struct({ name: LockName, figures: LockFigures });
 
-/** Why a request ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
+/** Why a request ended. `revoked` refers to the hold itself. `expired`, `closed` and `exited` refer to its session. */
 export type LockRequestEnd = Infer<typeof LockRequestEnd>;
 export const LockRequestEnd = choice({
   released: 0,
@@ -60,6 +60,7 @@ export const LockRequestEnd = choice({
   closed: 3,
   sessionRevoked: 4,
   'gave-up': 5,
+  exited: 6,
 });
 
 /** A request that has ended. Its times are from the leader's wall clock. */

@@ -97,7 +97,7 @@ export class ApplyContext {
   changes: readonly WrittenVersion[] = noChanges;
   grants = 0;
   lostHolds = 0;
-  /** The client's explanation, if the command ends holds that it has given up at its own deadline. */
+  /** The client's explanation, if the command ends holds that it has given up at its own deadline or exit. */
   loss: string | null = null;
   membersChanged = false;
   action: AuditRecord | null = null;

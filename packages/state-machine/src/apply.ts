@@ -47,7 +47,7 @@ import {
   sessionExtend,
   sessionOpen,
 } from './sessions/operations.ts';
-import { leaseExpire, leaseRevoke, sessionClose } from './sessions/session-expiry.ts';
+import { leaseExpire, leaseRevoke, sessionClose, sessionExit } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
 /** The effects of one command. */
@@ -290,6 +290,9 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return null;
     case 'sessionCutOff':
       sessionCutOff(state, operation);
+      return null;
+    case 'sessionExit':
+      sessionExit(state, context, operation);
       return null;
     case 'leaseExpire':
       leaseExpire(state, context, operation);

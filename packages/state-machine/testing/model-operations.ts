@@ -117,6 +117,7 @@ export function runInModel(model: ModelState, operation: Operation): Result | nu
     case 'incidentSet':
     case 'leaderTransfer':
     case 'sessionCutOff':
+    case 'sessionExit':
     case 'memberRepair':
     case 'memberRepairClose':
       throw new Error(`${operation.type} is not modeled, and has its own tests`);

@@ -1,4 +1,4 @@
 // An in-memory cluster for the tests of applications.
 export { createTestCluster } from './create-test-cluster.ts';
 export type { Side, TestCluster, TestClusterOptions } from './test-cluster.ts';
-export type { TestProcess } from './test-process.ts';
+export type { SleepOptions, TestProcess } from './test-process.ts';

@@ -1,16 +1,22 @@
 import type { Client, ConnectOptions } from '@conclave/client';
 import {
   bindMethods,
+  callRules,
   check,
   checkArgumentCount,
+  checkOptions,
   createClient,
   type Environment,
   milliseconds,
+  onAbort,
   realEnvironment,
 } from '@conclave/client/internal';
 import { type MemberCluster, VirtualProcess, type VirtualTime } from '@conclave/member/in-memory';
 import { MemorySocket } from './connection.ts';
-import type { TestProcess } from './test-process.ts';
+import type { SleepOptions, TestProcess } from './test-process.ts';
+
+/** The fields by which applications recognize the error of an aborted timer of Node.js. */
+const abortError = { name: 'AbortError', code: 'ABORT_ERR' };
 
 export class TestProcessHandle implements TestProcess {
   readonly virtual: VirtualProcess;
@@ -51,10 +57,20 @@ export class TestProcessHandle implements TestProcess {
     return client;
   }
 
-  async sleep(ms: number): Promise<void> {
-    checkArgumentCount('sleep', arguments, 1);
+  sleep(ms: number, options?: SleepOptions): Promise<void>;
+  sleep<T>(ms: number, value: T, options: SleepOptions): Promise<T>;
+  async sleep(ms: number, second?: unknown, third?: SleepOptions): Promise<unknown> {
+    checkArgumentCount('sleep', arguments, 3);
     check('ms', ms, milliseconds);
-    await this.virtual.sleep(ms);
+    const [value, options = {}] = third === undefined ? [undefined, second as SleepOptions] : [second, third];
+    checkOptions(options, { signal: callRules.signal });
+    const { signal } = options;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const cancels = [this.virtual.after(ms, resolve), onAbort(signal, resolve)];
+    if (signal?.aborted !== true) await promise;
+    for (const cancel of cancels) cancel();
+    if (signal?.aborted !== true) return value;
+    throw Object.assign(new Error('the sleep was aborted', { cause: signal.reason }), abortError);
   }
 
   pause(): void {

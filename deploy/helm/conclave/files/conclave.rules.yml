@@ -298,6 +298,14 @@ groups:
           summary: 'A holder in {{ or $labels.exported_namespace $labels.namespace "the root" }} has lost its lock'
           runbook: docs/operations/runbooks/locks.md
 
+      - alert: ConclaveElectionFailing
+        expr: max without (instance, pod, node, zone) (conclave_elections_failing) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A leader in {{ or $labels.exported_namespace $labels.namespace "the root" }} keeps failing'
+          runbook: docs/operations/runbooks/locks.md
+
       - alert: ConclaveJobFailed
         expr: max without (instance, pod, node, zone) (conclave_jobs_failed) > 0
         for: 1m

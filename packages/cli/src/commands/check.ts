@@ -28,6 +28,7 @@ import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 import { checkDocuments } from './check-documents.ts';
+import { checkElections } from './check-elections.ts';
 import type { Finding } from './check-finding.ts';
 import { checkLocks } from './check-locks.ts';
 
@@ -59,13 +60,13 @@ export const check: Command = command({
   summary: 'Diagnose cluster problems and suggest fixes.',
   details: [
     'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
-    'A lock that has been held for a minute while other requests wait for it is a problem too, and so is a',
-    'document that an application has refused in the last five minutes, until the document changes.',
+    'These are problems too: a lock that has been held for a minute while other requests wait for it, a leader',
+    'whose function keeps throwing, and a document that an application has refused in the last five minutes.',
     'Wrong credentials or TLS settings are an error, even with --wait.',
     '',
     'Use --wait between the restarts of members. It counts a member that is behind, or does not have its role yet, as',
-    'a problem. A slow disk, frequent elections, mass expiry, failing tasks, expiring tokens, stuck locks and',
-    'refused documents are then notes.',
+    'a problem. A slow disk, frequent elections, mass expiry, failing tasks, expiring tokens, stuck locks,',
+    'failing leaders and refused documents are then notes.',
   ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: checkFlags,
@@ -180,7 +181,8 @@ async function examine(
 }
 
 async function checkContents(connection: Connection, isWaiting: boolean): Promise<Finding[]> {
-  const checks = Object.entries({ locks: checkLocks, documents: checkDocuments }).map(async ([subject, run]) =>
+  const bySubject = { locks: checkLocks, elections: checkElections, documents: checkDocuments };
+  const checks = Object.entries(bySubject).map(async ([subject, run]) =>
     run(connection, isWaiting).catch((error: unknown) => describeUnchecked(subject, error)),
   );
   return (await Promise.all(checks)).flat();

@@ -22,6 +22,7 @@ import { type Connection, clientFlags, reason, type WriteConnection, withClient 
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
 import { type NamespaceFlags, namespace } from '../namespace.ts';
+import { pointToKey } from '../other-namespaces.ts';
 import { type Cell, formatCount, type OutputFlags, report } from '../output.ts';
 import { listScopes, type Scope, tabulate } from '../scopes.ts';
 
@@ -203,10 +204,12 @@ async function findJobs(flags: NamespaceFlags, connection: Connection, names: re
     name === (known.has(name) ? job.name : job.namespace + job.name);
   const where =
     flags.namespace === undefined ? 'in any namespace that you may see' : `in the namespace ${flags.namespace}`;
-  if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}`);
   const unknown = names.find((name) => !all.some((job) => isCalled(job, name)));
+  const keys = unknown === undefined ? [] : kinds.map((kind) => jobFolders[kind] + encodeURIComponent(unknown));
+  const advice = flags.namespace === undefined || keys.length === 0 ? '' : await pointToKey(flags, connection, ...keys);
+  if (all.length === 0 && advice === '') throw new NegativeResult(`there are no jobs ${where}`);
   if (unknown !== undefined)
-    throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, [...known])}`);
+    throw new NegativeResult(`there is no job ${unknown} ${where}${advice || suggestName(unknown, [...known])}`);
   return all.filter((job) => names.length === 0 || names.some((name) => isCalled(job, name)));
 }
 

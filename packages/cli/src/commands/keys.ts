@@ -22,6 +22,7 @@ import { choice, type FlagTable, given, integer, text, toggle, withDefault } fro
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
 import { readInput, valueInput } from '../input.ts';
 import { namespace } from '../namespace.ts';
+import { pointToKey } from '../other-namespaces.ts';
 import {
   formatKey,
   formatValue,
@@ -94,10 +95,13 @@ export const get: Command = command({
   flags: { revision: integer('N', 'read at revision N', 1), consistency, ...keyFlags },
   async run(flags, key) {
     const options = { consistency: flags.consistency, ...given({ revision: flags.revision }) };
-    const entry = await withClient(flags, async ({ call, client }) =>
-      client.get(parseKey(flags, key), { ...call, ...options }),
-    );
-    if (entry === null) throw new NegativeResult(`key ${key} not found`);
+    const entry = await withClient(flags, async (connection) => {
+      const found = await connection.client.get(parseKey(flags, key), { ...connection.call, ...options });
+      if (found !== null) return found;
+      // The search needs a quorum, which a local read must not.
+      const advice = flags.base64 || flags.consistency === 'local' ? '' : await pointToKey(flags, connection, key);
+      throw new NegativeResult(`key ${key} not found${advice}`);
+    });
     if (flags.json) printJson(jsonEntry(entry));
     else printValue(entry.value);
   },

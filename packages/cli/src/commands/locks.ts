@@ -7,7 +7,8 @@ import {
   revokeLock,
   whoami,
 } from '@conclave/client/admin';
-import { isJobLock, suggestName, unwrap } from '@conclave/client/internal';
+import { isJobLock, unwrap } from '@conclave/client/internal';
+import { type FailedElection, groupFailures, listFailingElections } from '@conclave/operator';
 import {
   base64,
   type Connection,
@@ -22,11 +23,12 @@ import { type Command, command } from '../command-line/command.ts';
 import { integer, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { type NamespaceFlags, namespace } from '../namespace.ts';
-import { formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnce } from '../output.ts';
+import { type Cell, formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnce } from '../output.ts';
 import { listScopes } from '../scopes.ts';
 import { fetchSessions, formatMetadata, type Sessions } from '../session-metadata.ts';
 import { checkNamespace } from '../unknown-names.ts';
 import { fetchHistory, findRevokedFence, type LockHistory, printHistory } from './locks-history.ts';
+import { kinds, type SearchResult, searchLocks } from './locks-search.ts';
 import { top } from './locks-top.ts';
 
 const clientDetails = [
@@ -34,9 +36,6 @@ const clientDetails = [
   "is another principal's and you may neither revoke the lock nor read sessions.",
 ];
 
-const maxSuggestedLocks = 10_000;
-
-const kinds = ['lock', 'semaphore', 'election'] as const;
 type Kind = (typeof kinds)[number];
 
 const lockFlags = { namespace, ...clientFlags };
@@ -83,14 +82,14 @@ const list = command({
   summary: 'List the locks, semaphores and elections that have holders or waiters.',
   details: clientDetails,
   json: '{locks:[{kind,name,nameEncoding?,holder,holding,waiting,delayed}]}, with a holder as in `locks inspect`',
-  flags: { all: toggle('include the locks of cron and once jobs'), ...lockFlags },
+  flags: { all: toggle('include the locks that cron, once and runShards use themselves'), ...lockFlags },
   async run(flags) {
     const prefix = Buffer.from(flags.namespace ?? '');
     const listings: LockListing[] = [];
     const sessions = await withClient(flags, async ({ call, client }) => {
       for (const part of await listableParts(flags, { call, client })) {
         for await (const listing of listLocks(unwrap(client).root, { ...part, ...call })) {
-          if (!flags.all && listing.kind === 'lock' && isJobLock(listing.name)) continue;
+          if (!flags.all && listing.kind !== 'election' && isJobLock(listing.name)) continue;
           listings.push({ ...listing, nameBytes: listing.nameBytes.subarray(prefix.length) });
         }
       }
@@ -108,37 +107,50 @@ const list = command({
         delayed,
       };
     });
-    const rows = listings.map(({ delayed, holder, holding, kind, nameBytes, waiting }) => {
-      const { fence = null, owner = null, session = null, since = null } = holder ?? {};
-      const state = delayed ? 'delayed' : '';
-      const client = holder === null ? '' : formatClient(sessions, holder);
-      return [formatKey(nameBytes), kind, session, fence, holding, waiting, since, state, owner, client];
-    });
-    const header = ['NAME', 'KIND', 'SESSION', 'FENCE', 'HOLDING', 'WAITING', 'SINCE', '', 'PRINCIPAL', 'CLIENT'];
-    report(flags, { locks: items }, [header, ...rows]);
+    report(flags, { locks: items }, tabulateLocks(listings, sessions));
   },
 });
 
+function tabulateLocks(listings: readonly LockListing[], sessions: Sessions): Cell[][] {
+  const rows = listings.map(({ delayed, holder, holding, kind, nameBytes, waiting }) => {
+    const { fence = null, owner = null, session = null, since = null } = holder ?? {};
+    const state = delayed ? 'delayed' : '';
+    const client = holder === null ? '' : formatClient(sessions, holder);
+    return [formatKey(nameBytes), kind, session, fence, holding, waiting, since, state, owner, client];
+  });
+  return [['NAME', 'KIND', 'SESSION', 'FENCE', 'HOLDING', 'WAITING', 'SINCE', '', 'PRINCIPAL', 'CLIENT'], ...rows];
+}
+
+const nothing: SearchResult = { shards: [], advice: '' };
+
 const inspect = command({
   summary: 'Show the holders, waiters and history of a lock, semaphore or election.',
-  details: clientDetails,
+  details: ['For the name of a `runShards`, it shows the owners and failures of all shards.', ...clientDetails],
   isJsonExperimental: true,
   json: [
-    '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,requests,lost,others?}',
+    '{kind,name,nameEncoding?,permits,holding,holders,waiting,queue,requests,lost,failing,shards?,others?}',
     '  holders:  [{session,sequence,owner,process,mode,count,since,fence,delayMs,waitsFor:[{kind,name}],metadata}]',
     '  queue:    [{session,sequence,owner,process,mode,count,since,priority,metadata}]',
     '  requests: [{session,owner,process,fence,end,queuedAt,grantedAt,endedAt}]',
     '  lost:     [{fence,session,owner,process,since,lostAt,cause,by,reason,explanation}]',
+    '  failing:  [{name,since,endedAt,by,error}], for an election or shards whose leader function throws',
+    '  shards:   [{name,holder}]',
     '  others:   the same fields for each further kind that has this name',
   ].join('\n'),
   arguments: ['NAME'],
   flags: { base64, ...lockFlags },
   async run(flags, name) {
     await withClient(flags, async ({ call, client }) => {
-      const found = await findUsedKinds({ call, client }, parseFullName(flags, name));
+      const [fullName, nameBytes] = [parseFullName(flags, name), Buffer.from(parseKey(flags, name))];
+      const found = await findUsedKinds({ call, client }, fullName);
       const requests = found.flatMap(({ info }) => [...info.holders, ...info.queue]);
-      const sessions = await fetchSessions({ call, client }, requests);
-      const nameBytes = Buffer.from(parseKey(flags, name));
+      const { advice, shards } =
+        requests.length > 0 ? nothing : await searchLocks(flags, { call, client }, `${nameBytes}`);
+      const owners = shards.flatMap(({ holder }) => holder ?? []);
+      const sessions = await fetchSessions({ call, client }, [...requests, ...owners]);
+      const elections = [...found.map(({ info }) => info), ...shards].filter(({ kind }) => kind === 'election');
+      const failing = await findFailing({ call, client }, fullName, elections);
+      const vacancy = advice === '' ? 'no holders or waiters' : `${formatKey(nameBytes)} is not in use here${advice}`;
       if (flags.json) {
         const [first, ...others] = found.map(({ history, info }) => {
           const [holders, queue] = [info.holders, info.queue].map((part) =>
@@ -147,11 +159,29 @@ const inspect = command({
           const { holding, kind, permits, waiting } = info;
           return { kind, ...jsonBytes('name', nameBytes), permits, holding, holders, waiting, queue, ...history };
         });
-        return printJson({ ...first, ...(others.length > 0 && { others }) });
+        if (advice !== '') warnOnce(vacancy);
+        const listed = shards.map(({ holder, name: each }) => ({
+          name: each,
+          holder: holder && withMetadata(sessions, holder),
+        }));
+        return printJson({
+          ...first,
+          failing: failing.map(({ by, endedAt, error, name: each, since }) => ({
+            name: each,
+            since,
+            endedAt,
+            by,
+            error,
+          })),
+          ...(shards.length > 0 && { shards: listed }),
+          ...(others.length > 0 && { others }),
+        });
       }
+      printFailures(failing);
+      if (shards.length > 0) return printTable(tabulateLocks(shards, sessions));
       for (const [index, { history, info }] of found.entries()) {
         if (index > 0) printLine('');
-        printInfo({ ...info, nameBytes }, sessions);
+        printInfo({ ...info, nameBytes }, sessions, vacancy);
         printHistory(history);
       }
     });
@@ -169,21 +199,26 @@ async function findUsedKinds(
     ...all.filter(({ info }) => info.holders.length + info.queue.length > 0),
     ...all.filter(({ history }) => history.requests.length + history.lost.length > 0),
   ]);
-  if (used.size > 0) return [...used];
-  await warnOfTypo(connection, name);
-  return all.slice(0, 1);
+  return used.size > 0 ? [...used] : all.slice(0, 1);
 }
 
-/** A lock exists only while it is in use, so only a similar name in use hints at a typo. */
-async function warnOfTypo({ call, client }: Connection, name: Uint8Array): Promise<void> {
-  const { allows } = await whoami(unwrap(client).root, call);
-  const known: string[] = [];
-  for (const kind of kinds.filter((each) => allows(`${each}s read`))) {
-    for await (const lock of listLocks(unwrap(client).root, { kind, ...call }))
-      if (known.push(formatKey(lock.nameBytes)) >= maxSuggestedLocks) break;
+async function findFailing(
+  { call, client }: Connection,
+  fullName: Uint8Array,
+  elections: readonly { readonly name: string }[],
+): Promise<FailedElection[]> {
+  const names = new Set(elections.map(({ name }) => name));
+  if (names.size === 0) return [];
+  const failing = await listFailingElections(unwrap(client).root, call, Buffer.from(fullName).toString());
+  return failing.filter(({ name }) => names.has(name));
+}
+
+function printFailures(failing: readonly FailedElection[]): void {
+  for (const { elections, subject } of groupFailures(failing)) {
+    const [{ by, endedAt, error, since }] = elections;
+    printLine(`${subject} failed in every term since ${since.toISOString()}`);
+    printTable([['', 'last', `${endedAt.toISOString()} on ${by}`], ['', 'error', error], []]);
   }
-  const suggestion = suggestName(formatKey(name), known);
-  if (suggestion !== '') warnOnce(`the lock ${formatKey(name)} is not in use${suggestion}`);
 }
 
 function withMetadata(sessions: Sessions, request: Pick<LockRequestInfo, 'session'>): object {
@@ -194,7 +229,7 @@ function formatClient(sessions: Sessions, { process, session }: Pick<LockRequest
   return formatMetadata(sessions.get(session)?.metadata) || (process ?? '');
 }
 
-function printInfo({ holders, kind, nameBytes, permits, queue }: LockInfo, sessions: Sessions): void {
+function printInfo({ holders, kind, nameBytes, permits, queue }: LockInfo, sessions: Sessions, vacancy: string): void {
   printLine(`${kind} ${formatKey(nameBytes)}${permits === null ? '' : `, ${permits} permits`}`);
   const row = (state: string, request: LockRequestInfo & { readonly fence?: number }, note: string) => {
     const { fence = null, owner, session, since } = request;
@@ -204,7 +239,7 @@ function printInfo({ holders, kind, nameBytes, permits, queue }: LockInfo, sessi
     ...holders.map((holder) => row(holder.delayMs === null ? 'holds' : 'delayed', holder, '')),
     ...queue.map((waiter) => row('waits', waiter, waiter.priority === 0 ? '' : `priority ${waiter.priority}`)),
   ];
-  if (rows.length === 0) printLine('no holders or waiters');
+  if (rows.length === 0) printLine(vacancy);
   else printTable([['', 'SESSION', 'MODE', 'FENCE', 'SINCE', '', 'PRINCIPAL', 'CLIENT'], ...rows]);
   const waits = holders.flatMap(({ session, waitsFor }) =>
     waitsFor.map((awaited) => `session ${session} also waits for the ${awaited.kind} ${awaited.name}`),
@@ -247,7 +282,10 @@ const revoke = command({
       const { delayMs, revoked } = result;
       const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
       if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
-      if (!revoked) throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);
+      if (revoked) return;
+      const { advice, shards } = await searchLocks(flags, { call, client }, `${Buffer.from(parseKey(flags, name))}`);
+      const hint = shards.length > 0 ? `. To revoke one of its shards, name it, as in ${name}/0` : advice;
+      throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}${hint}`);
     });
   },
 });
@@ -268,7 +306,6 @@ async function findOnlyHold(
     info.holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => ({ fence, info })),
   );
   const [hold] = holds;
-  if (infos.every(({ holders }) => holders.length === 0)) await warnOfTypo(connection, fullName);
   if (hold === undefined) return { fence: null, candidates: [] };
   const { fence, info } = hold;
   const fences = [...new Set(holds.map((each) => each.fence))];

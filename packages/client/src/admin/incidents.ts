@@ -10,7 +10,7 @@ import { type LockInfo, toNameFields } from './locks.ts';
 import { perform } from './perform.ts';
 import { queryStats } from './stats.ts';
 
-/** A hold that has expired or was revoked. */
+/** A hold that has expired, was revoked, or ended with its process. */
 export interface LostLock extends Omit<LostHold, 'locks' | 'sinceWallMs' | 'lostWallMs'> {
   /** The locks of the hold that the client may read. Never empty. */
   readonly locks: readonly Pick<LockInfo, 'kind' | 'name' | 'nameBytes'>[];

@@ -66,15 +66,14 @@ test('a token without endpoints: connect dials nothing, because any local progra
 });
 
 test('an empty or missing token file: connect names the variable', async (context) => {
-  const { cluster } = await Harness.start(context, 1);
-  const { environment } = new TestNetwork(cluster);
   // A path that leads to no file is not shown, because it may be the token.
   for (const [path, message] of [
     ['/dev/null', /^cannot read \$CONCLAVE_TOKEN_FILE: the contents of \/dev\/null must be a token/],
     ['conclave_secret', /^cannot read \$CONCLAVE_TOKEN_FILE: ENOENT$/],
   ] as const) {
     Object.assign(process.env, { CONCLAVE_ENDPOINTS: 'ws://127.0.0.1:7401', CONCLAVE_TOKEN_FILE: path });
-    const connecting = createClient(environment, {});
+    // Virtual time would run out while the real file is read. Without a token, the client dials nothing.
+    const connecting = connect();
     for (const name of ['CONCLAVE_ENDPOINTS', 'CONCLAVE_TOKEN_FILE']) delete process.env[name];
     await assertFails(context, connecting, 'UNAUTHENTICATED', message);
   }

@@ -2,6 +2,8 @@
 //   jobs/once/NAME      the current attempt or the outcome of a one-time job
 //   jobs/cron/NAME      the schedule, progress and current run of a scheduled job
 //   jobs/runs/NAME/RUN  its recent runs, in the order of their firings
+//   jobs/terms/NAME     the latest failures of an election's leaders
+//   jobs/shards/NAME    the plan of `runShards`, with a key below it for each instance
 import { jobFolders, limits } from '@conclave/protocol';
 import { check, checkSize, shortText } from '../call/argument.ts';
 import { toBytes } from '../call/text.ts';
@@ -19,6 +21,14 @@ export function jobKey({ kind, name }: JobName): string {
 
 export function runsPrefix(name: string): string {
   return `${jobFolders.runs}${escapeName(name)}/`;
+}
+
+export function termsKey(election: string): string {
+  return jobFolders.terms + escapeName(election);
+}
+
+export function shardsKey(name: string): string {
+  return jobFolders.shards + escapeName(name);
 }
 
 /** Escapes the name, so that a slash in it cannot put one job's keys under another job's prefix. */

@@ -7,7 +7,7 @@ import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
 import type { KeyEntry } from '../keys/entry.ts';
 import { type TxnStep, txn } from '../keys/txn.ts';
-import { type Lock, sessionOf } from '../lock/handle.ts';
+import { type Held, type Lock, sessionOf } from '../lock/handle.ts';
 import { isAbortError, runWithinLimit, type WorkOptions } from '../lock/work.ts';
 import { lostError } from '../session/hold.ts';
 import { revoked } from '../session/loss.ts';
@@ -73,10 +73,7 @@ export class Turn {
   }
 
   describeStart(attempt: number): RunStart {
-    const { session } = this.#lock.guard().holder;
-    const { metadata } = getCore(this.#client).sessions.find(session) ?? {};
-    const by = this.#options.by ?? processName(metadata) ?? `session ${session}`;
-    return { by, fence: this.#lock.fence, attempt, startedAt: now(this.#client) };
+    return describeStart(this.#client, this.#lock, attempt, this.#options.by);
   }
 
   /**
@@ -183,6 +180,18 @@ export class Turn {
     this.#lock.assertHeld();
     throw lostError(guard, revoked);
   }
+}
+
+/** Throws LOCK_LOST if the hold has ended. */
+export function describeStart(client: Client, held: Held, attempt: number, by?: string): RunStart {
+  const { session } = held.guard().holder;
+  const { metadata } = getCore(client).sessions.find(session) ?? {};
+  return {
+    by: by ?? processName(metadata) ?? `session ${session}`,
+    fence: held.fence,
+    attempt,
+    startedAt: now(client),
+  };
 }
 
 /** Returns whether the instance that started the run still holds the job's lock. This is a read. */

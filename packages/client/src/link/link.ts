@@ -120,6 +120,11 @@ export class Link {
     return this.#cluster;
   }
 
+  /** The connection in use, and the others. */
+  get connections(): readonly Connection[] {
+    return [this.#connection ?? [], this.#dialer.connections].flat();
+  }
+
   /** True if a reachable member has reported that it has no quorum, even if the client has since disconnected. */
   get lacksQuorum(): boolean {
     return this.#options.lacksQuorum() && (this.isAnswering || !this.#endpoints.areAllRefusing);

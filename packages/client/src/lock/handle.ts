@@ -1,6 +1,6 @@
 // The objects that the application receives for a granted lock.
 
-import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
+import { type Fence, type LockName, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import {
   check,
@@ -151,6 +151,16 @@ export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[]
 
 export function sessionOf(held: Held): SessionIdentity | undefined {
   return grants.get(held)?.session;
+}
+
+/** Returns the locks that have no other holder, or `undefined` if `held` is no handle. */
+export function listExclusiveNames(held: Held): readonly LockName[] | undefined {
+  const grant = grants.get(held);
+  if (grant === null) return [];
+  return grant?.claims.flatMap(({ mode, name }, i) => {
+    const isShared = i === 0 ? grant.isShared : mode === 'shared';
+    return isShared || mode === 'permits' ? [] : [name];
+  });
 }
 
 /** Lets `heldLocks` accept the lock of an empty list. */

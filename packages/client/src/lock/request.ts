@@ -33,6 +33,8 @@ export interface Grant {
   readonly hold: Hold;
   /** The namespace of the client that asked. */
   readonly space: KeySpace;
+  /** The locks, with the modes in which they were requested. */
+  readonly claims: readonly LockClaim[];
   /** Whether the application may rely only on shared mode for the first lock. */
   isShared: boolean;
 }
@@ -169,7 +171,7 @@ export async function requestLock(
     hold.checkDeadline(environment.clock.nowMs());
     if (hold.hasEnded) return 'retry';
     if (hold.lease.isOverdue(environment.clock.nowMs())) void confirmNow(core, hold);
-    return { session, hold, isShared: mode === 'shared' };
+    return { session, hold, claims: operation.claims, isShared: mode === 'shared' };
   } catch (error) {
     cancel();
     throw toNotApplied(asConclaveError(error), session);

@@ -60,6 +60,12 @@ export interface Trust {
 /** Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. */
 export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust, metadata?: SessionMetadata) => Socket;
 
+/**
+ * Runs as the process exits, so nothing asynchronous follows. It can return a function that tells the cluster, which is
+ * called after all listeners, unless work outlives the process.
+ */
+export type ExitListener = (code: number) => (() => void) | null;
+
 export interface Environment {
   readonly clock: Clock;
   readonly timers: Timers;
@@ -67,6 +73,8 @@ export interface Environment {
   readonly openSocket: OpenSocket;
   /** Adds the labels that describe this process to the metadata of a new session. */
   readonly labelSession?: ((metadata: SessionMetadata) => SessionMetadata) | undefined;
+  /** Adds a listener. Only the main thread of Node.js has this. */
+  readonly onExit?: ((listener: ExitListener) => Cancel) | undefined;
   /** Reports an error that has no caller, such as an exception from a listener. */
   readonly report: (error: unknown, where: string) => void;
   /** Reports a probable mistake in the application. Without it, the client does not look for any. */

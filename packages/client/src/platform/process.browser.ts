@@ -17,6 +17,8 @@ export function tokenFileCredentials(): Credentials | undefined {
 
 export const labelSession: Environment['labelSession'] = undefined;
 
+export const onExit: Environment['onExit'] = undefined;
+
 export function readOptionalVariable(_name: string): string | undefined {
   return undefined;
 }

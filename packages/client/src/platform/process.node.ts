@@ -13,6 +13,8 @@ import { type Credentials, toToken } from '../link/credentials.ts';
 import { metadataRule } from '../session/session.ts';
 import type { Cancel, Environment, HostTimers, Timers } from './environment.ts';
 
+export { onExit } from './exit.node.ts';
+
 /** Jest and jsdom replace the globals of these names, but not the modules. */
 export const hostTimers: HostTimers = { clearTimeout, performance, setImmediate, setTimeout };
 

@@ -1,4 +1,4 @@
-import { everyTurn, hostTimers, labelSession } from '#process';
+import { everyTurn, hostTimers, labelSession, onExit } from '#process';
 import { openSocket } from '#websocket';
 import type { Environment, Timers } from './environment.ts';
 
@@ -22,6 +22,7 @@ export const realEnvironment: Environment = {
   random: { fraction: () => Math.random(), bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
   openSocket,
   labelSession,
+  onExit,
   report: (error, where) => console.error(`conclave: ${where}:`, error),
   warn: (message) => console.warn(`conclave: ${message}`),
 };

@@ -5,6 +5,7 @@ import {
   type SessionClaim,
   type SessionEndCause,
   type SessionLoss,
+  type SessionSecret,
   unnumbered,
   wireLimits,
 } from '@conclave/protocol';
@@ -355,6 +356,15 @@ export class SessionIdentity implements MutationSession {
     // The cluster expired the session before the close could explain it. Nothing waits for this request.
     const mutation = encode({ type: 'lossExplain', session: this.#id, explanation: this.#loss.explanation });
     this.#exchange.mutate(mutation, { label: 'session.explain', deadline: noDeadline }).catch(() => {});
+  }
+
+  /** Ends the session, because the process is exiting. Returns what a member needs to end it too, if it is open. */
+  exit(explanation: string): SessionSecret | null {
+    const secret = this.#mayExistInCluster ? { session: this.#id, secret: this.#secret } : null;
+    const message = `${this.liveness.label} has ended: its process is exiting with ${explanation}`;
+    this.liveness.end('closed', new ConclaveError('SESSION_EXPIRED', message, { details: { cause: 'exited' } }));
+    this.#dispose();
+    return secret;
   }
 
   /** Aborts the signals, waits for pending mutations, and then closes the session in the cluster. */

@@ -1,4 +1,4 @@
-import { limits, type MemberMessage, wireLimits } from '@conclave/protocol';
+import { type Exiting, encodeClientMessage, limits, type MemberMessage, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { ConclaveError, clientClosedError } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
@@ -10,7 +10,13 @@ import type { LocalLease } from './local-lease.ts';
 import { explainExpiry, type Loss } from './loss.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
-type SessionLink = Pick<Link, 'isConnected' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs' | 'patienceMs'>;
+/** The protocol version that added the message `exiting`. */
+const exitingVersion = 3;
+
+type SessionLink = Pick<
+  Link,
+  'connections' | 'isConnected' | 'keepStandby' | 'lacksQuorum' | 'lastReceivedMs' | 'patienceMs'
+>;
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
@@ -200,6 +206,24 @@ export class Sessions implements LinkListener {
   abandon(): void {
     this.#isClosed = true;
     for (const session of this.#sessions) session.ended('closed');
+  }
+
+  /** Aborts all signals, and only then lets the cluster know (P3). See `ExitListener`. */
+  exit(code: number): (() => void) | null {
+    // A listener of a signal must not open another session.
+    this.#isClosed = true;
+    const explanation = `exit code ${code}`;
+    const sessions = [...this.#sessions].flatMap((session) => session.exit(explanation) ?? []);
+    return sessions.length === 0 ? null : () => this.#sendEverywhere({ type: 'exiting', sessions, explanation });
+  }
+
+  /** The standby connection helps if the client's member has failed, or if TLS holds a write back for another turn. */
+  #sendEverywhere(message: Exiting): void {
+    for (const connection of this.#link.connections) {
+      if ((connection.welcome?.version ?? 0) < exitingVersion) continue;
+      connection.send(encodeClientMessage(message));
+      connection.flush();
+    }
   }
 
   find(id: number): SessionIdentity | null {

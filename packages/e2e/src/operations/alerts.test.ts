@@ -76,6 +76,7 @@ test('a problem that every pod reports fires one alert for each cluster', { skip
     QuotaExceeded: ['conclave_quota_rejections_total{} 0+1x30'],
     LockStuck: ['conclave_lock_oldest_wait_seconds{exported_namespace="shop/",} 0+60x30'],
     LocksLost: ['conclave_lock_losses_total{exported_namespace="shop/",} 0+1x30'],
+    ElectionFailing: ['conclave_elections_failing{exported_namespace="shop/",} 1x30'],
     JobFailed: ['conclave_jobs_failed{exported_namespace="shop/",} 1x30'],
   };
   // The clusters differ in one label only, as they do behind Thanos.

@@ -205,7 +205,15 @@ const operations: Cases<ClientOperation> = {
 
 /** These carry an operation or have no response. */
 type CoveredSeparately =
-  'hello' | 'mutate' | 'query' | 'traced' | 'watchCredit' | 'watchCancel' | 'progressRequest' | 'statsSubscribe';
+  | 'hello'
+  | 'exiting'
+  | 'mutate'
+  | 'query'
+  | 'traced'
+  | 'watchCredit'
+  | 'watchCancel'
+  | 'progressRequest'
+  | 'statsSubscribe';
 
 const issuer = {
   name: 'i',

@@ -35,6 +35,7 @@ import { checkRequestSize } from './request-size.ts';
 import { RequestTrace } from './request-trace.ts';
 import { type ClientServices, type ClientTransport, ServiceClient } from './service-client.ts';
 import { type Credentials, ServiceClients } from './service-clients.ts';
+import { Exits } from './sessions/exits.ts';
 import { type JoinedSession, JoinedSessions } from './sessions/joined-sessions.ts';
 import { SessionRequests } from './sessions/session-requests.ts';
 import { WritePipeline } from './writes/write-pipeline.ts';
@@ -82,6 +83,7 @@ export class RequestService implements Component {
   readonly #reads: ReadPipeline;
   readonly #writeRequests: WriteRequests;
   readonly #sessions: SessionRequests;
+  readonly #exits: Exits;
   readonly #joined: JoinedSessions;
   readonly #proofs: ProofRequests;
   readonly #admin: AdminRequests;
@@ -110,6 +112,7 @@ export class RequestService implements Component {
     this.#writeRequests = new WriteRequests(context, this.writes, this.access.policy);
     const hasQuorum = (): boolean => this.hasQuorum;
     this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication.reports, hasQuorum);
+    this.#exits = new Exits(context, this.writes);
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
     this.#admin = new AdminRequests(context, replication, this.access, this.writes, stats);
@@ -120,7 +123,8 @@ export class RequestService implements Component {
       else staleness.stop();
     });
     const onClosed = (client: ServiceClient): void => {
-      for (const part of [this.#clients, this.#authorizer, this.writes, this.#admin]) part.clientClosed(client);
+      for (const part of [this.#clients, this.#authorizer, this.writes, this.#admin, this.#exits])
+        part.clientClosed(client);
     };
     const { attachments } = this.#sessions;
     this.#clientServices = { access: this.access, admission, attachments, quotas: this.quotas, watches, onClosed };
@@ -196,6 +200,11 @@ export class RequestService implements Component {
         return this.#sessions.open(request, call);
       case 'sessionResume':
         return this.#sessions.resume(request, call);
+      case 'exiting': {
+        const sessions = call.sessions.filter((claim) => this.#sessions.mayClaim(client.caller, claim));
+        this.#exits.add(client, { ...call, sessions });
+        return null;
+      }
       case 'keepalive':
         return this.#sessions.keepalive(request, call);
       case 'leaseTimes':

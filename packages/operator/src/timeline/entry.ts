@@ -20,6 +20,7 @@ export interface TimelineEntry {
     | 'setup'
     | 'lost-lock'
     | 'job'
+    | 'leader'
     | 'release';
   readonly tone: 'bad' | 'warn' | '';
   readonly at: Date;
@@ -49,6 +50,13 @@ export type NamespaceOf = (name: string) => string;
 export function keepFairShares<T>(items: readonly T[], limit: number, entryOf: (item: T) => TimelineEntry): T[] {
   const kept = new Set(inFairOrder(items, (item) => [entryOf(item).namespace, entryOf(item).kind]).slice(0, limit));
   return items.filter((item) => kept.has(item));
+}
+
+/** Applications date their own records. One that lies further in the future is ignored, or it would stay on top. */
+const maxClockErrorMs = 600_000;
+
+export function isPlausible({ at, until }: TimelineEntry): boolean {
+  return Math.max(at.getTime(), until?.getTime() ?? 0) <= Date.now() + maxClockErrorMs;
 }
 
 export function moment(at: Date): Pick<TimelineEntry, 'at' | 'until' | 'isOngoing'> {

@@ -12,7 +12,7 @@ import {
 } from '@conclave/client/internal';
 import { inFairOrder } from '@conclave/protocol';
 import { formatDuration } from '../durations.ts';
-import { moment, sentences, type Timeline, type TimelineEntry } from './entry.ts';
+import { isPlausible, moment, sentences, type Timeline, type TimelineEntry } from './entry.ts';
 
 /** In one namespace, of each kind. */
 const maxJobs = 10_000;
@@ -20,8 +20,6 @@ const maxJobs = 10_000;
 const maxHistories = 200;
 /** The default history, with its older failures. */
 const maxRuns = 120;
-/** Applications date their own runs. One that lies further in the future is ignored, or it would stay on top. */
-const maxClockErrorMs = 600_000;
 
 type Run = Exclude<Job['runs'][number], { readonly state: 'skipped' }>;
 type Description = Omit<TimelineEntry, 'kind' | 'namespace' | 'target'>;
@@ -67,8 +65,6 @@ export async function readJobProblems(
     // The record is written at registration, and at the start and the end of each run. The last may be in progress.
     found.hadOlderRuns = history.more || found.record.version > 2 * history.entries.length + 2;
   }
-  const isPlausible = ({ at, until }: TimelineEntry): boolean =>
-    Math.max(at.getTime(), until?.getTime() ?? 0) <= Date.now() + maxClockErrorMs;
   return {
     entries: jobs.flatMap((found) => describeJob(found, since)).filter(isPlausible),
     more: lists.some(({ more }) => more) || troubled.length > maxHistories,

@@ -10,8 +10,9 @@ export function describeLosses(losses: readonly LostLock[], namespaceOf: Namespa
   const groups: LostLock[][] = [];
   const latest = new Map<string, LostLock[]>();
   for (const loss of losses) {
-    // A job that this interrupts runs again, and has its own entry if it fails.
-    if (loss.cause === 'expired' && loss.locks.every(({ name }) => isJobLock(name))) continue;
+    // A job that this interrupts runs again, and has its own entry if it fails. A shard's loss has one too.
+    const isInterruption = loss.cause === 'expired' || loss.cause === 'exited';
+    if (isInterruption && loss.locks.every(({ name }) => isJobLock(name))) continue;
     const id = JSON.stringify([loss.session, loss.cause, loss.by, loss.reason, namespaceOf(loss.locks[0]!.name)]);
     let group = latest.get(id);
     if (group === undefined || group[0]!.lostAt.getTime() - loss.lostAt.getTime() > sameLossMs) {
@@ -33,8 +34,8 @@ function describeGroup(group: readonly LostLock[], namespaceOf: NamespaceOf): Ti
   const rest = others.length > named.length ? ` and ${others.length - named.length} more` : '';
   return {
     kind: 'lost-lock',
-    // Without an explanation, the process has probably just ended without a release, as in many deployments.
-    tone: loss.explanation === null && !wasCutOff(loss) ? 'warn' : 'bad',
+    // In many deployments, processes end without a release. A loss without an explanation is probably one of those.
+    tone: loss.cause === 'exited' || (loss.explanation === null && !wasCutOff(loss)) ? 'warn' : 'bad',
     ...moment(loss.lostAt),
     namespace: namespaceOf(name),
     title: `${holder} lost the ${kind === 'election' ? 'leadership of' : kind} ${name}`,
@@ -50,6 +51,7 @@ function wasCutOff({ cause, reason }: LostLock): boolean {
 function describeCause(loss: LostLock): string {
   const { by, cause, explanation, reason } = loss;
   if (wasCutOff(loss)) return `Its session expired, because the cluster had cut the client off: ${reason}`;
+  if (cause === 'exited') return `Its process ended with ${explanation}`;
   if (cause !== 'expired')
     return `${cause === 'revoked' ? 'The hold' : 'Its session'} was revoked${attribution(by, reason)}`;
   if (explanation !== null) return `The hold expired. The client reports: ${explanation}`;

@@ -19,6 +19,7 @@ import { keepFairShares, type Timeline, type TimelineEntry } from './entry.ts';
 import { describeEpisode } from './episodes.ts';
 import { describeIncident } from './incidents.ts';
 import { type JobFolder, readJobProblems } from './jobs.ts';
+import { readLeaderProblems } from './leaders.ts';
 import { describeLosses } from './lost-locks.ts';
 import { type ReleaseCache, readReleases } from './releases.ts';
 
@@ -97,13 +98,24 @@ export async function openTimeline(
     .flatMap((namespace) => (['cron', 'once'] as const).map((kind) => ({ kind, namespace })))
     .filter(({ kind, namespace }) => mayRead(namespace + jobFolders[kind]))
     .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs));
-  const [jobs, ...others] = await Promise.all([readJobProblems(root, folders, since, read), losses(), releases()]);
+  const withLeaders = select(withJobs.namespaces).filter((namespace) => mayRead(namespace + jobFolders.terms));
+  const [jobs, leaders, ...others] = await Promise.all([
+    readJobProblems(root, folders, since, read),
+    readLeaderProblems(root, withLeaders, since, read),
+    losses(),
+    releases(),
+  ]);
 
   // Only a scheduled job can have an ongoing problem.
   const troubled = new Set(jobs.entries.flatMap(({ isOngoing, namespace }) => (isOngoing ? [namespace] : [])));
   const isLive = ({ kind, namespace }: JobFolder): boolean => kind === 'cron' && troubled.has(namespace);
   const isSettled = ({ target }: TimelineEntry): boolean => target?.type !== 'job' || !isLive(target);
-  const past = [...others, { ...jobs, entries: jobs.entries.filter(isSettled) }];
+  const failing = new Set(leaders.entries.flatMap(({ isOngoing, namespace }) => (isOngoing ? [namespace] : [])));
+  const past = [
+    ...others,
+    { ...jobs, entries: jobs.entries.filter(isSettled) },
+    { ...leaders, entries: leaders.entries.filter(({ namespace }) => !failing.has(namespace)) },
+  ];
 
   const incidents = async (next: CallOptions): Promise<Timeline> => {
     const found = allows('cluster read') ? await listIncidents(root, { ...next, since }) : [];
@@ -119,8 +131,11 @@ export async function openTimeline(
     return { entries, more: found.length === lockStatsLimits.maxEpisodes };
   };
   return async (next) => {
-    const liveJobs = readJobProblems(root, folders.filter(isLive), since, { ...next, consistency: 'local' });
-    const parts = [...(await Promise.all([incidents(next), contention(next), liveJobs])), ...past];
+    const local = { ...next, consistency: 'local' } as const;
+    const liveJobs = readJobProblems(root, folders.filter(isLive), since, local);
+    const live = withLeaders.filter((namespace) => failing.has(namespace));
+    const liveLeaders = readLeaderProblems(root, live, since, local);
+    const parts = [...(await Promise.all([incidents(next), contention(next), liveJobs, liveLeaders])), ...past];
     const entries = parts
       .flatMap((part) => part.entries)
       .filter(({ namespace }) => namespace === null || namespaces.has(namespace))

@@ -9,6 +9,7 @@ const operations: Partial<Record<Operation['type'], string>> = {
   sessionOpen: 'open session',
   sessionAttach: 'reconnect',
   sessionClose: 'close session',
+  sessionExit: 'process exited',
   leaseExpire: sessionExpired,
   lockAcquire: 'lock',
   lockRelease: 'unlock',

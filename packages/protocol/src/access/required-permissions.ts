@@ -113,6 +113,8 @@ const messages: Table<ClientMessage> = {
   sessionOpen: missingToAddState,
   // The state machine compares the session's owner with the principal.
   sessionResume: nothing,
+  // The member checks the secret and the owner of each session.
+  exiting: nothing,
   keepalive: (sender, { holds, leases }) => each(sender, leases, controlLease) ?? each(sender, holds, inspectSession),
   leaseTimes: (sender, { leases }) => each(sender, leases, inspectLease),
   // The member also requires that the holder's session is attached to the connection.

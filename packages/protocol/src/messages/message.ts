@@ -23,6 +23,7 @@ export const ClientMessage = union('client message', [
   requests.Traced,
   sessions.SessionOpenRequest,
   sessions.SessionResume,
+  sessions.Exiting,
   sessions.Keepalive,
   sessions.LeaseTimes,
   proofs.ProofRequest,

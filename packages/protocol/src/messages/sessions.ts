@@ -1,5 +1,16 @@
 // Opening, resuming and renewing sessions, and the notifications that a session receives.
-import { author, delayMs, Fence, LeaseId, leaseTtlMs, reason, requestId, sequence, ttlMs } from '../fields.ts';
+import {
+  author,
+  delayMs,
+  explanation,
+  Fence,
+  LeaseId,
+  leaseTtlMs,
+  reason,
+  requestId,
+  sequence,
+  ttlMs,
+} from '../fields.ts';
 import { wireLimits } from '../limits.ts';
 import { LeaseRemaining, SessionTtl } from '../operations/leases.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
@@ -55,6 +66,20 @@ export interface SessionsResumed extends Infer<typeof SessionsResumed> {}
 export const SessionsResumed = variant('sessionsResumed', 67, {
   id: requestId,
   sessions: list(SessionTtl, wireLimits.maxSessionsPerConnection),
+});
+
+/** A session and its secret. */
+export interface SessionSecret extends Infer<typeof SessionSecret> {}
+export const SessionSecret = struct({ session: LeaseId, secret });
+
+/**
+ * Says that the client's process is exiting, and has stopped relying on these sessions for good. The member ends them
+ * once this connection has closed. They need not be attached to it. There is no response. Since version 3.
+ */
+export interface Exiting extends Infer<typeof Exiting> {}
+export const Exiting = variant('exiting', 26, {
+  sessions: list(SessionSecret, wireLimits.maxSessionsPerConnection),
+  explanation,
 });
 
 /** A hold, identified by its `lockAcquire` and the last fence that the client knows. */

@@ -35,6 +35,10 @@ export const SessionAttach = variant('sessionAttach', 53, {
 export interface SessionCutOff extends Infer<typeof SessionCutOff> {}
 export const SessionCutOff = variant('sessionCutOff', 56, { session: LeaseId, epoch: count, cause: explanation });
 
+/** Internal. Ends the session of a process that has exited. Its locks stay occupied for at least half a second. */
+export interface SessionExit extends Infer<typeof SessionExit> {}
+export const SessionExit = variant('sessionExit', 63, { session: LeaseId, explanation });
+
 /** Internal. Expires a lease. Ignored if the term has changed since the leader decided. */
 export interface LeaseExpire extends Infer<typeof LeaseExpire> {}
 export const LeaseExpire = variant('leaseExpire', 49, { lease: LeaseId, term });

@@ -1,4 +1,4 @@
-// The records of holds that have expired or were revoked.
+// The records of holds that have ended without a release.
 
 import { author, explanation, Fence, LeaseId, pageLimit, reason, wallTimeMs } from '../fields.ts';
 import { limits } from '../limits.ts';
@@ -19,12 +19,12 @@ export const LostHold = struct({
   sinceWallMs: wallTimeMs,
   lostWallMs: wallTimeMs,
   /** `expired` includes a hold that its client gave up at its own deadline. */
-  cause: choice({ expired: 0, revoked: 1, sessionRevoked: 2 }),
+  cause: choice({ expired: 0, revoked: 1, sessionRevoked: 2, exited: 3 }),
   /** The author of a revocation. */
   by: author,
   /** The reason for a revocation. After an expiry, why a member had cut the client off, if one had. */
   reason,
-  /** The client's own account of an expiry. The cluster does not verify it. */
+  /** The client's own account of an expiry or an exit. The cluster does not verify it. */
   explanation: nullable(explanation),
 });
 

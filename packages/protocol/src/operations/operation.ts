@@ -67,6 +67,7 @@ const internalMutations = [
   internal.SessionOpen,
   internal.SessionAttach,
   internal.SessionCutOff,
+  internal.SessionExit,
   internal.LeaseExpire,
   internal.LeaseCheckpoint,
   internal.LockDelayEnd,

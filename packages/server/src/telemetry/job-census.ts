@@ -1,12 +1,14 @@
-// Counts the jobs for which `conclave jobs check` would fail, from one member's own state.
+// Counts the jobs for which `conclave jobs check` would fail, and the failing elections, from one member's own state.
 import {
   assessJob,
   ConclaveError,
   findFailure,
+  isFailing,
   type JobName,
   jobFolders,
   parseJobName,
   parseStoredJob,
+  parseStoredTerms,
   runsForStatus,
   runsPrefix,
 } from '@conclave/client/internal';
@@ -28,6 +30,7 @@ import {
 export interface JobCounts {
   failed: number;
   overdue: number;
+  failingElections: number;
   /** Jobs that the limits left out. */
   unchecked: number;
 }
@@ -139,12 +142,12 @@ export class JobCensus {
 
 /** One pass over the jobs of a namespace. Each step reads at most one job, and keeps none of its values. */
 class Scan {
-  readonly counts: JobCounts = { failed: 0, overdue: 0, unchecked: 0 };
+  readonly counts: JobCounts = { failed: 0, overdue: 0, failingElections: 0, unchecked: 0 };
   settled: Settled | undefined;
   readonly #member: Member;
   readonly #namespace: string;
-  /** The kinds that are left. Scheduled jobs go first, because one-time jobs accumulate. */
-  readonly #kinds: JobName['kind'][] = ['cron', 'once'];
+  /** The kinds that are left. One-time jobs go last, because they accumulate. */
+  readonly #kinds: (JobName['kind'] | 'terms')[] = ['cron', 'terms', 'once'];
   #from: Uint8Array | null = null;
   #jobs = 0;
   #bytes = 0;
@@ -185,6 +188,7 @@ class Scan {
     this.#jobs++;
     const name = parseJobName(decoder.decode(stored.key.subarray(folder.length)));
     if (name === null) return;
+    if (kind === 'terms') return this.#assessTerms(stored);
     const runs = kind === 'cron' ? this.#readLastRuns(name) : [];
     const isTooLarge = [stored, ...runs].some(({ value }) => (value?.length ?? 0) > censusLimits.recordBytes);
     if (isTooLarge) this.counts.unchecked++;
@@ -219,6 +223,11 @@ class Scan {
       this.counts.failed++;
       return false;
     }
+  }
+
+  #assessTerms(stored: KeyValue): void {
+    const terms = parseStoredTerms(stored);
+    if (terms !== null && isFailing(terms, this.#member.clock.wallMs())) this.counts.failingElections++;
   }
 
   #readLastRuns(name: string): readonly KeyValue[] {

@@ -294,6 +294,11 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Log lines lost because standard error failed or was not read.',
     read: () => standardError.droppedLines,
   },
+  conclave_elections_failing: {
+    type: 'gauge',
+    help: 'Elections and shards whose leader function has thrown and not worked since, by namespace.',
+    read: readJobs('failingElections'),
+  },
   conclave_jobs_failed: {
     type: 'gauge',
     help: 'Jobs whose last run failed or whose record is invalid, by namespace.',

@@ -210,7 +210,7 @@ function unlinkHeldLocks(request: LockRequest): void {
 
 function beginDelay(state: State, context: ApplyContext, request: LockRequest, { delayMs, end }: EndHoldOptions): void {
   request.delayMs = delayMs;
-  if (end !== 'expired') {
+  if (end === 'revoked' || end === 'sessionRevoked') {
     request.endedBy = context.flow;
     request.chargedClient = context.flow.client;
     state.shares.delayed.take(context.flow);

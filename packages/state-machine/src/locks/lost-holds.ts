@@ -1,4 +1,4 @@
-// The holds that have expired or were revoked, kept to explain incidents. A clean release never touches this table.
+// The holds that have ended without a release, kept to explain incidents. A clean release never touches this table.
 
 import {
   compareBytes,
@@ -124,7 +124,7 @@ const holdFields = struct<LostHold>({
   process: nullable(text),
   sinceWallMs: uint,
   lostWallMs: uint,
-  cause: oneOf('expired', 'revoked', 'sessionRevoked'),
+  cause: oneOf('expired', 'revoked', 'sessionRevoked', 'exited'),
   by: nullable(text),
   reason: nullable(text),
   explanation: nullable(text),

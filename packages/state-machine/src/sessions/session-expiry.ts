@@ -1,7 +1,8 @@
-// What happens to locks and keys when a session or lease expires, is closed, or is revoked. All of it takes one entry
-// and at most one revision. `checkLeaseCapacity` bounds the work in advance.
-import type { LeaseExpire, LeaseRevoke, LeaseRevokeResult, SessionClose } from '@conclave/protocol';
+// What happens to locks and keys when a session or lease expires, is closed or revoked, or when its process exits. All
+// of it takes one entry and at most one revision. `checkLeaseCapacity` bounds the work in advance.
+import type { LeaseExpire, LeaseRevoke, LeaseRevokeResult, SessionClose, SessionExit } from '@conclave/protocol';
 import type { ApplyContext, SessionEnd } from '../apply-context.ts';
+import { exitDelayMs } from '../bounds.ts';
 import { deleteKey } from '../keys/write.ts';
 import { cancelWaiting, endHold, grantWaiting, locksOf, stopUpgrading } from '../locks/grant.ts';
 import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
@@ -11,6 +12,9 @@ import type { State } from '../state.ts';
 import { releaseResponses } from './deduplication.ts';
 import { isSession, type Lease, type SessionLease } from './lease.ts';
 import { removeLease } from './operations.ts';
+
+/** Watchers and connections see an exit as an expiry, because neither is a clean end. */
+type Ending = SessionEnd | 'exited';
 
 /**
  * Ignores an expiry that was decided in another term. A deposed leader must not expire a lease that its successor
@@ -31,6 +35,13 @@ export function sessionClose(state: State, context: ApplyContext, operation: Ses
     endLease(state, context, lease, 'closed', new Set(operation.loss?.waiting));
   } else if (existed) revoke(state, context, lease);
   return { type: 'leaseRevoke', revision: context.currentRevision, existed };
+}
+
+export function sessionExit(state: State, context: ApplyContext, { explanation, session }: SessionExit): void {
+  const lease = state.leases.get(session);
+  if (!isSession(lease)) return;
+  context.loss = explanation;
+  endLease(state, context, lease, 'exited');
 }
 
 /**
@@ -57,7 +68,7 @@ export function endLease(
   state: State,
   context: ApplyContext,
   lease: Lease,
-  end: SessionEnd,
+  end: Ending,
   unseen?: ReadonlySet<number>,
 ): void {
   if (isSession(lease)) releaseLocks(state, context, lease, end, unseen);
@@ -68,12 +79,12 @@ export function endLease(
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });
   if (!isSession(lease)) return;
   releaseResponses(state, lease);
-  context.notify({ type: 'sessionEnded', session: lease.id, cause: end });
+  context.notify({ type: 'sessionEnded', session: lease.id, cause: end === 'exited' ? 'expired' : end });
 }
 
-function deletionKind({ level }: State, { loss }: ApplyContext, end: SessionEnd): DeletionKind {
+function deletionKind({ level }: State, { loss }: ApplyContext, end: Ending): DeletionKind {
   if (level.current < 3) return 'lease';
-  return loss === null ? end : 'expired';
+  return loss === null && end !== 'exited' ? end : 'expired';
 }
 
 /** Cancels the session's waiting requests before ending its holds, so that it cannot be granted its own locks. */
@@ -81,12 +92,12 @@ function releaseLocks(
   state: State,
   context: ApplyContext,
   { session, ttlMs }: SessionLease,
-  end: SessionEnd,
+  end: Ending,
   unseen?: ReadonlySet<number>,
 ): void {
   const requests = [...session.requests.values()];
   const waiting = requests.filter(({ isWaiting }) => isWaiting);
-  const cause = context.loss === null ? end : 'expired';
+  const cause = end === 'closed' && context.loss !== null ? 'expired' : end;
   const requestEnd = cause === 'revoked' ? 'sessionRevoked' : cause;
   for (const request of waiting) context.report(request, requestEnd);
   for (const request of waiting) cancelWaiting(state, request);
@@ -118,12 +129,14 @@ function wasElectedTooLate({ wallTimeMs }: ApplyContext, { lock, sinceWallMs }: 
  * Returns how long the lock stays occupied. A revoked holder may not know about the revocation, so the delay is at
  * least its TTL. By then its signal has aborted.
  */
-function chooseLockDelayMs(hold: LockRequest, ttlMs: number, end: SessionEnd): number {
+function chooseLockDelayMs(hold: LockRequest, ttlMs: number, end: Ending): number {
   switch (end) {
     case 'closed':
       return 0;
     case 'expired':
       return hold.lockDelayMs;
+    case 'exited':
+      return Math.max(hold.lockDelayMs, exitDelayMs);
     case 'revoked':
       return Math.max(hold.lockDelayMs, ttlMs);
   }

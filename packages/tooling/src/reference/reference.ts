@@ -6,6 +6,7 @@ import { type Declaration, declarationFile, exportsOf, reachedFrom, textOf, with
 export const entries: Readonly<Record<string, string>> = {
   client: 'The main entry point of the SDK. Read its [conventions and limits](../sdk.md) first.',
   'client/jobs': 'One-time and scheduled [jobs](../../guides/jobs.md).',
+  'client/postgres': 'Transactions in PostgreSQL with a [fence](../../guides/fencing.md#postgresql).',
   'client/file-cache': 'A file cache for [configuration documents](../../guides/configuration.md). Node.js only.',
   'client/admin': 'Cluster administration, and the [history](../../guides/watches.md#history-retention) of a key.',
   config: '[Schemas, approval and rollouts](../../guides/releases.md) for configuration documents.',

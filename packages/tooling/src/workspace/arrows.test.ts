@@ -68,6 +68,7 @@ const portable = new Set([
   'testing',
 ]);
 const nodeOnlyFiles = new Set([
+  'packages/client/src/platform/exit.node.ts',
   'packages/client/src/platform/process.node.ts',
   'packages/client/src/platform/transport.node.ts',
   'packages/client/src/platform/websocket.node.ts',

@@ -8,6 +8,7 @@ import { type ClientFlags, type Connection, clientFlags, type WriteConnection, w
 import type { FlagTable } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
 import { type NamespaceFlags, namespace } from '../../namespace.ts';
+import { pointToKey } from '../../other-namespaces.ts';
 import { quoteForShell, warnOnce } from '../../output.ts';
 import { checkStoredName } from '../../stored-name.ts';
 import { checkNamespace, listNeighbors } from '../../unknown-names.ts';
@@ -43,9 +44,18 @@ export async function withDocument<T>(
     await checkStoredName(flags, connection, name, (rest) => configKeys.document + rest);
     const names = await listNeighbors(connection, configKeys.document, documentKey(name));
     if (names.length === 0) await checkNamespace(flags, connection);
-    const suggestion = names.includes(name) ? '' : suggestName(name, names);
-    if (suggestion !== '') warnOnce(`there is no document ${name}${suggestion}`);
-    return work(connection);
+    if (names.includes(name)) return work(connection);
+    const warn = (advice: string): void => {
+      if (advice !== '') warnOnce(`there is no document ${name}${advice}`);
+    };
+    const point = async (): Promise<void> => warn(await pointToKey(flags, connection, documentKey(name)));
+    warn(suggestName(name, names));
+    if (flags.namespace === undefined) await point();
+    return work(connection).catch(async (error: unknown) => {
+      // Environments have the same documents, so one that is new in a chosen namespace is no mistake by itself.
+      if (flags.namespace !== undefined && error instanceof NegativeResult) await point();
+      throw error;
+    });
   });
 }
 

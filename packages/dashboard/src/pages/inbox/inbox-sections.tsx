@@ -16,6 +16,7 @@ const sections: Readonly<Record<Item['section'], string>> = {
   approvals: 'Waiting for your approval',
   releases: 'Failed releases',
   jobs: 'Failing jobs',
+  leaders: 'Failing leaders',
   open: 'Your open releases',
 };
 
@@ -32,7 +33,7 @@ export function InboxSections(): JSX.Element {
             <Loading />
           ) : (
             <NoneFound title={nothing}>
-              Releases that you can approve appear here, and so do releases and jobs that have failed.
+              Releases that you can approve appear here, and so do releases, jobs and leaders that have failed.
             </NoneFound>
           )}
         </Panel>
@@ -51,7 +52,7 @@ const previewRows = 5;
 function Section({ section }: Pick<Item, 'section'>): JSX.Element | null {
   const items = inbox.value.items.filter((item) => item.section === section);
   if (items.length === 0) return null;
-  const isFailure = section === 'releases' || section === 'jobs';
+  const isFailure = section !== 'approvals' && section !== 'open';
   const shown = route.value.query[section] === 'all' ? items : items.slice(0, previewRows);
   const side = (
     <>

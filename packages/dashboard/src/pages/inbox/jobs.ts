@@ -1,10 +1,7 @@
 import { findFailure } from '@conclave/client/internal';
 import { hrefTo } from '../../router.ts';
 import type { ListedJob } from '../jobs/job-list.ts';
-import { type Item, isRecent } from './scan.ts';
-
-/** The SDK's limit. Other writers can store a megabyte, which the browser would have to lay out. */
-const maxErrorLength = 1_024;
+import { type Item, isRecent, maxErrorLength } from './scan.ts';
 
 /** Returns an item if the job's latest run has failed, or if the job hangs or is overdue. */
 export function toItem({ details, id }: ListedJob): Item | null {

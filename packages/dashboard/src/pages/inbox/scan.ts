@@ -9,7 +9,7 @@ import { chosenNamespace } from '../../router.ts';
 
 /** One row of the inbox. */
 export interface Item {
-  readonly section: 'approvals' | 'releases' | 'jobs' | 'open';
+  readonly section: 'approvals' | 'releases' | 'jobs' | 'leaders' | 'open';
   /** The revision that caused the item. */
   readonly revision: number;
   readonly timeMs: number | null;
@@ -23,6 +23,9 @@ export interface Item {
 
 /** Returns a function that scans once, and keeps what it has read between calls. */
 type Scanner<T> = (signal: AbortSignal, user: AccessInfo) => () => Promise<T>;
+
+/** The SDK's limit. Other writers can store a megabyte, which the browser would have to lay out. */
+export const maxErrorLength = 1_024;
 
 /** A failure that will not repeat leaves the inbox after a week. */
 const maxAgeMs = 7 * 86_400_000;

@@ -3,7 +3,7 @@ import { formatKey, parseKey } from './key-name.ts';
 
 /** Returns the folder of job records that contains a key, such as `shop/jobs/runs/`, or `null` for any other key. */
 export function jobFolderOf(key: string): string | null {
-  return /^(?:.*?\/)?jobs\/(?:cron|once|runs)\//.exec(key)?.[0] ?? null;
+  return /^(?:.*?\/)?jobs\/(?:cron|once|runs|terms|shards)\//.exec(key)?.[0] ?? null;
 }
 
 /** Leaves the records of jobs out of a listing. It seeks past a folder of them instead of reading it all. */

@@ -70,6 +70,7 @@ export const endings: Readonly<Record<Ending, { readonly text: string; readonly 
   closed: { text: 'Session closed', tone: '' },
   'gave-up': { text: 'Gave up', tone: 'warn' },
   expired: { text: 'Session expired', tone: 'bad' },
+  exited: { text: 'Process ended', tone: 'bad' },
   revoked: { text: 'Revoked', tone: 'bad' },
   sessionRevoked: { text: 'Session revoked', tone: 'bad' },
 };

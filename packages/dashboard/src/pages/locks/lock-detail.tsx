@@ -16,6 +16,7 @@ import { parseKey } from '../keys/key-name.ts';
 import { Entries } from '../timeline/entries.tsx';
 import type { Fold } from '../timeline/folding.ts';
 import { formatAverage } from './contention.tsx';
+import { FailingLeaders } from './failing-leaders.tsx';
 import { firstRows } from './first-rows.tsx';
 import { EndingBadge, isStandby, kinds, type LockId, Requester } from './labels.tsx';
 import { LockState } from './lock-state.tsx';
@@ -65,6 +66,7 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
           {figures ? <Figures figures={figures} /> : null}
         </Panel>
       )}
+      {isElection ? <FailingLeaders name={name} /> : null}
       <Episodes activity={activity} />
       {losses.error === null && !losses.value?.length ? null : <LossPanel query={losses} />}
       <LockTimeline bars={bars} isStandby={isStandby({ kind, name })} data={[current, activity]} />

@@ -10,6 +10,7 @@ import { PageHead } from '../../panel.tsx';
 import { choiceOf, navigate, route, setParameter } from '../../router.ts';
 import { parseKey } from '../keys/key-name.ts';
 import { Contention } from './contention.tsx';
+import { FailingLeaders } from './failing-leaders.tsx';
 import { kinds, type LockId } from './labels.tsx';
 import { LockDetail } from './lock-detail.tsx';
 import { LockList } from './lock-list.tsx';
@@ -56,6 +57,7 @@ function Lists(): JSX.Element {
         <SessionList />
       ) : (
         <>
+          <FailingLeaders />
           <Contention />
           <RecentlyLost />
           <LockList key={showsJobInternals.value} />

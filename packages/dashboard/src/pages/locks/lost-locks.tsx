@@ -19,7 +19,7 @@ import { listsAllLocks } from './queries.ts';
 const maxLosses = 200;
 const firstLosses = 3;
 
-/** Reads the latest expiries and revocations of one lock, or else of all covered locks. */
+/** Reads the latest losses of one lock, or else of all covered locks. */
 export function useLosses(id?: LockId): QueryResult<readonly LostLock[]> {
   const filter = id === undefined ? { prefix: chosenNamespace.peek() } : { lock: { ...id, name: parseKey(id.name) } };
   return useQuery('losses', (signal) =>
@@ -89,6 +89,7 @@ function Loss({ loss }: { readonly loss: LostLock }): JSX.Element {
 }
 
 function explain({ by, cause, explanation, reason }: LostLock): string {
+  if (cause === 'exited') return `with ${explanation}`;
   if (cause !== 'expired') return `by ${by ?? 'an unnamed client'}${reason === null ? '' : `: ${reason}`}`;
   if (reason !== null) return `The cluster had cut the client off: ${reason}`;
   if (explanation !== null) return `The client reports: ${explanation}`;

@@ -43,8 +43,8 @@ function causeOf({ detail, kind, title, tone }: TimelineEntry): string {
   if (kind === 'contention') return withoutNumbers(detail.split('The longest holder')[1] ?? '');
   // The title of an alarm names its cause, and the rest are routine.
   if (kind === 'alarm' || kind === 'setup' || (kind === 'release' && tone === '')) return withoutNumbers(title);
-  // The error of a job follows the name of the instance that ran it.
-  if (kind === 'job') return withoutNumbers(/: (.*)/s.exec(detail)?.[1] ?? '');
+  // The error of a job or a leader follows the name of the instance that ran it.
+  if (kind === 'job' || kind === 'leader') return withoutNumbers(/: (.*)/s.exec(detail)?.[1] ?? '');
   return withoutNumbers(detail.split(/ (?:It also lost|Proposed by) /)[0]!);
 }
 

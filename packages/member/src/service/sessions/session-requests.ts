@@ -6,9 +6,9 @@ import {
   limits,
   type Outcome,
   ProtocolError,
-  type SessionClaim,
   type SessionOpenRequest,
   type SessionResume,
+  type SessionSecret,
   wireLimits,
 } from '@conclave/protocol';
 import type { Caller } from '../../access/caller.ts';
@@ -93,7 +93,7 @@ export class SessionRequests {
    */
   resume(request: Request, { id, sessions: claims }: SessionResume): Job {
     const { caller } = request.client;
-    const valid = claims.filter((claim) => this.#mayClaim(caller, claim));
+    const valid = claims.filter((claim) => this.mayClaim(caller, claim));
     for (const { epoch, session } of valid) request.client.sessions.claim(session, epoch);
     if (claims.length === 0 || !(caller.permissions.mayChange || valid.length > 0)) {
       // A sender that may only read gets no log entry for a claim that must fail.
@@ -115,7 +115,8 @@ export class SessionRequests {
     return this.#writes.job(request, write, claims.length, (result) => this.#claimed(request, kept, result));
   }
 
-  #mayClaim({ principal }: Caller, { secret, session }: SessionClaim): boolean {
+  /** Whether the caller has the session's secret, and no other principal owns it. */
+  mayClaim({ principal }: Caller, { secret, session }: SessionSecret): boolean {
     const { hash, machine } = this.#context;
     return machine.sessionWithSecret(hash(secret)) === session && (machine.ownerOf(session) ?? principal) === principal;
   }

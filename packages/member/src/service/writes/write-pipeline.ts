@@ -14,6 +14,7 @@ import {
   ProtocolError,
   type Review,
   type SessionCutOff,
+  type SessionExit,
   supportedLevels,
 } from '@conclave/protocol';
 import type { Admission } from '../../admission/admission.ts';
@@ -143,7 +144,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   /** Asks the leader, which may be another member, to log a note. It is lost if that leader fails or is overloaded. */
-  proposeNote(operation: LeaderTransfer | SessionCutOff): void {
+  proposeNote(operation: LeaderTransfer | SessionCutOff | SessionExit): void {
     if (this.#localLeader !== null) return this.proposeInternal(() => operation);
     if (this.#leaderId === null) return;
     const command = encodeCommand({ ...internalIntent, operation: encodeOperation(operation) });

@@ -32,7 +32,7 @@ export function isHarmful(transition: LockTransition): boolean {
 }
 
 export function isLoss({ fence, type }: LockTransition): boolean {
-  return fence !== 0 && (type === 'expired' || type === 'revoked' || type === 'sessionRevoked');
+  return fence !== 0 && (type === 'expired' || type === 'exited' || type === 'revoked' || type === 'sessionRevoked');
 }
 
 /** A request for several locks reports each step once for each of them, but counts only once in a total. */
