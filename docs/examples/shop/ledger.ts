@@ -21,6 +21,7 @@ export class Ledger implements Disposable {
     this.#database.exec(`
       CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY, paid_cents INTEGER NOT NULL);
       CREATE TABLE IF NOT EXISTS payments (id TEXT PRIMARY KEY, order_id INTEGER NOT NULL, cents INTEGER NOT NULL);
+      CREATE TABLE IF NOT EXISTS outbox (payment_id TEXT NOT NULL UNIQUE);
       CREATE TABLE IF NOT EXISTS shipments (order_id INTEGER PRIMARY KEY)`);
     createFences(this.#database);
   }
@@ -41,6 +42,23 @@ export class Ledger implements Disposable {
     withFence(this.#database, lock, () => {
       this.#database.prepare('INSERT INTO payments VALUES (?, ?, ?)').run(id, order, cents);
       this.#database.prepare('REPLACE INTO orders VALUES (?, ?)').run(order, paidCents);
+      this.#database.prepare('INSERT INTO outbox VALUES (?)').run(id);
+    });
+  }
+
+  /** Returns the oldest payments of a shard whose receipts have not been sent. */
+  listOutbox(shard: number, shards: number): Payment[] {
+    const select = this.#database.prepare(`
+      SELECT id, order_id, cents FROM outbox JOIN payments ON id = payment_id
+      WHERE order_id % ? = ? ORDER BY outbox.rowid LIMIT 100`);
+    return select
+      .all(shards, shard)
+      .map((row) => ({ id: String(row['id']), order: Number(row['order_id']), cents: Number(row['cents']) }));
+  }
+
+  markRelayed(shard: FencedBy, paymentId: string): void {
+    withFence(this.#database, shard, () => {
+      this.#database.prepare('DELETE FROM outbox WHERE payment_id = ?').run(paymentId);
     });
   }
 

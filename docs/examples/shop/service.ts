@@ -5,7 +5,14 @@ import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError, connect, type Lock } from '@conclave/client';
-import { type CronContext, cron, type LeaderContext, runAsLeader } from '@conclave/client/jobs';
+import {
+  type CronContext,
+  cron,
+  type LeaderContext,
+  runAsLeader,
+  runShards,
+  type ShardContext,
+} from '@conclave/client/jobs';
 import { instance } from '@conclave/config';
 import { ConclaveProvider } from '@conclave/openfeature/server';
 import { OpenFeature } from '@openfeature/server-sdk';
@@ -18,6 +25,7 @@ const { INSTANCE = hostname(), TIER = 'main', PORT = '8080', LEDGER = 'ledger.db
 const bankUrl = z.url('BANK_URL must be a URL').parse(BANK_URL);
 /** How long a crashed or stalled instance keeps its orders and its leadership. */
 const ttlMs = 5_000;
+const shards = 12;
 
 using ledger = new Ledger(LEDGER);
 // The endpoints, the token and the namespace come from the environment.
@@ -35,6 +43,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.
 const stopping = once(shutdown.signal, 'abort');
 
 const leading = runAsLeader(client, 'shipping', ship, { value: INSTANCE, ttlMs, signal: shutdown.signal });
+const relaying = runShards(client, 'receipts', shards, relay, { ttlMs, signal: shutdown.signal });
 const jobs = [
   cron(client, 'settle', '*/5 * * * * *', settle, { maxHoldMs: 4_000 }),
   cron(client, 'sales-report', '* * * * *', () => client.put('reports/sales-cents', `${ledger.totalCents()}`)),
@@ -51,7 +60,7 @@ console.log(`listening on http://127.0.0.1:${(server.address() as AddressInfo).p
 
 // Requests and jobs finish first, because they need the client and the ledger. Those two close at the end of the file.
 await stopping;
-await Promise.all([once(server.close(), 'close'), leading, ...jobs.map(async (job) => job.close())]);
+await Promise.all([once(server.close(), 'close'), leading, relaying, ...jobs.map(async (job) => job.close())]);
 await OpenFeature.close();
 
 /** Serves `PUT /orders/42/payments/ID?cents=1999`, and returns the HTTP status. */
@@ -89,6 +98,18 @@ async function ship({ fence, signal }: LeaderContext): Promise<void> {
   while (!signal.aborted) {
     ledger.shipOrders({ name: 'shipping', fence });
     await sleep(2_000, null, { signal });
+  }
+}
+
+/** Sends the receipts of each order in sequence. One can go out twice, so the bank recognizes it by its ID. */
+async function relay(context: ShardContext): Promise<void> {
+  const { shard, signal } = context;
+  while (!signal.aborted) {
+    for (const payment of ledger.listOutbox(shard, shards)) {
+      if (!(await callBank('/receipts', payment, signal))) throw new Error('the bank refused a receipt');
+      ledger.markRelayed(context, payment.id);
+    }
+    await sleep(1_000, null, { signal });
   }
 }
 

@@ -10,6 +10,7 @@ import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatLimits, measureLimits } from './benchmarks/fleet-limits.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
+import { formatLeaders, measureLeaders } from './benchmarks/leaders.ts';
 import { formatOverload, measureOverload } from './benchmarks/overload.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
@@ -31,6 +32,7 @@ const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--di
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--rounds N] [--directory DIR] [--json] [--save]
        npm run bench -- fleet --limits [--clients N] [--minutes N] [--keys N] [--memory-mib N] [--directory DIR]
        npm run bench -- failover [--clients N] [--cpu-percent N] [--megabits N] [--release DIR] [--rounds N] [--json]
+       npm run bench -- leaders [--rounds N] [--etcd PATH] [--directory DIR] [--json]
        npm run bench -- security [--only TEXT] [--rounds N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
@@ -113,6 +115,10 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
     const rounds = parseOptionalInteger('rounds', values.rounds, 1, 100);
     return toOutcome(await measureFleet({ directory, progress, rounds, sizes, ttlMs }), formatFleet);
+  },
+  leaders: async ({ directory, etcd, rounds: flagValue }) => {
+    const rounds = parseInteger('rounds', flagValue ?? '3', 1, 100);
+    return toOutcome(await measureLeaders({ directory, etcd, progress, rounds }), formatLeaders);
   },
   security: async (values) => {
     const { directory, only } = values;

@@ -130,6 +130,6 @@ export { isConfidential, toToken } from './link/credentials.ts';
 export { defaultEndpoints } from './link/default-endpoints.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { sharedWeakMap } from './platform/copies.ts';
-export type { Environment, OpenSocket, Socket, SocketEvents, Timers } from './platform/environment.ts';
+export type { Environment, ExitListener, OpenSocket, Socket, SocketEvents, Timers } from './platform/environment.ts';
 export { realEnvironment } from './platform/real-environment.ts';
 export { ttlRule } from './session/session.ts';

@@ -9,7 +9,7 @@ import {
   type MemberMessage,
 } from '@conclave/protocol';
 import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
-import type { Environment, Socket, SocketEvents } from '../src/platform/environment.ts';
+import type { Environment, ExitListener, Socket, SocketEvents } from '../src/platform/environment.ts';
 
 /** One client's connection, as the test sees it. */
 export interface TestConnection {
@@ -43,6 +43,7 @@ export class TestNetwork {
   readonly connections: TestConnection[] = [];
   readonly errors: unknown[] = [];
   readonly warnings: string[] = [];
+  readonly exitListeners: Set<ExitListener> = new Set();
   /** Members that refuse connections. */
   readonly down: Set<number> = new Set();
   /** The decoded frames that the client has sent, in order. */
@@ -104,6 +105,10 @@ export class TestNetwork {
     // Use a tenth of the normal backoff, because tests cut connections far more often than networks do.
     random: { fraction: () => this.#random.next() / 10, bytes: (length) => this.#random.source().bytes(length) },
     openSocket: (url, events) => (this.acceptMs > 0 ? this.#openLater(url, events) : this.#open(url, events)),
+    onExit: (listener) => {
+      this.exitListeners.add(listener);
+      return () => this.exitListeners.delete(listener);
+    },
     report: (error) => this.errors.push(error),
     warn: (message) => this.warnings.push(message),
   };
@@ -122,6 +127,17 @@ export class TestNetwork {
   cutOff(): void {
     for (const id of this.#cluster.ids) this.down.add(id);
     for (const connection of this.connections) connection.silence();
+  }
+
+  /** Runs the exit listeners. The connections stay open until `endProcess`. */
+  beginExit(code: number): void {
+    for (const listener of this.exitListeners) listener(code)?.();
+  }
+
+  /** Closes the connections for good, after the frames that were sent have arrived. */
+  endProcess(): void {
+    for (const id of this.#cluster.ids) this.down.add(id);
+    for (const connection of this.connections) this.#soon(() => connection.cut());
   }
 
   async kill(id: number): Promise<void> {

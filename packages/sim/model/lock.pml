@@ -17,7 +17,7 @@ mtype:Rule = {
   ExpiryTerm, StartAfterEarlierTerms, RestartTtl, LockDelay, SessionLockDelay, RestartLockDelay,
   RenewalClearsCheckpoint, WriteClearsCheckpoint, LoadCheckpoints, CheckpointWhenProposed, OneCheckpointInFlight,
   KeepCheckpointInFlight, LoggedTtl, TtlAtSend, ReprieveBeforeDeadline, ReprieveShortTtl, ReprieveKeepsTtl,
-  ConfirmBeforeTimeout
+  ConfirmBeforeTimeout, AbortBeforeExit
 };
 #ifndef WITHOUT
 #define WITHOUT NONE
@@ -152,8 +152,9 @@ active [CLIENTS] proctype Sdk() {
   :: d_step { client.lock == WAITING && session.wasGranted ->
        client.lock = HELD;
        when(!rule(CountPushFromRequest), client.holdLeft = TRUST) }
-  // The signal aborts, for whatever reason. `Hold.end`
-  :: d_step { client.lock == HELD -> client.lock = ENDED; client.sessionLeft = 0; client.holdLeft = 0; forget() }
+  // The signal aborts, for whatever reason, or a waiter's process exits. `Hold.end`, `SessionIdentity.exit`
+  :: d_step { client.lock == HELD || (client.lock == WAITING && isChecked) ->
+       client.lock = ENDED; client.sessionLeft = 0; client.holdLeft = 0; forget() }
   od
 }
 
@@ -255,6 +256,11 @@ active [CLIENTS] proctype StateMachine() {
        forgetDeposed() }
   // The client releases the lock and leaves. `releaseLock`, `lockRelease`, `sessionClose`
   :: d_step { !session.hasEnded && (client.lock == ENDED || !rule(AbortBeforeRelease)) -> endLease() }
+  // The client has said that it is exiting, and a connection has closed, which can happen at any time. Half a second is
+  // less than any TTL. `Sessions.exit`, `Exits.clientClosed`, `sessionExit`
+  :: d_step { !session.hasEnded && (client.lock == ENDED || !rule(AbortBeforeExit)) && isChecked ->
+       when(session.lock == HELD, session.lock = DELAYED; session.delay = 1; delayLeft = (isStarted -> 1 : 0));
+       endLease() }
   // The TTL grows. The real command also renews the session, but P3 does not depend on that. `sessionExtend`
   :: d_step { EXTENSION > 0 && !session.hasEnded && !session.isExtended ->
        session.isExtended = true;

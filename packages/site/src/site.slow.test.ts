@@ -166,8 +166,8 @@ test('the site', { skip: requires('chromium') }, async (t) => {
     await openFromSidebar('Locks and leaders', 'Locks');
     await page.getByText(vueLookalike).waitFor();
     await openFromSidebar('Locks and leaders', 'Fencing');
-    await page.locator('main a[href$="fencing/postgres-ts"]').first().click();
-    await heading('postgres.ts');
+    await page.locator('main a[href$="fencing/sqlite-ts"]').first().click();
+    await heading('sqlite.ts');
     assert.doesNotMatch(requests.join(), /mermaid/);
   });
 

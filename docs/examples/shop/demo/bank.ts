@@ -13,6 +13,9 @@ type Subject = number | 'settlement';
 export class Bank {
   /** The firings of the job `settle`, as they have arrived. */
   readonly settlements: string[] = [];
+  /** The number of receipts that it has accepted and refused. */
+  readonly receipts = { accepted: 0, refused: 0 };
+  refusesReceipts = false;
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch(() => response.destroy());
   });
@@ -42,6 +45,10 @@ export class Bank {
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = (await json(request)) as { id: string; order?: number; currency?: string; fraudCheck?: boolean };
+    if (request.url === '/receipts') {
+      this.receipts[this.refusesReceipts ? 'refused' : 'accepted']++;
+      return void response.writeHead(this.refusesReceipts ? 401 : 204).end();
+    }
     if (body.order === undefined) this.settlements.push(body.id);
     const interceptor = this.#interceptors.get(body.order ?? 'settlement');
     if (interceptor !== undefined) return interceptor(response);

@@ -7,7 +7,7 @@ import type { Shop } from './shop.ts';
 import { until } from './until.ts';
 
 export type IncidentName =
-  'hot-order' | 'stalled-instance' | 'hung-job' | 'bad-release' | 'killed-leader' | 'lost-quorum';
+  'hot-order' | 'stalled-instance' | 'hung-job' | 'bad-release' | 'killed-leader' | 'lost-quorum' | 'failing-leader';
 
 interface Incident {
   readonly summary: string;
@@ -21,6 +21,7 @@ export const incidents: Readonly<Record<IncidentName, Incident>> = {
   'bad-release': { summary: 'A typo in the settings reaches the canary', stage: badRelease },
   'killed-leader': { summary: 'The Raft leader crashes', stage: killedLeader },
   'lost-quorum': { summary: 'Two of the three members crash', stage: lostQuorum },
+  'failing-leader': { summary: 'The leaders of the relay fail in every term', stage: failingLeader },
 };
 
 /** The instances that a shop needs for these incidents. */
@@ -29,6 +30,7 @@ export const instances: readonly string[] = ['web-1', 'web-2', 'web-3'];
 /** A new leader waits five seconds before it reports that a member is down. */
 const leaderDowntimeMs = 10_000;
 const outageMs = 6_000;
+const refusingMs = 12_000;
 
 async function hotOrder(shop: Shop): Promise<string> {
   const payEverywhere = async () => Promise.all(instances.map(async (name) => shop.pay(name, 42)));
@@ -61,6 +63,18 @@ async function hungJob({ bank, owner }: Shop): Promise<string> {
     return run?.state === 'done' && run.startedAt > hungAt;
   });
   return 'The job settle hung until its time limit, and its next run succeeded.';
+}
+
+async function failingLeader(shop: Shop): Promise<string> {
+  const { bank } = shop;
+  const { refused } = bank.receipts;
+  bank.refusesReceipts = true;
+  await payUntilAccepted(shop, 'web-1', 3);
+  await sleep(refusingMs);
+  bank.refusesReceipts = false;
+  const { accepted } = bank.receipts;
+  await until('the relay works again', () => bank.receipts.accepted > accepted);
+  return `The bank refused ${bank.receipts.refused - refused} receipts, and then the relay resumed by itself.`;
 }
 
 async function badRelease(shop: Shop): Promise<string> {

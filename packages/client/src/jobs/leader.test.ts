@@ -240,7 +240,7 @@ test('a function that returns gives the next candidate a turn, and its signal ab
   assert.equal(getEventListeners(leader.shutdown.signal, 'abort').length, 1);
 });
 
-test('failures in a row double the pause up to 30 seconds, and a return or a long term resets it', async (context) => {
+test('failures in a row double the pause up to four seconds, and a return or a long term resets it', async (context) => {
   const harness = await Harness.start(context, 1);
   const longTermMs = 30_000;
   const terms = ['throw', 'throw', 'return', ...Array<string>(6).fill('throw'), 'long', 'throw'];
@@ -251,7 +251,7 @@ test('failures in a row double the pause up to 30 seconds, and a return or a lon
   });
   await leader.term(terms.length + 1);
   const startsMs = leader.terms.map(({ startedMs }) => startedMs);
-  const backoffsMs = [1, 2, 1, 2, 4, 8, 16, 30, 30, 1, 2].map((seconds) => seconds * 1_000);
+  const backoffsMs = [1, 2, 1, 2, 4, 4, 4, 4, 4, 1, 2].map((seconds) => seconds * 1_000);
   for (const [i, backoffMs] of backoffsMs.entries()) {
     const pauseMs = (startsMs[i + 1] ?? 0) - (startsMs[i] ?? 0) - (terms[i] === 'long' ? longTermMs : 0);
     // The harness uses a tenth of the jitter.

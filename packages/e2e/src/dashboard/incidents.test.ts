@@ -175,6 +175,19 @@ describe('on call for the shop', { skip: requires('chromium') }, () => {
     await saveScreenshot(page, 'incident-hung-job');
   });
 
+  test('a failing leader leads to its error, and leaves the inbox once it works again', async () => {
+    const staging = shop.stage('failing-leader');
+    await openFirstScreen();
+    await expectText(region('Failing leaders'), 'the bank refused a receipt');
+    await saveScreenshot(page, 'incident-failing-leader-inbox');
+    await click(region('Failing leaders').getByRole('link').first());
+    await page.getByRole('heading', { level: 1, name: /^prod\/shop\/receipts\/\d+$/ }).waitFor();
+    await expectText(region('Failing leaders'), /on web-\d.*: the bank refused a receipt/i);
+    await saveScreenshot(page, 'incident-failing-leader');
+    await staging;
+    await region('Failing leaders').waitFor({ state: 'detached' });
+  });
+
   test('a bad release leads to its author, its typo and the failed health check', async () => {
     await shop.stage('bad-release');
     await openFirstScreen();

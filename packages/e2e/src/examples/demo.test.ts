@@ -1,4 +1,4 @@
-// dashboard/incidents.test.ts stages all six incidents, on a secured cluster.
+// dashboard/incidents.test.ts stages all incidents, on a secured cluster.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

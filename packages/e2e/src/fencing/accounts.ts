@@ -1,10 +1,11 @@
-// One interface over all recipes in docs/examples/fencing. An account is a single string in a store.
+// One interface over the SDK's fencing and all recipes in docs/examples/fencing. An account is a single string in a store.
 
 import { DatabaseSync } from 'node:sqlite';
+import { ConclaveError } from '@conclave/client';
+import * as postgres from '@conclave/client/postgres';
 import { createClient } from '@redis/client';
 import { Pool } from 'pg';
 import { objectStoreAt, updateFenced } from '../../../../docs/examples/fencing/object-store.ts';
-import * as postgres from '../../../../docs/examples/fencing/postgres.ts';
 import { getFenced, setFenced } from '../../../../docs/examples/fencing/redis.ts';
 import * as sqlite from '../../../../docs/examples/fencing/sqlite.ts';
 import { type FencedBy, StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
@@ -62,10 +63,15 @@ async function postgresAccount(connectionString: string): Promise<Account> {
   const put = `INSERT INTO accounts VALUES (1, $1) ON CONFLICT (id) DO UPDATE SET text = excluded.text`;
   return {
     write: async (lock, text, beforeWrite) =>
-      postgres.withFence(pool, lock, async (client) => {
-        beforeWrite?.();
-        await client.query(put, [text]);
-      }),
+      postgres
+        // Without the hold itself, only the database can refuse the write.
+        .withFence(pool, { name: lock.name, fence: lock.fence }, async (client) => {
+          beforeWrite?.();
+          await client.query(put, [text]);
+        })
+        .catch((error: unknown) => {
+          throw ConclaveError.is(error, 'LOCK_LOST') ? new StaleFence(lock) : error;
+        }),
     overwrite: async (text) => void (await pool.query(put, [text])),
     read: async () => {
       const { rows } = await pool.query<{ readonly text: string }>('SELECT text FROM accounts');

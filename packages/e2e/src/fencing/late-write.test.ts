@@ -100,17 +100,16 @@ for (const kind of ['redis', 'object-store'] as const) {
   });
 }
 
-test('postgres: a holder that pauses in its transaction blocks the next one until the server aborts it', {
+test('postgres: a holder that pauses in its transaction loses it to the next holder', {
   skip: skipReason('postgres'),
   timeout: 60_000,
 }, async () => {
   await using scenario = await startPausedHolder('postgres', 'fenced', 'between');
   await using lock = await client.lock('account');
-  // Blocks on the fence row until the idle transaction times out.
   await scenario.account.write(lock, 'in time');
   assert.match(
     await resumeHolder(scenario.late),
-    /^failed: error: terminating connection due to idle-in-transaction timeout/,
+    /^failed: error: terminating connection due to administrator command/,
   );
   assert.equal(await scenario.account.read(), 'in time');
 });

@@ -1,16 +1,17 @@
-// Tests the PostgreSQL recipe with concurrent transactions under each isolation level.
+// Tests `@conclave/client/postgres` with concurrent transactions under each isolation level.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { ConclaveError } from '@conclave/client';
+import { createFences, fenceTransaction, withFence } from '@conclave/client/postgres';
 import { PostgresServer } from '@conclave/harness/processes/postgres-server';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Pool, type PoolClient } from 'pg';
-import { claim, createFences, withFence } from '../../../../docs/examples/fencing/postgres.ts';
-import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 
 const skip = requires('postgres');
 const connections = 8;
+const stale = { code: 'LOCK_LOST', message: /the database has seen fence/ };
 
 let server: PostgresServer;
 let pool: Pool;
@@ -40,16 +41,17 @@ async function fencesOf(lock: string): Promise<number[]> {
   return rows.map(({ fence }) => Number(fence));
 }
 
-async function waitForBlockedQuery(): Promise<void> {
+/** Polls on the holder's connection too, because the next holder stops a transaction that has paused. */
+async function waitForBlockedQuery(holder: PoolClient): Promise<void> {
   const waiting = `SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'`;
   await waitFor(
-    async () => (await pool.query(waiting)).rowCount !== 0,
+    async () => (await holder.query('SELECT').then(async () => pool.query(waiting))).rowCount !== 0,
     waitTimeoutMs,
     () => 'no connection is blocked on a row lock',
   );
 }
 
-/** Runs `work` in a transaction without the recipe. */
+/** Runs `work` in a transaction of its own. */
 async function transaction<T>(level: string, work: (client: PoolClient) => Promise<T>): Promise<T> {
   const client = await pool.connect();
   try {
@@ -78,7 +80,7 @@ for (const isFirst of [false, true]) {
       later = withFence(pool, { name, fence: 6 }, async (own) =>
         own.query('SELECT fence FROM writes WHERE lock = $1', [name]),
       ).then(({ rows }) => assert.deepEqual(rows, [{ fence: '5' }]));
-      await waitForBlockedQuery();
+      await waitForBlockedQuery(client);
       await client.query(append, [name, 5]);
     });
     await later;
@@ -91,9 +93,9 @@ for (const isFirst of [false, true]) {
     await withFence(pool, { name, fence: 6 }, async (client) => {
       earlier = assert.rejects(
         withFence(pool, { name, fence: 5 }, async (own) => own.query(append, [name, 5])),
-        StaleFence,
+        stale,
       );
-      await waitForBlockedQuery();
+      await waitForBlockedQuery(client);
       await client.query(append, [name, 6]);
     });
     await earlier;
@@ -106,17 +108,20 @@ for (const level of ['REPEATABLE READ', 'SERIALIZABLE']) {
     const name = `claim under ${level}`;
     await withFence(pool, { name, fence: 4 }, async () => {});
     const claimUnder = async (fence: number): Promise<unknown> =>
-      transaction(level, async (client) => client.query(claim, [name, fence]));
+      transaction(level, async (client) => {
+        const runners = { inside: async (sql: string) => client.query(sql), outside: async () => {} };
+        return fenceTransaction(runners, { name, fence }, async () => {});
+      });
     let waiting: Promise<unknown> | undefined;
-    await withFence(pool, { name, fence: 5 }, async () => {
+    await withFence(pool, { name, fence: 5 }, async (client) => {
       waiting = assert.rejects(claimUnder(6), { code: '40001' });
-      await waitForBlockedQuery();
+      await waitForBlockedQuery(client);
     });
     await waiting;
     await claimUnder(6);
     await assert.rejects(
       withFence(pool, { name, fence: 5 }, async () => {}),
-      StaleFence,
+      stale,
     );
   });
 }
@@ -166,7 +171,9 @@ test('concurrent holders never write in decreasing fence order', {
       withFence(pool, { name, fence }, async (client) => client.query(append, [name, fence])).then(
         () => 'accepted',
         (error: unknown) => {
-          if (error instanceof StaleFence) return 'rejected';
+          // On a busy machine, a later holder can take this one for a transaction that has paused.
+          if (ConclaveError.is(error, 'LOCK_LOST') || /cancel|terminat|not queryable/i.test(String(error)))
+            return 'rejected';
           throw error;
         },
       ),

@@ -28,6 +28,8 @@ const waitingRows = rows.filter((row) => 'block' in row);
 const withoutRow = {
   synchronous: ['Client.semaphore', 'MirrorView.list', 'ConclaveError.constructor', 'fileCache', 'instance'],
   implementedByTheApplication: ['ConfigCache.load', 'ConfigCache.save', 'Tracer.startSpan'],
+  implementedByPg: ['PostgresConnection.query', 'PostgresPool.connect', 'PostgresPool.query'],
+  talkOnlyToPostgres: ['createFences', 'withFence', 'fenceTransaction', 'SqlRunners.inside', 'SqlRunners.outside'],
   forwardedToLeadership: ['LeaderContext.proof', 'LeaderContext.proclaim'],
 };
 
@@ -151,6 +153,7 @@ test('the calls without a row reject an unknown option too', async () => {
 const withoutInvocation = {
   implementedByTheApplication: /^(?:ConfigCache|Tracer|Span)\./,
   calledByOpenFeature: /^(?:ConclaveProvider\.resolve|BaseProvider\.(?:initialize|onClose|resolve))/,
+  testedWithPostgres: /^(?:Postgres\w+\.|SqlRunners\.|createFences|withFence|fenceTransaction)/,
   testedInTheReactPackage: /^(?:use[A-Z]|ConclaveProvider$)/,
   // A filter passes an index to `is`, and `JSON.stringify` passes a key to `toJSON`.
   errors: /^\w+Error\./,

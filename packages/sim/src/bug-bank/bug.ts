@@ -22,6 +22,8 @@ export type Precondition =
   | 'tasks'
   | 'writes that race with expiries'
   | 'lost revocations'
+  | 'exits'
+  | 'shards'
   | 'state mutations'
   | 'full memory'
   | 'upgrades'

@@ -7,6 +7,7 @@ import { contractBugs } from './bugs/contract.ts';
 import { divergenceBugs } from './bugs/divergence.ts';
 import { durabilityBugs } from './bugs/durability.ts';
 import { electionBugs } from './bugs/elections.ts';
+import { leaderBugs } from './bugs/leaders.ts';
 import { lockBugs } from './bugs/locks.ts';
 import { logBugs } from './bugs/log.ts';
 import { membershipBugs } from './bugs/membership.ts';
@@ -27,6 +28,7 @@ export const bugs: readonly Bug[] = [
   ...wholeBugs,
   ...batchBugs,
   ...lockBugs,
+  ...leaderBugs,
   ...contractBugs,
   ...stalledDiskBugs,
   ...divergenceBugs,

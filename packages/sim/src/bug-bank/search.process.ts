@@ -37,6 +37,8 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
     ({ rogues }) => rogues.count > 0 && rogues.awakeMs < Number.POSITIVE_INFINITY,
   ),
   'lost revocations': memberPrecondition(({ clients }) => clients.adminShare * clients.lostRevocationShare > 0),
+  exits: memberPrecondition(({ clients }) => clients.exitShare > 0 && clients.killEveryMs < Number.POSITIVE_INFINITY),
+  shards: memberPrecondition(({ clients }) => clients.shardCount > 0),
   'full memory': memberPrecondition(({ fullAtBytes }) => fullAtBytes !== null),
   'state mutations': memberPrecondition(({ mutatesState }) => mutatesState),
   upgrades: memberPrecondition(({ upgradeEveryMs }) => upgradeEveryMs < Number.POSITIVE_INFINITY),

@@ -7,6 +7,7 @@ import { Epochs } from './invariants/epochs.ts';
 import { EtcdLocks } from './invariants/etcd-locks.ts';
 import { ExactlyOnce } from './invariants/exactly-once.ts';
 import { Exclusion } from './invariants/exclusion.ts';
+import { Exits } from './invariants/exits.ts';
 import { Fences } from './invariants/fences.ts';
 import { FinishedJobs } from './invariants/finished-jobs.ts';
 import { Firings } from './invariants/firings.ts';
@@ -36,7 +37,7 @@ export class Checkers {
     observers: MemberObserver[],
     clients: readonly ClientProcess[],
     oracle: Pick<Oracle, 'index'>,
-    elections: readonly string[],
+    lockCount: number,
   ) {
     const history = new LockHistory((entry) => {
       for (const observer of observers) observer.onLockChange?.(entry);
@@ -55,9 +56,10 @@ export class Checkers {
       new Holds(clients, history),
       new Releases(history),
       new EndedSessions(history),
+      new Exits(),
       new Epochs(history),
       new Guards(history),
-      new Elections(history, elections),
+      new Elections(history, electionNames(lockCount)),
       new InspectionChecker(() => oracle.index),
       new EtcdLocks(),
       new LoggedTtl(),
@@ -71,4 +73,9 @@ export class Checkers {
   get counts(): Counts {
     return sumCounts(this.#invariants);
   }
+}
+
+/** Returns the election names that `randomIntent` uses. */
+function electionNames(count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `l${i}`);
 }

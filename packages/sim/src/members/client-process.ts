@@ -3,6 +3,7 @@ import {
   ConclaveError,
   createClient,
   type Environment,
+  type ExitListener,
   type Socket,
   type SocketEvents,
 } from '@conclave/client/internal';
@@ -68,9 +69,11 @@ export class ClientProcess {
   readonly #world: ClientWorld;
   readonly #random: Random;
   readonly #sockets = new Set<SimulatedSocket>();
+  readonly #exitListeners = new Set<ExitListener>();
   readonly #connected: Promise<Client>;
   #session: Promise<Session> | null = null;
   #isReliable = false;
+  #isExiting = false;
   /** Local time until which a timer of the SDK is late. */
   #lateUntilMs = 0;
   /** The sessions and holds this client believes it has, with their local expiry times. */
@@ -148,6 +151,10 @@ export class ClientProcess {
       }),
       random: this.#random.source(),
       openSocket: (url, events) => this.openSocket(url, events),
+      onExit: (listener) => {
+        this.#exitListeners.add(listener);
+        return () => this.#exitListeners.delete(listener);
+      },
       report: (error, where) => {
         if (error instanceof ApplicationError) return;
         if (workOrigins.test(where) && ConclaveError.is(error) && isExpected(error)) return;
@@ -307,6 +314,20 @@ export class ClientProcess {
   async close(): Promise<void> {
     this.isClosed = true;
     await (await this.#connected).close();
+  }
+
+  /** Runs the exit listeners, and stops the event loop for good. Its connections may close before it is killed. */
+  beginExit(): void {
+    this.#isExiting = true;
+    this.process.enter('timers', () => {
+      for (const listener of this.#exitListeners) listener(1)?.();
+      this.process.pause(Number.POSITIVE_INFINITY);
+    });
+    if (this.#random.chance(0.5)) for (const socket of this.#sockets) socket.close();
+  }
+
+  get isExiting(): boolean {
+    return this.#isExiting && this.process.isAlive;
   }
 
   /** Kills the process. Its operating system closes the sockets. */

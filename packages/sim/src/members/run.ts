@@ -37,6 +37,7 @@ import type { MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
 import { closeClients, runUntilSettled } from './settling.ts';
+import { Shards } from './shards.ts';
 import { StaleLeader } from './stale-leader.ts';
 import { Tasks } from './tasks.ts';
 import { Upgrades } from './upgrades.ts';
@@ -67,6 +68,7 @@ export class MemberRun {
   readonly #calls: Calls;
   readonly #holders: Holders;
   readonly #tasks: Tasks;
+  readonly #shards: Shards;
   readonly #lockAdmin: LockAdmin;
   readonly #adapters: AdapterSimulation;
   readonly #workload: Workload;
@@ -112,7 +114,7 @@ export class MemberRun {
     for (const host of this.#hosts) host.start();
     const clients = this.#clients;
     this.#clientRandom = random.fork('clients');
-    this.#checkers = new Checkers(this.#observers, clients, this.#oracle, electionNames(settings.clients.locks));
+    this.#checkers = new Checkers(this.#observers, clients, this.#oracle, settings.clients.locks);
     const { history, keys, watches } = this.#checkers;
     this.#rareStates = new RareStates(this.#hosts, settings.tuning.maxProposalsPerTurn);
     this.#observers.push(new CoveredClaims(scheduler, this.#hosts, history), this.#rareStates, this.#quietSessions);
@@ -124,6 +126,7 @@ export class MemberRun {
       observers: this.#observers,
     });
     this.#tasks = new Tasks(random.fork('task steps'), this.#observers);
+    this.#shards = new Shards({ settings, random: random.fork('shard owners'), scheduler, history, fail });
     this.#lockAdmin = new LockAdmin({ clients, random: random.fork('admin'), calls: this.#calls, history });
     this.#adapters = new AdapterSimulation(random.fork('adapters'), {
       clusterId,
@@ -146,10 +149,11 @@ export class MemberRun {
       adapters: this.#adapters,
       holders: this.#holders,
       tasks: this.#tasks,
+      shards: this.#shards,
       lockAdmin: this.#lockAdmin,
       replace: (client) => this.#replace(client),
     });
-    this.#observers.push(this.#workload);
+    this.#observers.push(this.#workload, this.#shards);
     this.#operator = new MemberOperator({
       settings: settings.operator,
       electionMs: settings.electionMs,
@@ -370,6 +374,7 @@ export class MemberRun {
 
   /** Checks liveness: every client can write and read, all locks drain, and all watchers and members catch up. */
   heal(): void {
+    this.#shards.finish(this.runUntil);
     const repair = this.#repair;
     if (repair !== undefined) {
       const unfinished = (): string[] => repair.unfinished;
@@ -480,7 +485,7 @@ export class MemberRun {
       repair: this.#repair?.counts ?? {},
       lasting: this.#lastingCounts,
       divergence: this.#divergence.counts,
-      load: sumCounts([this.#calls, this.#holders, this.#tasks, this.#lockAdmin, this.#workload]),
+      load: sumCounts([this.#calls, this.#holders, this.#tasks, this.#shards, this.#lockAdmin, this.#workload]),
       seen: {
         ...this.#checkers.counts,
         ...sumCounts(this.#endedClients),
@@ -491,9 +496,4 @@ export class MemberRun {
       },
     };
   }
-}
-
-/** Returns the election names that `randomIntent` uses. */
-function electionNames(count: number): string[] {
-  return Array.from({ length: count }, (_, i) => `l${i}`);
 }

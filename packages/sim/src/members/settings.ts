@@ -109,6 +109,10 @@ export interface ClientSettings {
   readonly maxPauseMs: number;
   /** Mean lifetime of a client. A killed client is replaced. */
   readonly killEveryMs: number;
+  /** Fraction of those deaths in which the process can say that it is exiting. */
+  readonly exitShare: number;
+  /** With 0, the clients do not call `runShards`. */
+  readonly shardCount: number;
   /** Fraction of clients that pause after an election, and so keep relying on the old leader's renewals. */
   readonly pauseAfterElectionShare: number;
   readonly targetedPauses: TargetedPauses;
@@ -296,6 +300,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
       watchBufferBytes: random.pick([4_096, 20_000, 1_048_576]),
       killEveryMs: sometimes(0.4, 2_000, 15_000),
+      exitShare: new Random(seed).fork('exits').pick([0, 0.5, 1]),
+      shardCount: new Random(seed).fork('shards').pick([0, 0, 0, 0, 0, 0, 1, 5]),
       adapterShare,
     },
     rogues: rogueSettings(random.fork('rogues')),

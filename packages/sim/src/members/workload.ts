@@ -13,9 +13,12 @@ import type { LockEntry } from './lock-history.ts';
 import type { CallResult, MemberObserver } from './observer.ts';
 import type { AppliedCommand, Oracle } from './oracle.ts';
 import type { ClientSettings } from './settings.ts';
+import type { Shards } from './shards.ts';
 import type { Tasks } from './tasks.ts';
 
 const meanElectionPauseDelayMs = 150;
+/** How long a process can take to end after its event loop has stopped. */
+const maxExitMs = 1_500;
 
 /** Per-client limits on calls in flight and on concurrent intents. */
 const maxOutstanding = 8;
@@ -34,15 +37,16 @@ interface World {
   readonly adapters: AdapterSimulation;
   readonly holders: Holders;
   readonly tasks: Tasks;
+  readonly shards: Shards;
   readonly lockAdmin: LockAdmin;
   /** Kills the client and starts a new one. */
   readonly replace: (client: ClientProcess) => void;
 }
 
-/** Issues random key, lock and admin operations from each client, and pauses and kills clients. */
+/** Issues random key, lock and admin operations from each client, and pauses, ends and kills clients. */
 export class Workload implements MemberObserver {
   readonly name = 'workload';
-  readonly counts = { clientPauses: 0, clientDeaths: 0, compactions: 0 };
+  readonly counts = { clientPauses: 0, clientDeaths: 0, clientExits: 0, compactions: 0 };
   readonly #world: World;
   #isStopped = false;
 
@@ -55,18 +59,28 @@ export class Workload implements MemberObserver {
     const { settings } = this.#world;
     this.#scheduleOperation(client);
     this.#world.adapters.begin(client, this.#world.oracle.revision);
-    const timing = { ...this.#world, isOver: () => this.#isStopped || !client.process.isAlive };
+    this.#world.shards.begin(client);
+    const timing = { ...this.#world, isOver: () => this.#isStopped || !client.process.isAlive || client.isExiting };
     repeat(timing, settings.pauseEveryMs, () => {
       this.counts.clientPauses++;
       client.pause(this.#world.random.between(0, settings.maxPauseMs));
     });
     repeat(timing, settings.killEveryMs, () => {
       this.counts.clientDeaths++;
-      this.#world.replace(client);
+      if (settings.exitShare > 0 && client.isReady && this.#world.random.chance(settings.exitShare)) this.#exit(client);
+      else this.#world.replace(client);
     });
   }
 
+  #exit(client: ClientProcess): void {
+    const { random, replace, scheduler } = this.#world;
+    this.counts.clientExits++;
+    client.beginExit();
+    scheduler.after(random.pick([0, random.between(0, maxExitMs)]), () => client.isExiting && replace(client));
+  }
+
   stop(): void {
+    for (const client of this.#world.clients.filter(({ isExiting }) => isExiting)) this.#world.replace(client);
     this.#isStopped = true;
     this.#world.holders.stop();
     this.#world.adapters.stop();

@@ -22,6 +22,7 @@ export const prefixesByGroup = {
     // Locks.
     'e2e/src/cli/child-of-lock.',
     'e2e/src/cli/elect.',
+    'e2e/src/cli/failing-leaders.',
     'e2e/src/cli/jobs-command.',
     'e2e/src/cli/lock-commands.',
     'e2e/src/cli/lock-holder.',

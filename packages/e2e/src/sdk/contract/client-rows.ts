@@ -151,6 +151,12 @@ function leadOneTerm({ client, work }: Scene, options: CallOptions): Promise<voi
   return jobs.runAsLeader(client, 'e', (term) => work(term).then(() => stop.abort()), { ...options, signal });
 }
 
+function runOneShard({ client, work }: Scene, options: CallOptions): Promise<void> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([stop.signal, options.signal ?? stop.signal]);
+  return jobs.runShards(client, 's', 1, (shard) => work(shard).then(() => stop.abort()), { ...options, signal });
+}
+
 const jobRows = [
   row('once', ({ client, work }, options) => jobs.once(client, 'j', work, options), {
     block: ({ other }) => other.lock('jobs/once/j'),
@@ -160,6 +166,7 @@ const jobRows = [
     isDone: async ({ other }) => (await jobs.listCronRuns(other, 'j')).some(({ state }) => state === 'done'),
   }),
   row('runAsLeader', leadOneTerm),
+  row('runShards', runOneShard),
   row('inspectOnce', ({ client }, options) => jobs.inspectOnce(client, 'j', options)),
   row('deleteOnce', ({ client }, options) => jobs.deleteOnce(client, 'j', options), {
     given: ({ other }) => jobs.once(other, 'j', () => {}),

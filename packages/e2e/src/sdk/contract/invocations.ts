@@ -168,6 +168,7 @@ const jobInvocations = [
     once: [NAME, work, {}],
     cron: [NAME, '0 0 1 6 *', work, {}],
     runAsLeader: [NAME, work, {}],
+    runShards: [NAME, 2, work, {}],
     inspectOnce: [NAME, {}],
     deleteOnce: [NAME, {}],
     inspectCron: [NAME, {}],
@@ -302,7 +303,7 @@ export const outsideInvocations: readonly Invocation[] = [
   }),
   ...methods('TestProcess', async (scene) => (await testCluster(scene)).process(), {
     connect: [{}],
-    sleep: [1],
+    sleep: [1, null, {}],
     pause: [],
     resume: [],
     kill: [],

@@ -57,7 +57,7 @@ export class Elections implements MemberObserver {
   /** Checks that the published leader is the holder of the election's lock. */
   onLockChange({ entry, touched }: LockEntry): void {
     for (const { name } of touched) {
-      if (!name.startsWith('election/')) continue;
+      if (!this.#elections.values().some((election) => election === name)) continue;
       const leader = this.#leader(name);
       const last = this.#last(name);
       assertInvariant(

@@ -1,0 +1,22 @@
+// What the benchmark `leaders` shares with the processes that it ends.
+import { once } from 'node:events';
+import type { Etcd3 } from 'etcd3';
+
+export const endings = [
+  'resigns first',
+  'process.exit()',
+  'uncaught exception',
+  'unhandled rejection',
+  'SIGKILL',
+] as const;
+export type Ending = (typeof endings)[number];
+
+/** Conclave's default. That of `etcd3` is a minute. */
+const ttlSeconds = 15;
+
+/** Resolves once this candidate leads, with the function that resigns. */
+export async function campaignInEtcd(etcd: Etcd3, name: string): Promise<() => Promise<void>> {
+  const campaign = etcd.election(name, ttlSeconds).campaign('candidate');
+  await once(campaign, 'elected');
+  return async () => campaign.resign();
+}
