@@ -5,7 +5,7 @@
 // History (version, schema hash, changes):
 // 1 f1b941b0f1a1c2f2 Initial version.
 // 2 ef214beeb2e493f2 Adds the queries namespacesInUse and recentEpisodes.
-// 3 742b8ee00318ebaf Adds leaseEnd to the event delete, the message exiting, and the cause exited.
+// 3 30e5e3a78ea05667 Adds leaseEnd to the event delete, the message exiting, and the cause exited.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 3;

@@ -58,6 +58,13 @@ test("the guide's health check rolls a release back, and without it the value sp
   assert.match(spread.output, /\+ 'completed'/);
 });
 
+test("the guide's loop sleeps in virtual time, but only after the exports are synced", async () => {
+  const [check = ''] = versionsOf('relay.test.ts');
+  const { exitCode, output } = await run('relay.test.ts', check);
+  assert.equal(exitCode, 0, output);
+  assert.equal((await run('relay.test.ts', check.replace('  syncBuiltinESMExports();\n', ''))).exitCode, 1);
+});
+
 test("the guide's nightly job runs within seconds of the start time", async () => {
   const [check = ''] = versionsOf('nightly.test.ts');
   const { exitCode, output } = await run('nightly.test.ts', check);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, type TestContext, test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
-import { cron } from '@conclave/client/jobs';
+import { cron, type LeaderContext, runAsLeader } from '@conclave/client/jobs';
 import { createTestCluster, type TestCluster, type TestClusterOptions } from './index.ts';
 
 async function start(context: TestContext, options: TestClusterOptions = {}): Promise<TestCluster> {
@@ -119,4 +119,21 @@ test('in real time, sleep takes the full duration', async (context) => {
 test('createTestCluster rejects invalid options', async () => {
   await assert.rejects(createTestCluster({ members: 0 }), { message: 'members must be an integer from 1 to 7, got 0' });
   await assert.rejects(createTestCluster({ seed: 0.5 }), { message: 'seed must be an integer, got 0.5' });
+});
+
+test("process.sleep takes a signal in both forms, and ends a leader's loop without an error", async (context) => {
+  const cluster = await start(context, { members: 1 });
+  const [app, shutdown] = [cluster.process(), new AbortController()];
+  const seen: unknown[] = [];
+  const loop = async ({ signal }: LeaderContext): Promise<void> => {
+    for (;;) seen.push(await app.sleep(1_000, { signal }), await app.sleep(9_000, 'value', { signal }));
+  };
+  const options = { signal: shutdown.signal, onError: (error: unknown) => seen.push(error) };
+  const leading = runAsLeader(await app.connect(), 'relay', loop, options);
+  await cluster.sleep(25_000);
+  const stoppedMs = cluster.nowMs;
+  shutdown.abort('deploy');
+  await leading;
+  assert.deepEqual([seen, cluster.nowMs - stoppedMs < 1_000], [[undefined, 'value', undefined, 'value'], true]);
+  await assert.rejects(app.sleep(1, { signal: shutdown.signal }), { name: 'AbortError', cause: 'deploy' });
 });

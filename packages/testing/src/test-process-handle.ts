@@ -62,7 +62,7 @@ export class TestProcessHandle implements TestProcess {
   async sleep(ms: number, second?: unknown, third?: SleepOptions): Promise<unknown> {
     checkArgumentCount('sleep', arguments, 3);
     check('ms', ms, milliseconds);
-    const [value, options = {}] = third === undefined ? [undefined, second as SleepOptions] : [second, third];
+    const [value, options] = third === undefined ? [undefined, (second ?? {}) as SleepOptions] : [second, third];
     checkOptions(options, { signal: callRules.signal });
     const { signal } = options;
     const { promise, resolve } = Promise.withResolvers<void>();

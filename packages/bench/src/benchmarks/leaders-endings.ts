@@ -1,5 +1,6 @@
 // What the benchmark `leaders` shares with the processes that it ends.
 import { once } from 'node:events';
+import type { Client } from '@conclave/client';
 import type { Etcd3 } from 'etcd3';
 
 export const endings = [
@@ -15,6 +16,11 @@ export type Ending = (typeof endings)[number];
 const ttlSeconds = 15;
 
 /** Resolves once this candidate leads, with the function that resigns. */
+export async function campaignInConclave(client: Client, name: string): Promise<() => Promise<void>> {
+  const leadership = await client.election(name).campaign('candidate');
+  return async () => leadership.resign();
+}
+
 export async function campaignInEtcd(etcd: Etcd3, name: string): Promise<() => Promise<void>> {
   const campaign = etcd.election(name, ttlSeconds).campaign('candidate');
   await once(campaign, 'elected');

@@ -3,13 +3,13 @@
 //   leaders.process.ts conclave|etcd ENDPOINTS ELECTION ENDING
 import { connect } from '@conclave/client';
 import { Etcd3 } from 'etcd3';
-import { campaignInEtcd, type Ending } from './leaders-endings.ts';
+import { campaignInConclave, campaignInEtcd, type Ending } from './leaders-endings.ts';
 
 const [system, endpoints = '', name = '', ending] = process.argv.slice(2);
 
 async function lead(): Promise<() => Promise<void>> {
   if (system === 'etcd') return campaignInEtcd(new Etcd3({ hosts: endpoints.split(',') }), name);
-  return (await (await connect({ endpoints: endpoints.split(',') })).election(name).campaign('first')).resign;
+  return campaignInConclave(await connect({ endpoints: endpoints.split(',') }), name);
 }
 
 const resign = await lead();

@@ -12,7 +12,7 @@ import { RunDirectory } from '../harness/machine.ts';
 import { startProductionCluster } from '../harness/production-cluster.ts';
 import { startProgram } from '../harness/programs.ts';
 import { median } from '../harness/statistics.ts';
-import { campaignInEtcd, type Ending, endings } from './leaders-endings.ts';
+import { campaignInConclave, campaignInEtcd, type Ending, endings } from './leaders-endings.ts';
 
 const [shardCount, instanceCount] = [1_000, 50];
 const maxGapMs = 1_000;
@@ -54,7 +54,7 @@ export async function measureLeaders({ directory, etcd, progress, rounds }: Lead
     progress(`exits, round ${round} of ${rounds}`);
     const name = (ending: Ending): string => `${round}-${endings.indexOf(ending)}`;
     for (const { ending, oursMs } of gaps) {
-      const campaign = async () => (await client.election(name(ending)).campaign('second')).resign;
+      const campaign = async () => campaignInConclave(client, name(ending));
       oursMs.push(await measureGap(['conclave', ours.endpoints.join(), name(ending), ending], campaign));
     }
     // These mostly wait for a TTL, so they overlap. Each starts when the previous one has ended its leader.
@@ -141,7 +141,7 @@ async function measureShards(
 /** Only puts share log entries, and shards make none, so each entry is one write. */
 async function countWrites(cluster: ProcessCluster, observer: Client): Promise<number> {
   const leader = await cluster.leader();
-  return (await observer.status()).members.find(({ id }) => id === leader)?.appliedIndex ?? Number.NaN;
+  return (await observer.status()).members.find(({ id }) => id === leader)?.applied ?? Number.NaN;
 }
 
 export function formatLeaders({ etcd, gaps, met, shards }: LeadersReport): string {

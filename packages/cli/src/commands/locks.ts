@@ -145,7 +145,7 @@ const inspect = command({
       const found = await findUsedKinds({ call, client }, fullName);
       const requests = found.flatMap(({ info }) => [...info.holders, ...info.queue]);
       const { advice, shards } =
-        requests.length > 0 ? nothing : await searchLocks(flags, { call, client }, `${nameBytes}`);
+        requests.length > 0 ? nothing : await searchLocks(flags, { call, client }, nameBytes.toString());
       const owners = shards.flatMap(({ holder }) => holder ?? []);
       const sessions = await fetchSessions({ call, client }, [...requests, ...owners]);
       const elections = [...found.map(({ info }) => info), ...shards].filter(({ kind }) => kind === 'election');
@@ -283,7 +283,8 @@ const revoke = command({
       const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
       if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
       if (revoked) return;
-      const { advice, shards } = await searchLocks(flags, { call, client }, `${Buffer.from(parseKey(flags, name))}`);
+      const given = Buffer.from(parseKey(flags, name)).toString();
+      const { advice, shards } = await searchLocks(flags, { call, client }, given);
       const hint = shards.length > 0 ? `. To revoke one of its shards, name it, as in ${name}/0` : advice;
       throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}${hint}`);
     });

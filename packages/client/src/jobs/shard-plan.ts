@@ -9,7 +9,7 @@ export type Instances = ReadonlyMap<number, readonly number[]>;
  */
 export function planShards(count: number, instances: Instances, previous: readonly number[]): number[] {
   const loads = new Map(instances.keys().map((id) => [id, 0]));
-  const plan = new Array<number>(count);
+  const plan = Array.from({ length: count }, () => 0);
   const loadOf = (id: number): number => loads.get(id) as number;
   const canTake = (id: number, shard: number): boolean => instances.get(id)?.includes(shard) === false;
   const give = (id: number, shard: number): void => {

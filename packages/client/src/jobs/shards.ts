@@ -20,7 +20,8 @@ export interface ShardContext extends LeaderContext {
 }
 
 /** Options for `runShards`. They mean the same as for `runAsLeader`, and apply to each shard. */
-export interface ShardOptions extends Omit<LeaderOptions, 'priority'> {}
+export interface ShardOptions
+  extends Pick<LeaderOptions, 'signal' | 'value' | 'ttlMs' | 'lockDelayMs' | 'maxHoldMs' | 'onError'> {}
 
 const { priority: _priority, ...rules } = leaderRules;
 const shardRules: Rules<ShardOptions> = rules;

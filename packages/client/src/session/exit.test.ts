@@ -29,7 +29,7 @@ test('locks and terms pass on half a second after the connection has closed, and
   await harness.sleep(450);
   assert.deepEqual([granted, await next.get('web/1')], [[], null]);
   await harness.sleep(150);
-  assert.deepEqual(granted.toSorted(), ['e', 'l']);
+  assert.deepEqual(new Set(granted), new Set(['e', 'l']));
   await harness.sleep(2_500);
   assert.equal(granted.length, 3);
 

@@ -34,7 +34,7 @@ const checkMs = 50;
 /** Time for the fleet to settle after the faults. It may have to change its count. */
 const healingMs = 90_000;
 /** Besides the TTL, a takeover needs an expiry, a plan and a campaign, on members that may be slow or distant. */
-const takeoverMs = 3_000;
+const takeoverMs = 1_000;
 
 export class Shards implements MemberObserver {
   readonly name = 'a shard has one owner';

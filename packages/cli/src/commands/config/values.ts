@@ -30,8 +30,11 @@ export const get: Command = command({
   arguments: ['NAME'],
   flags: documentFlags,
   async run(flags, name) {
-    const entry = await withDocument(flags, name, async ({ call, client }) => client.get(documentKey(name), call));
-    if (entry === null) throw notFound(flags, name);
+    const entry = await withDocument(flags, name, async ({ call, client }) => {
+      const found = await client.get(documentKey(name), call);
+      if (found === null) throw notFound(flags, name);
+      return found;
+    });
     const { modRevision: revision, version } = entry;
     const text = toExactText(entry.value);
     const value = text === null ? entry.value : Buffer.from(withoutByteOrderMark(text));
