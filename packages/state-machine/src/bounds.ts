@@ -53,7 +53,7 @@ export const maxExplainedHolders = 16;
 /** Lock requests of one session that can wait at a time. */
 export const maxWaitingRequestsPerSession = 4_096;
 
-/** The shortest lock delay after a process has exited. The requests that it has sent to other systems may still land. */
+/** The shortest lock delay after a process has exited. Its requests to other systems may still land. */
 export const exitDelayMs = 500;
 
 /** Holds in a lock delay. A revocation that would exceed this is rejected. */

@@ -7,7 +7,13 @@ import { startSecured } from '../../testing/secured.ts';
 import { listAuditEntries, revokeToken, setIssuer, setRole, whoami } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { getAccessRules, watchStats } from '../internal.ts';
-import { cron, once } from '../jobs.ts';
+import { cron, once, runAsLeader, runShards } from '../jobs.ts';
+
+/** Runs a loop until it calls its function. */
+async function untilCalled(run: (work: () => Promise<void>, signal: AbortSignal) => Promise<void>): Promise<void> {
+  const called = new AbortController();
+  await run(async () => called.abort(), called.signal);
+}
 
 /** Keyed by the first name in each row of the table in docs/operations/security.md. */
 const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> = {
@@ -26,6 +32,8 @@ const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> =
     await (await client.election('NAME').observe())[Symbol.asyncIterator]().next();
   },
   config: async (client) => client.config('NAME', z.number(), { default: 1 }),
+  runAsLeader: async (client) => untilCalled(async (work, signal) => runAsLeader(client, 'NAME', work, { signal })),
+  runShards: async (client) => untilCalled(async (work, signal) => runShards(client, 'NAME', 1, work, { signal })),
   once: async (client) => once(client, 'NAME', () => {}),
   cron: async (client) =>
     new Promise((onRun, onError) => void cron(client, 'NAME', '* * * * * *', () => {}, { onRun, onError })),

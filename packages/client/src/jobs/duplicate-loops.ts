@@ -3,8 +3,8 @@ import type { ClientCore } from '../client-core.ts';
 import type { Cancel } from '../platform/environment.ts';
 
 /**
- * Counts a loop, such as that of `cron`, until `stopping` aborts or the returned function is called. Warns if the client
- * has another loop for the same lock, because that one usually runs the code from before a hot reload.
+ * Counts a loop, such as that of `cron`, until `stopping` aborts or the returned function is called. Warns if the
+ * client has another loop for the same lock, because that one usually runs the code from before a hot reload.
  *
  * @param lock The lock's kind and full name, such as `election shop/billing`.
  */

@@ -8,17 +8,23 @@ import { cancelStatement, claimStatement, stalePattern } from './statements.ts';
 
 /** The part of a `PoolClient` of `pg` that `withFence` uses. */
 export interface PostgresConnection {
+  /** Runs one statement. */
   query(sql: string): Promise<{ readonly command: string }>;
+  /** Listens for the loss of the connection. */
   on(event: 'error', listener: () => void): unknown;
+  /** Stops listening. */
   off(event: 'error', listener: () => void): unknown;
+  /** Returns the connection to the pool, or closes it. */
   release(destroy?: boolean): void;
 }
 
 /** The part of a `Pool` of `pg` that `withFence` uses. */
 export interface PostgresPool<Connection extends PostgresConnection> {
+  /** Takes a connection for the transaction. */
   connect(): Promise<Connection>;
   /** @hidden Lets TypeScript infer the connection from `pg`, which has this overload too. */
   connect(callback: never): void;
+  /** Runs one statement on any free connection. */
   query(sql: string): Promise<unknown>;
 }
 

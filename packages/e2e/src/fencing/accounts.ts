@@ -1,4 +1,4 @@
-// One interface over the SDK's fencing and all recipes in docs/examples/fencing. An account is a single string in a store.
+// One interface over the SDK's fencing and all recipes in docs/examples/fencing. An account is one stored string.
 
 import { DatabaseSync } from 'node:sqlite';
 import { ConclaveError } from '@conclave/client';

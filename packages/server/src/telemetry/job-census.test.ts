@@ -6,7 +6,7 @@ import { cron, deleteCron, deleteOnce, once } from '@conclave/client/jobs';
 import { ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
 import { censusLimits, JobCensus } from './job-census.ts';
 
-const none = { failed: 0, overdue: 0, unchecked: 0 };
+const none = { failed: 0, overdue: 0, unchecked: 0, failingElections: 0 };
 const fail = (): never => assert.fail('the job fails');
 
 async function open(cluster: ConfigCluster, name: string): Promise<Client> {
