@@ -1,11 +1,13 @@
 // Clients that run `runShards` throughout the faults. Some of them have another count.
 import { runShards, type ShardContext } from '@conclave/client/jobs';
+import { EntryKind } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import { expectedError } from './calls.ts';
 import { ApplicationError, type ClientProcess } from './client-process.ts';
 import type { LockEntry, LockHistory } from './lock-history.ts';
 import type { Claim, MemberObserver } from './observer.ts';
+import type { AppliedCommand } from './oracle.ts';
 import type { MemberRunSettings } from './settings.ts';
 
 interface World {
@@ -47,6 +49,8 @@ export class Shards implements MemberObserver {
   /** Sessions whose permit an operator has taken, which does not end their shards at the same moment. */
   readonly #withoutPermit = new Set<number>();
   #isStopped = false;
+  /** A new leader starts every TTL anew, so an election counts as the last fault. */
+  #electedMs = 0;
 
   constructor(world: World) {
     const { access, clients, config, repair } = world.settings;
@@ -69,6 +73,10 @@ export class Shards implements MemberObserver {
       const work = async (context: ShardContext): Promise<void> => this.#work(instance, context);
       await runShards(await client.client(), 'outbox', count, work, options);
     });
+  }
+
+  onApply({ atMs, entry }: AppliedCommand): void {
+    if (entry.kind === EntryKind.Noop) this.#electedMs = atMs;
   }
 
   onLockChange({ steps }: LockEntry): void {
@@ -141,9 +149,9 @@ export class Shards implements MemberObserver {
     };
     const describe = (): string =>
       instances.map((each) => `${each.client.name} has ${shareOf(each)} of ${each.count}`).join(', ');
-    for (const deadlineMs = scheduler.now + limitMs; !instances.some(isSpread); runUntil(scheduler.now + checkMs))
+    for (const startMs = scheduler.now; !instances.some(isSpread); runUntil(scheduler.now + checkMs))
       assertInvariant(
-        scheduler.now < deadlineMs,
+        scheduler.now < Math.max(startMs, this.#electedMs) + limitMs,
         'every shard has an owner',
         () => `after ${limitMs} ms, ${describe()}`,
       );

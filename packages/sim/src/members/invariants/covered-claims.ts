@@ -24,6 +24,7 @@ export class CoveredClaims implements MemberObserver {
   readonly #delayEndsMs = new Map<string, number>();
   /** The leader of the last applied entry's term. A deposed one can expire nothing. */
   #leader: MemberHost | undefined;
+  #term = 0;
 
   constructor(scheduler: VirtualScheduler, hosts: readonly MemberHost[], history: LockHistory) {
     this.#scheduler = scheduler;
@@ -37,6 +38,7 @@ export class CoveredClaims implements MemberObserver {
   }
 
   onApply({ applied: { deadlines }, atMs, command, entry }: AppliedCommand): void {
+    this.#term = entry.term;
     if (entry.kind === EntryKind.Noop)
       this.#leader = this.#hosts.find(({ isLeader, member }) => isLeader && member?.raft.term === entry.term);
     else if (deadlines.length === 0) return;
@@ -65,7 +67,9 @@ export class CoveredClaims implements MemberObserver {
     const timeUntil = (atMs: number | undefined): number => (atMs ?? Number.POSITIVE_INFINITY) - now;
     assertWithin(timeUntil(this.#expiredAtMs.get(session)), 'the session expires');
     assertWithin(this.#checkpoints.get(session), 'a new leader would expire the session');
-    assertWithin(this.#leader?.leaseLeftMs(session), 'the leader expires the session');
+    // Its successor can give a reprieve before it has applied an entry.
+    const isDeposed = this.#hosts.some(({ member }) => (member?.raft.term ?? 0) > this.#term);
+    if (!isDeposed) assertWithin(this.#leader?.leaseLeftMs(session), 'the leader expires the session');
     if (sequence !== null && this.#history.request(session, sequence)?.unprotected === false)
       assertWithin(timeUntil(this.#delayEndsMs.get(`${session}/${sequence}`)), 'its lock delay ends');
   }
