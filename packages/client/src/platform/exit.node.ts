@@ -32,9 +32,26 @@ function stayLast(event: string | symbol, listener: unknown): void {
 }
 
 function notify(code: number): void {
-  const farewells = [...listeners].flatMap((listener) => listener(code) ?? []);
+  const farewells = withSameExit(() => [...listeners].flatMap((listener) => listener(code) ?? []));
   if (farewells.length === 0 || hasChild(readReport())) return;
   for (const send of farewells) send();
+}
+
+/**
+ * Many applications exit when a signal aborts. That would cut this exit short, and could turn a crash into a success.
+ * `process.exit()` ends in `reallyExit`, however it was imported.
+ */
+function withSameExit<T>(abortSignals: () => T): T {
+  const { exitCode, reallyExit } = process as NodeJS.Process & { readonly reallyExit: unknown };
+  const refuse = (): never => {
+    throw new Error('the process is already exiting');
+  };
+  Object.assign(process, { reallyExit: refuse });
+  try {
+    return abortSignals();
+  } finally {
+    Object.assign(process, { exitCode, reallyExit });
+  }
 }
 
 /** Only a report includes the children that were detached with `unref()`, and those of worker threads. */

@@ -41,6 +41,8 @@ const endings: Readonly<Record<string, readonly [source: string, code: number]>>
   'a signal handler that exits': ['process.on("SIGTERM", () => process.exit(143)).kill(process.pid)', 143],
   'an exit right after a write': ['await client.put("k", "1"); void client.put("k", "2"); process.exit(2)', 2],
   'an exit after a child has ended': ['spawn("true").on("close", () => process.exit(0))', 0],
+  'an exit whose abort listener exits too': ['term.signal.onabort = () => process.exit(1); process.exit()', 0],
+  'a crash whose abort listener exits': ['term.signal.onabort = () => process.exit(0); throw new Error("a bug")', 1],
   'an exit whose listener uses the lock': [
     'process.on("exit", () => term.assertHeld()); setTimeout(() => process.exit(4))',
     4,
