@@ -1,7 +1,7 @@
 // The SQL of fencing. No statement takes parameters or returns a result, because those differ from one ORM to the next.
 //
-// A fenced transaction labels itself through `application_name`, by which other connections find it. The label names
-// the table and the lock by a hash, then the fence, and then the transaction.
+// Other connections cannot see who has locked a row. A fenced transaction therefore also takes an advisory lock for
+// each of its names, and labels itself with its fence through `application_name`.
 import type { Claim } from './claim.ts';
 
 /**
@@ -15,6 +15,7 @@ export const stalePattern: RegExp = /the fence is stale, the newest is (\d+)/;
 
 /** An earlier holder that has done something this recently may be about to commit. An exit takes twice as long. */
 const graceMs = 250;
+const pollMs = 10;
 /** Ends a transaction that has paused, if the next holder could not, unless the database has a limit of its own. */
 const maxIdleMs = 30_000;
 
@@ -25,12 +26,8 @@ function literal(text: string): string {
   return `convert_from(decode('${new TextEncoder().encode(text).toHex()}', 'hex'), 'UTF8')`;
 }
 
-function labelPrefix({ names: [first = ''] }: Claim): string {
-  return `'conclave ' || hashtextextended(${literal(first)}, 'fences'::regclass::bigint) || ' '`;
-}
-
-function label(claim: Claim, id: string): string {
-  return `${labelPrefix(claim)} || '${claim.fence} ${id}'`;
+function label({ fence }: Claim, id: string): string {
+  return `'conclave ${fence} ${id}'`;
 }
 
 /** PostgreSQL lets a role stop its own backends. */
@@ -42,24 +39,43 @@ const ownBackends = `pg_stat_get_activity(NULL)
  * Locks the rows and raises their fences. A stale fence fails the statement, so the transaction cannot commit even if
  * the application ignores the error.
  *
- * A hold's first claim also stops the transactions of earlier holders, whose processes may be frozen or gone. Only an
- * idle one loses its connection, because a cancel would not reach it.
+ * While it waits for an earlier holder, whose process may be frozen or gone, it stops that transaction. Only an idle
+ * one loses its connection, because a cancel would not reach it. Within a savepoint, that takes both steps.
  */
 export function claimStatement(claim: Claim, id: string): string {
   const { fence, names } = claim;
-  return `INSERT INTO fences (lock, fence)
-SELECT lock, ${fence} FROM (
-  SELECT set_config('application_name', ${label(claim, id)}, true),
-    CASE WHEN current_setting('${idleLimit}') = '0' THEN set_config('${idleLimit}', '${maxIdleMs}', true) END,
-    CASE WHEN NOT EXISTS (SELECT FROM fences WHERE lock = ${literal(names[0] ?? '')} AND fence >= ${fence}) THEN (
-      SELECT count(CASE WHEN state = 'active' THEN pg_cancel_backend(pid) ELSE pg_terminate_backend(pid) END)
-      FROM ${ownBackends}
-        AND substring(application_name FROM '^' || ${labelPrefix(claim)} || '([0-9]{1,16}) ')::bigint < ${fence}
-        AND state_change < clock_timestamp() - interval '${graceMs} ms'
-    ) END
-) AS prepared, unnest(ARRAY[${names.map(literal).join(', ')}]) AS lock
-ON CONFLICT (lock) DO UPDATE SET fence = CASE WHEN fences.fence <= excluded.fence THEN excluded.fence
-  ELSE ('the fence is stale, the newest is ' || fences.fence)::bigint END`;
+  return `DO $fence$
+DECLARE
+  names text[] := ARRAY[${names.map(literal).join(', ')}];
+  claimed text;
+  hash bigint;
+  earlier record;
+BEGIN
+  PERFORM set_config('application_name', ${label(claim, id)}, true),
+    CASE WHEN current_setting('${idleLimit}') = '0' THEN set_config('${idleLimit}', '${maxIdleMs}', true) END;
+  FOREACH claimed IN ARRAY names LOOP
+    hash := hashtextextended(claimed, 'fences'::regclass::bigint);
+    WHILE NOT pg_try_advisory_xact_lock(hash) LOOP
+      PERFORM pg_stat_clear_snapshot();
+      SELECT pid, state, state_change INTO earlier FROM ${ownBackends}
+        AND substring(application_name FROM '^conclave ([0-9]{1,16}) ')::bigint < ${fence}
+        AND pid IN (SELECT pid FROM pg_locks
+          WHERE locktype = 'advisory' AND granted AND (classid::bigint << 32) | objid::bigint = hash);
+      IF NOT FOUND THEN
+        PERFORM pg_advisory_xact_lock(hash);
+        EXIT;
+      END IF;
+      IF earlier.state_change < clock_timestamp() - interval '${graceMs} ms' THEN
+        PERFORM CASE earlier.state WHEN 'active' THEN pg_cancel_backend(earlier.pid)
+          ELSE pg_terminate_backend(earlier.pid) END;
+      END IF;
+      PERFORM pg_sleep(${pollMs / 1_000});
+    END LOOP;
+  END LOOP;
+  INSERT INTO fences (lock, fence) SELECT unnest(names), ${fence}
+  ON CONFLICT (lock) DO UPDATE SET fence = CASE WHEN fences.fence <= excluded.fence THEN excluded.fence
+    ELSE ('the fence is stale, the newest is ' || fences.fence)::bigint END;
+END $fence$`;
 }
 
 /** Cancels the running statement of one transaction, from another connection. Does nothing once that has ended. */

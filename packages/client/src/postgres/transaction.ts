@@ -1,5 +1,5 @@
 import { callback, check, checkArgumentCount, object, type Rule } from '../call/argument.ts';
-import { onAbort, sleep } from '../call/call.ts';
+import { onAbort, sleep, waitFor } from '../call/call.ts';
 import { ConclaveError } from '../call/error.ts';
 import { describeError } from '../jobs/describe-error.ts';
 import { realEnvironment } from '../platform/real-environment.ts';
@@ -32,7 +32,7 @@ export interface PostgresPool<Connection extends PostgresConnection> {
 export interface SqlRunners {
   /** Runs the statement in the transaction. */
   readonly inside: (sql: string) => PromiseLike<unknown>;
-  /** Runs it on another connection to the same database, to cancel the transaction's statement. */
+  /** Runs it in the same database, to cancel the transaction's statement. Needs a pool of its own. */
   readonly outside: (sql: string) => PromiseLike<unknown>;
 }
 
@@ -62,7 +62,7 @@ export async function withFence<Connection extends PostgresConnection, T>(
   check('pool', pool, poolRule);
   check('work', work, callback);
   const claim = toClaim(held);
-  const connection = await pool.connect();
+  const connection = await connectWhileHeld(pool, claim);
   // Without a listener, a connection error between statements would crash the process. The next query reports it.
   const ignore = (): void => {};
   connection.on('error', ignore);
@@ -90,6 +90,21 @@ export async function withFence<Connection extends PostgresConnection, T>(
     return result;
   } finally {
     release(false);
+  }
+}
+
+async function connectWhileHeld<Connection extends PostgresConnection>(
+  pool: PostgresPool<Connection>,
+  { assertHeld, signal }: Claim,
+): Promise<Connection> {
+  const connecting = pool.connect();
+  try {
+    const deadline = { atMs: Number.POSITIVE_INFINITY, signal };
+    return await waitFor(realEnvironment, connecting, { label: 'withFence', deadline });
+  } catch (error) {
+    void connecting.then((connection) => connection.release()).catch(() => {});
+    assertHeld();
+    throw error;
   }
 }
 

@@ -18,10 +18,12 @@ const stack = new AsyncDisposableStack();
 
 let url: string;
 let pool: Pool;
+let spare: Pool;
 let client: Client;
 
 function openPool(max: number): Pool {
   const opened = new Pool({ connectionString: url, user: 'app', max }).on('error', () => {});
+  opened.on('connect', (connection) => connection.on('error', () => {}));
   return stack.adopt(opened, async () => opened.end());
 }
 
@@ -31,7 +33,7 @@ before(async () => {
   // An ordinary role, because a superuser may stop any backend.
   await openPool(1).query('CREATE ROLE app LOGIN; GRANT ALL ON SCHEMA public TO app');
   url = url.replace('postgres@', 'app@');
-  pool = openPool(4);
+  [pool, spare] = [openPool(4), openPool(1)];
   await pool.query(`${createFences}; CREATE TABLE writes (who text)`);
   client = stack.use(await stack.use(await ProcessCluster.start({ members: 1 })).connect()).namespace('shop/');
 });
@@ -43,9 +45,8 @@ type Driver = (own: Pool, held: FencedBy, work: (query: Query) => Promise<unknow
 const drivers: Readonly<Record<string, Driver>> = {
   pg: async (own, held, work) => withFence(own, held, async (connection) => work(async (sql) => connection.query(sql))),
   Drizzle: async (own, held, work) => {
-    const db = drizzle(own);
-    return db.transaction(async (tx) => {
-      const runners = { inside: (sql: string) => tx.execute(sql), outside: (sql: string) => db.execute(sql) };
+    return drizzle(own).transaction(async (tx) => {
+      const runners = { inside: (sql: string) => tx.execute(sql), outside: (sql: string) => spare.query(sql) };
       return fenceTransaction(runners, held, async () => work(runners.inside));
     });
   },
@@ -72,9 +73,7 @@ const hang = async (query: Query): Promise<void> => {
 for (const [name, transact] of Object.entries(drivers)) {
   test(`${name}: a revocation stops the running statement, and rolls back`, options, async () => {
     const lock = await client.lock(`revoked ${name}`);
-    // `withFence` needs no spare connection.
-    const own = openPool(name === 'pg' ? 1 : 2);
-    const rejected = assert.rejects(transact(own, lock, hang), { code: 'LOCK_LOST', message: /revoked/ });
+    const rejected = assert.rejects(transact(openPool(1), lock, hang), { code: 'LOCK_LOST', message: /revoked/ });
     await awaitSleepers(1);
     await revokeLock(client, `revoked ${name}`, { fence: lock.fence });
     await rejected;
@@ -110,6 +109,31 @@ for (const [name, transact] of Object.entries(drivers)) {
     await awaitSleepers(0);
   });
 }
+
+test('the next holder stops a frozen one within a savepoint, and under any name of its list', options, async () => {
+  const thawed = Promise.withResolvers<void>();
+  const lock = await client.lockAll(['frozen/a', 'frozen/b']);
+  const frozen = withFence(pool, lock, async (connection) => {
+    await connection.query('SET LOCAL idle_in_transaction_session_timeout = 0; SAVEPOINT nested');
+    await hang(async (sql) => connection.query(sql)).catch(async () => thawed.promise);
+  });
+  await awaitSleepers(1);
+  await withFence(pool, { name: 'shop/frozen/b', fence: lock.fence + 1 }, async () => {});
+  thawed.resolve();
+  await assert.rejects(frozen);
+  assert.equal(await countRows('writes'), 0);
+  await pool.query("DELETE FROM fences WHERE lock = 'shop/frozen/b'");
+});
+
+test('an abort ends the wait for a connection, which goes back to the pool', options, async () => {
+  const [own, shutdown] = [openPool(1), new AbortController()];
+  const busy = await own.connect();
+  const waiting = withFence(own, { name: 'waiting', fence: 1, signal: shutdown.signal }, async () => assert.fail());
+  shutdown.abort(new Error('deploy'));
+  await assert.rejects(waiting, { message: 'deploy' });
+  busy.release();
+  assert.equal((await own.query('SELECT')).rowCount, 1);
+});
 
 test('every kind of hold is fenced under its full name, and a list under each of its names', options, async () => {
   const claim = async (held: FencedBy): Promise<void> => withFence(pool, held, async () => {});

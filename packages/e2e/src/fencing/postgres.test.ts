@@ -43,11 +43,11 @@ async function fencesOf(lock: string): Promise<number[]> {
 
 /** Polls on the holder's connection too, because the next holder stops a transaction that has paused. */
 async function waitForBlockedQuery(holder: PoolClient): Promise<void> {
-  const waiting = `SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'`;
+  const waiting = `SELECT 1 FROM pg_stat_activity WHERE wait_event IN ('advisory', 'PgSleep')`;
   await waitFor(
     async () => (await holder.query('SELECT').then(async () => pool.query(waiting))).rowCount !== 0,
     waitTimeoutMs,
-    () => 'no connection is blocked on a row lock',
+    () => 'no claim is waiting',
   );
 }
 

@@ -12,6 +12,7 @@ const [driver, connectionString, count] = process.argv.slice(2);
 const pool = new Pool({ connectionString, max: 6 }).on('error', () => {});
 pool.on('connect', (connection) => connection.on('error', () => {}));
 const db = drizzle(pool);
+const spare = new Pool({ connectionString, max: 1 }).on('error', () => {});
 
 type Query = (sql: string) => Promise<{ readonly rows: readonly Record<string, unknown>[] }>;
 
@@ -30,7 +31,7 @@ async function relay(context: ShardContext): Promise<void> {
       driver === 'pg'
         ? withFence(pool, held, async (connection) => append(async (sql) => connection.query(sql), context))
         : db.transaction(async (tx) => {
-            const runners = { inside: (sql: string) => tx.execute(sql), outside: (sql: string) => db.execute(sql) };
+            const runners = { inside: (sql: string) => tx.execute(sql), outside: (sql: string) => spare.query(sql) };
             await fenceTransaction(runners, held, async () => append(runners.inside, context));
           });
     await writing.catch((error: unknown) => {
