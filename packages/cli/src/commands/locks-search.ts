@@ -27,7 +27,7 @@ export async function searchLocks(flags: NamespaceFlags, connection: Connection,
     if (isJobLock(lock.name)) continue;
     if (known.length < maxSuggestedLocks) known.push(lock.name);
     const group = lock.kind === 'election' ? lock.name.replace(/\/\d+$/, '') : lock.name;
-    if (group === chosen + name && group !== lock.name) shards.push(lock);
+    if (group !== lock.name && [group, `${group}/`].includes(chosen + name)) shards.push(lock);
     // An application need not create its namespace, so any prefix that ends with a separator counts.
     for (const whole of [lock.name, group].filter((each) => each.endsWith(name))) {
       const prefix = whole.slice(0, -name.length);

@@ -70,7 +70,7 @@ test('locks inspect shows the failure of an election, and the owners and failure
   const { stdout } = await run('locks inspect outbox --namespace shop/');
   assert.match(stdout, /and 2 other shards failed in every term/);
   assert.deepEqual(stdout.match(/(?<=^shop\/outbox\/)\d(?= +election)/gm), ['0', '1', '2', '3']);
-  const { failing, shards } = JSON.parse((await run('locks inspect shop/outbox --json')).stdout);
+  const { failing, shards } = JSON.parse((await run('locks inspect shop/outbox/ --json')).stdout);
   assert.deepEqual([shards.length, failing.length, failing[0].error], [4, 3, error]);
   assert.doesNotMatch((await run('locks list')).stdout, /jobs\/shards/);
 });
