@@ -32,6 +32,17 @@ function role(member: number, to: 'voter' | 'learner' | 'removed'): Mutation {
   return { type: 'memberRole', member, role: to };
 }
 
+test('from level 3, two members cannot get one name, unless one has been removed', () => {
+  const member = seededMember(1, 2);
+  assert.equal(member.do({ ...add('old'), name: 'm1' }).response?.type, 'memberAdd');
+  member.do({ type: 'clusterLevel', level: 3 });
+  const rename = { type: 'memberUpdate', member: 3, name: 'm2', clientUrl: null, peerUrl: null } as const;
+  for (const operation of [{ ...add('new'), name: 'm2' }, rename])
+    assertRejected(member, operation, 'INVALID_ARGUMENT', /m2 is the name of member 2/);
+  member.do(role(2, 'removed'));
+  assert.deepEqual(member.do(rename).response, { type: 'memberUpdate', changed: true });
+});
+
 function assertRejected(member: MachineMember, operation: Mutation, code: string, message: RegExp): void {
   const { membersChanged, response } = member.do(operation);
   assert.ok(response?.type === 'error', JSON.stringify(response));

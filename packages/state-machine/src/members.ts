@@ -24,6 +24,7 @@ import { defineTable, type StoredRecord, type Table } from './checkpoint/table.t
 import { boolean, bytes, list, nullable, oneOf, struct, text, uint } from './encoding/fields.ts';
 import type { Hash64 } from './encoding/hash.ts';
 import { checkIntact, limitExceeded } from './errors.ts';
+import type { LevelRecord } from './level.ts';
 
 export type Role = MemberDescription['role'];
 
@@ -62,6 +63,7 @@ export class ClusterRecord implements StoredRecord {
 export interface MemberState {
   readonly cluster: ClusterRecord;
   readonly members: Map<number, MemberRecord>;
+  readonly level: LevelRecord;
   readonly tracker: ChangeTracker;
 }
 
@@ -114,6 +116,7 @@ export function memberAdd(state: MemberState, context: ApplyContext, operation: 
   const id = state.cluster.nextMember;
   if (id > limits.maxMemberId) throw limitExceeded('all member IDs have been used', limits.maxMemberId);
   const description = { member: id, role, name: name ?? `member-${id}`, clientUrl, peerUrl, key: null };
+  checkName(state, description.name);
   addMember(state, context, { ...description, joinSecretHash: joinSecretHash.slice() });
   state.cluster.nextMember = id + 1;
   markChanged(state, context);
@@ -158,6 +161,7 @@ export function memberUpdate(state: MemberState, context: ApplyContext, operatio
   const clientUrl = operation.clientUrl ?? record.clientUrl;
   const peerUrl = operation.peerUrl ?? record.peerUrl;
   checkAddresses(state, record, clientUrl, peerUrl);
+  if (name !== record.name) checkName(state, name);
   if (clientUrl === record.clientUrl && name === record.name && peerUrl === record.peerUrl) {
     return { type: 'memberUpdate', changed: false };
   }
@@ -284,6 +288,12 @@ function checkAddresses(
   }
   if (clientUrl !== peerUrl) return;
   throw new ProtocolError('INVALID_ARGUMENT', `the client URL and peer URL must differ, got ${clientUrl} for both`);
+}
+
+function checkName({ level, members }: MemberState, name: string): void {
+  const other = members.values().find((record) => record.role !== 'removed' && record.name === name);
+  if (other !== undefined && level.current >= 3)
+    throw new ProtocolError('INVALID_ARGUMENT', `${name} is the name of member ${other.member}: choose another name`);
 }
 
 function countRole(state: MemberState, targetRole: Role): number {

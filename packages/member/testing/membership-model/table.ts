@@ -4,6 +4,7 @@ import { ApplyContext } from '@conclave/state-machine/src/apply-context.ts';
 import { unknownFlow } from '@conclave/state-machine/src/bounds.ts';
 import { ChangeTracker } from '@conclave/state-machine/src/checkpoint/change-tracker.ts';
 import { RunningDigest } from '@conclave/state-machine/src/encoding/digest.ts';
+import { LevelRecord } from '@conclave/state-machine/src/level.ts';
 import {
   ClusterRecord,
   type MemberRecord,
@@ -89,6 +90,7 @@ function tableOf(cluster: Cluster): Table {
   return {
     cluster: Object.assign(new ClusterRecord(), { nextMember: idAt(cluster.length) }),
     members: new Map(records.map((record) => [record.member, record])),
+    level: new LevelRecord(),
     // The ID of the damaged member no longer matters, except that 0 means that there was no repair.
     repair: Object.assign(new RepairRecord(), { member: successor, successor }),
     tracker: new ChangeTracker(new RunningDigest()),
