@@ -38,7 +38,7 @@ import {
 import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { deleteReports } from './fleet.ts';
-import { checkLoadable, isJson } from './loadable.ts';
+import { checkLoadable, checkNewValue, isJson } from './loadable.ts';
 import {
   configLimits,
   instancesPrefix,
@@ -148,7 +148,8 @@ async function writeConfigs(
 ): Promise<SetResult> {
   const { force = false, ...call } = beginCall(client, options, { ...writeRules, force: boolean });
   checkChanges(changes);
-  for (const { name, text } of changes) checkLoadable(keyOf(client, name), text);
+  const checkText = call.emergency === 'rollback' ? checkLoadable : checkNewValue;
+  for (const { name, text } of changes) checkText(keyOf(client, name), text);
   const write: WriteOptions = force ? { emergency: 'forced', ...call } : call;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) => [
@@ -309,7 +310,7 @@ export async function updatePolicy(
   const key = keyOf(client, name);
   if (initialText !== undefined) {
     toValue(initialText, 'initialText');
-    checkLoadable(key, initialText);
+    checkNewValue(key, initialText);
   }
   return untilCommitted(client, call, async (attempt) => {
     const stored = await readStored(root, key, pickCallOptions(attempt));
@@ -342,6 +343,16 @@ export interface DeleteResult {
  */
 export async function deleteConfig(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
   checkArgumentCount('deleteConfig', arguments, 3);
+  return deleteDocument(client, name, null, options);
+}
+
+/** Like `deleteConfig`. With `ifRevision`, it deletes nothing if the document or its policy has just changed. */
+export async function deleteDocument(
+  client: Client,
+  name: string,
+  ifRevision: Revision | null,
+  options: WriteOptions,
+): Promise<DeleteResult> {
   const call = beginCall(client, options, writeRules);
   const { root } = unwrap(client);
   const key = keyOf(client, name);
@@ -360,8 +371,9 @@ export async function deleteConfig(client: Client, name: string, options: WriteO
     }
     if (allows('keys write', refusalKey(key))) then.push({ delete: refusalKey(key) });
     const unchanged = readsPolicy ? [isAt(policyKey(key), policy?.modRevision ?? 0)] : [];
+    if (ifRevision !== null) unchanged.push(isAt(key, ifRevision));
     const result = await root.txn({ if: unchanged, then }, attempt);
-    if (!result.ok) return null;
+    if (!result.ok) return ifRevision === null ? null : { revision: result.revision, deleted: false };
     const [deleted = false, hadRelease] = result.results.map(
       (step) => step !== null && 'deleted' in step && step.deleted > 0,
     );

@@ -23,6 +23,8 @@ const ordinary = {
   Hebrew: 'שלום, זה דו״ח',
   Uzbek: 'O\u02bbzbekiston',
   'a mix of Latin and Russian': 'PDFфайл',
+  'a zero of Chinese': '〇',
+  'a price': '10\u00a0€, R$\u00a010, 5\u202f%',
   'wide forms': 'Ｑ＆Ａ 比例A：B',
   emoji: '❤\ufe0f 👨\u200d👩\u200d👧 1\ufe0f\u20e3 🇩🇪',
 } as const;

@@ -14,8 +14,9 @@ const nonAscii = /[^ -~]/u;
 /** A single ideographic space is visibly wider than a space. U+2800 is a blank Braille pattern. */
 const invisible = /(?!(?<![ \u3000])\u3000(?!\s))[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u;
 
-/** The joiners and selectors that spelling or an emoji needs (UAX #31, section 2.3). */
+/** The joiners and selectors that spelling or an emoji needs (UAX #31, section 2.3), and the space in a price. */
 const needed = [
+  /(?<=\d)[\u00a0\u202f](?=[\p{Sc}%])|(?<=\p{Sc})[\u00a0\u202f](?=\d)/u,
   /(?<=\p{Extended_Pictographic})\ufe0f|(?<=[\d#*])\ufe0f(?=\u20e3)/u,
   /(?<=\p{Extended_Pictographic}[\ufe0f\p{Emoji_Modifier}]?)\u200d(?=\p{Extended_Pictographic})/u,
   /(?<=\p{Script=Arabic})\u200c(?=\p{Script=Arabic})/u,
@@ -39,7 +40,7 @@ const suspicious = /* @__PURE__ */ (() =>
  * Ordinary text has these, although the table likens them to ASCII: the letters of Europe's Latin alphabets, such as æ
  * and ı, punctuation, emoji, and the wide forms of East Asian text other than the quote and the backslash.
  */
-const ordinary = /[À-ž\p{Pi}\p{Pf}‚–—…\u02bb\u02bc\u05f3\u05f4\p{Extended_Pictographic}！＃-［］-～]/u;
+const ordinary = /[À-ž\p{Pi}\p{Pf}‚–—…\u02bb\u02bc\u05f3\u05f4\p{Extended_Pictographic}〇！＃-［］-～]/u;
 
 /** Many letters of these scripts look alike, so a word keeps to one. Units and formulas borrow three Greek ones. */
 const scripts = [/\p{Script=Latin}/gu, /\p{Script=Cyrillic}/gu, /(?![μΩΔ])\p{Script=Greek}/gu];

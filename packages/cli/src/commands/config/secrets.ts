@@ -1,21 +1,18 @@
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
-import { isDeepStrictEqual } from 'node:util';
 import { stringifyJson, unwrap } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema } from '@conclave/config';
 import {
   createDecrypt,
   type Decrypt,
   encryptSecret,
-  isAt,
   isEncrypted,
   isEncryptedFor,
   isRecipient,
-  policyKey,
-  recordsUnchanged,
   replaceStrings,
   secretPaths,
+  storePolicyAndEncrypt,
   withoutLineEnd,
   withString,
 } from '@conclave/config/internal';
@@ -101,23 +98,12 @@ export async function storeSchemaAndEncrypt(
 ): Promise<{ readonly revision: number }> {
   return withDocument(flags, name, async ({ call, client, write }) => {
     const stored = await inspectConfig(client, name, call);
-    const { key, policy, revisions } = stored;
     if (stored.text === null) throw notFound(flags, name);
-    const marked = new Set(secretPaths(schema));
-    const exposed: string[] = [];
-    const value = await replaceStrings(stored.text, async (plain, path) => {
-      if (!marked.has(path) || isEncrypted(plain)) return plain;
-      if (plain !== '') exposed.push(path || '/');
-      return encryptSecret({ key, path }, plain, policy?.recipients ?? []);
-    });
-    if (value === stored.text && isDeepStrictEqual(schema, policy?.schema)) return { revision: revisions.policy };
-    const then = [
-      { put: policyKey(key), value: stringifyJson({ ...policy, schema }) },
-      { put: key, value },
-    ];
-    const conditions = [...recordsUnchanged(stored), isAt(key, revisions.text)];
-    const { ok, revision } = await unwrap(client).root.txn({ if: conditions, then }, write);
-    if (!ok) throw new NegativeResult(`${name} has just changed, so nothing was written: run the command again`);
+    const policy = stringifyJson({ ...stored.policy, schema });
+    const result = await storePolicyAndEncrypt(unwrap(client).root, stored, policy, write);
+    if (result === null)
+      throw new NegativeResult(`${name} has just changed, so nothing was written: run the command again`);
+    const { exposed, revision } = result;
     for (const path of exposed)
       warnOnce(`the history and backups still have ${path} in plain text: change that secret`);
     return { revision };
