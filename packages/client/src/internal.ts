@@ -119,7 +119,7 @@ export { describeSkipped, skipCauses } from './jobs/cron-history.ts';
 export { type CronAction, controlCron, findHeldUp, type JobCheck } from './jobs/cron-state.ts';
 export { type FailedTerms, isFailing, parseFailedTerms, parseStoredTerms } from './jobs/failed-terms.ts';
 export { parseStoredJob, parseValidJob, readJob, runsForStatus } from './jobs/job-reader.ts';
-export { assessJob, findFailure, type Job, type JobStatus, lastOutcome } from './jobs/job-status.ts';
+export { assessJob, findFailure, type Job, type JobStatus, lastOutcome, skipsNext } from './jobs/job-status.ts';
 export { type JobId, readJobs, type StoredJob, wholeJobKey } from './jobs/many-jobs.ts';
 export { type JobName, jobKey, parseJobName, runsPrefix } from './jobs/names.ts';
 export { stopAndDeleteCron, stopJob } from './jobs/stop-job.ts';

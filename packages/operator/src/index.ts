@@ -1,7 +1,7 @@
 export { namespaceRoles } from '@conclave/protocol';
 export { formatAge, formatDuration } from './durations.ts';
 export { type FailedElection, groupFailures, listFailingElections, parseFailedElection } from './failed-elections.ts';
-export { deleteJob, type JobActionResult, requestRun, stopRun } from './job-actions.ts';
+export { controlJob, deleteJob, type JobActionResult, requestRun, stopRun } from './job-actions.ts';
 export { createNamespace } from './namespaces.ts';
 export { keepFairShares, type Timeline, type TimelineEntry } from './timeline/entry.ts';
 export { describeEpisode } from './timeline/episodes.ts';

@@ -19,6 +19,7 @@ import {
   unwrap,
 } from '@conclave/client/internal';
 import { formatDuration } from './durations.ts';
+import { logAction } from './job-log.ts';
 
 export interface JobActionResult {
   /** Whether the action has had its effect, now or earlier. */
@@ -29,20 +30,45 @@ export interface JobActionResult {
 }
 
 const pollMs = 100;
+/** The default history, with its older failures. */
+const runsForFailure = 120;
 const defaultStartTimeoutMs = 10_000;
+/** The longest default TTL, for which a stopped run keeps the job's lock. */
+const stoppingMs = 60_000;
 /** An instance watches its job's record, so it notices a deletion within a round trip. */
 const registrationTimeoutMs = 2_000;
 
-/** Asks for a manual run, and waits up to `timeoutMs` for a sign that an instance will carry it out. */
-export async function requestRun(
+const controls = {
+  pause: { changed: 'is paused.', unchanged: 'is already paused.' },
+  resume: { changed: 'continues with its next firing.', unchanged: 'is not paused.' },
+  withdraw: { changed: 'no longer waits for a manual run.', unchanged: 'does not wait for a manual run.' },
+} as const;
+
+/** Pauses or resumes a job, or withdraws the request for a run. */
+export async function controlJob(
   client: Client,
   name: string,
+  action: keyof typeof controls,
   options: WriteOptions = {},
   check?: JobCheck,
 ): Promise<JobActionResult> {
-  const { timeoutMs = defaultStartTimeoutMs } = options;
+  const changed = await controlCron(client, name, action, options, check);
+  if (changed) await logAction(client, { action, kind: 'cron', name }, options);
+  const message = `${fullName(client, name)} ${controls[action][changed ? 'changed' : 'unchanged']}`;
+  return { ok: true, changed, message };
+}
+
+/** Asks for a manual run, and waits up to `waitMs` or `timeoutMs` for a sign that an instance will carry it out. */
+export async function requestRun(
+  client: Client,
+  name: string,
+  { waitMs, ...options }: WriteOptions & { readonly waitMs?: number } = {},
+  check?: JobCheck,
+): Promise<JobActionResult> {
+  const timeoutMs = waitMs ?? options.timeoutMs ?? defaultStartTimeoutMs;
   const { clock } = unwrap(client).environment;
   const changed = await controlCron(client, name, 'run', options, check);
+  if (changed) await logAction(client, { action: 'run', kind: 'cron', name }, options);
   const read = await createReader(client, { kind: 'cron', name }, options);
   const isWaiting = (job: Job): boolean => job.cron?.requestedAt !== null;
   const isInLine = (job: Job): boolean => assessJob(job, clock.wallMs()).text === 'Running';
@@ -51,12 +77,19 @@ export async function requestRun(
   const label = fullName(client, name);
   if (!isWaiting(job)) return { ok: true, changed, message: `${label} has started.` };
   if (isInLine(job)) return { ok: true, changed, message: `${label} will start after the current run.` };
-  const cause =
-    job.running === null || job.isInterrupted ? 'Is the application running?' : assessJob(job, clock.wallMs()).advice;
   const message =
-    `no instance has started ${label} within ${formatDuration(timeoutMs)}. ${cause} ` +
+    `no instance has started ${label} within ${formatDuration(timeoutMs)}. ${explainWait(job, clock.wallMs())} ` +
     'The request stays until an instance takes it, or `conclave jobs stop` withdraws it.';
   return { ok: false, changed, message };
+}
+
+function explainWait(job: Job, nowMs: number): string | undefined {
+  if (job.running !== null && !job.isInterrupted) return assessJob(job, nowMs).advice;
+  const last = lastOutcome(job);
+  const wasStopped = last?.state === 'failed' && last.stoppedBy !== undefined;
+  return wasStopped && nowMs - last.endedAt.getTime() < stoppingMs
+    ? 'It starts once the stopped run has had one TTL to end, which is 15 seconds by default.'
+    : 'Is the application running?';
 }
 
 /** Ends the current run, and withdraws a request for a manual one, which would otherwise follow it. */
@@ -75,6 +108,7 @@ export async function stopRun(
   });
   const isWithdrawn = withdraws && (await controlCron(client, id.name, 'withdraw', options));
   if (isStopped || isWithdrawn) {
+    await logAction(client, { action: isStopped ? 'stop' : 'withdraw', kind: id.kind, name: id.name }, options);
     const run = isStopped ? 'was told to stop. This run will not start again.' : 'is not running.';
     const request = isWithdrawn ? ' The request for a run is withdrawn.' : '';
     return { ok: true, changed: true, message: `${label} ${run}${request}` };
@@ -95,12 +129,15 @@ export async function deleteJob(
 ): Promise<JobActionResult> {
   const label = fullName(client, name);
   const read = await createReader(client, { kind: 'cron', name }, options);
-  const before = await read().catch((error: unknown) => {
+  const before = await read(runsForFailure).catch((error: unknown) => {
     // An invalid record can be deleted too.
     if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return null;
     throw error;
   });
   const changed = await stopAndDeleteCron(client, name, options, check);
+  const failed = before?.runs.find((run) => run.state === 'failed');
+  const failure = failed === undefined ? null : `at ${failed.endedAt.toISOString()} on ${failed.by}: ${failed.error}`;
+  if (changed) await logAction(client, { action: 'delete', kind: 'cron', name, failure }, options);
   if ((await poll(client, registrationTimeoutMs, read, (job) => job !== null)) === null)
     return { ok: true, changed, message: `${label} ${changed ? 'is' : 'was already'} deleted.` };
   const wasPaused = before?.cron?.isPaused === true;
@@ -112,10 +149,14 @@ export async function deleteJob(
   return { ok: false, changed, message };
 }
 
-async function createReader(client: Client, id: JobName, options: WriteOptions): Promise<() => Promise<Job | null>> {
+async function createReader(
+  client: Client,
+  id: JobName,
+  options: WriteOptions,
+): Promise<(maxRuns?: number) => Promise<Job | null>> {
   const call = pickCallOptions(options);
   const mayReadLock = (await whoami(client, call)).allows('locks read', jobKey(id));
-  return async () => readJob(client, id, { ...call, maxRuns: runsForStatus, mayReadLock });
+  return async (maxRuns = runsForStatus) => readJob(client, id, { ...call, maxRuns, mayReadLock });
 }
 
 /** Returns the first value that is final, or the last one before the timeout. */

@@ -1,7 +1,6 @@
 import { whoami } from '@conclave/client/admin';
 import {
   assessJob,
-  controlCron,
   describeSkipped,
   findFailure,
   type Job,
@@ -13,11 +12,12 @@ import {
   parseJobName,
   readJobs,
   runsForStatus,
+  skipsNext,
   suggestName,
   unwrap,
   wholeJobKey,
 } from '@conclave/client/internal';
-import { deleteJob, formatDuration, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
+import { controlJob, deleteJob, formatDuration, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
 import { type Connection, clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
@@ -109,15 +109,6 @@ function changeCommand({ apply, appliesTo = ['cron'], ...help }: Change): Comman
   });
 }
 
-/** Each message follows the job's name. */
-function control(action: 'pause' | 'resume', messages: Record<'changed' | 'unchanged', string>): Change['apply'] {
-  return async (job, write) => {
-    const changed = await controlCron(job.client, job.name, action, write);
-    const message = `${job.namespace}${job.name} ${changed ? messages.changed : messages.unchanged}`;
-    return { ok: true, changed, message };
-  };
-}
-
 const runNow = changeCommand({
   summary: 'Ask the application to run a scheduled job now.',
   details: [
@@ -144,13 +135,13 @@ const stop = changeCommand({
 const pause = changeCommand({
   summary: 'Stop a scheduled job from firing.',
   details: ['A run in progress continues, unless you stop it. A paused job does not fail `conclave jobs check`.'],
-  apply: control('pause', { changed: 'is paused.', unchanged: 'is already paused.' }),
+  apply: async ({ client, name }, write) => controlJob(client, name, 'pause', write),
 });
 
 const resume = changeCommand({
   summary: 'Let a paused job fire again.',
   details: ['The firings that it has missed do not run. A run that was interrupted starts again.'],
-  apply: control('resume', { changed: 'continues with its next firing.', unchanged: 'is not paused.' }),
+  apply: async ({ client, name }, write) => controlJob(client, name, 'resume', write),
 });
 
 const remove = changeCommand({
@@ -257,7 +248,7 @@ function summaryRow(job: Inspection): Cell[] {
 }
 
 function nextRun({ cron }: Job): Date | null {
-  return cron === null || cron.isPaused ? null : cron.next;
+  return cron === null || cron.isPaused || skipsNext(cron) ? null : cron.next;
 }
 
 function detailRows(job: Inspection): Cell[][] {

@@ -45,6 +45,11 @@ export function findFailure(job: Job): FailedRun | null {
   return last?.state === 'failed' && job.cron?.isPaused !== true ? last : null;
 }
 
+/** Whether `next` fell into a pause that has ended. An instance will skip it, and record the one that follows. */
+export function skipsNext({ next, resumedAt }: CronInfo): boolean {
+  return next !== null && resumedAt !== null && next <= resumedAt;
+}
+
 /** Returns the last run that has ended. */
 export function lastOutcome({ runs }: Pick<Job, 'runs'>): JobOutcome | null {
   return runs.find((run) => run.state !== 'skipped') ?? null;

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { checkLocks } from '@conclave/cli/src/commands/check-locks.ts';
 import { controlCron } from '@conclave/client/internal';
 import { cron, inspectCron } from '@conclave/client/jobs';
-import { deleteJob, requestRun, stopRun } from '@conclave/operator';
+import { controlJob, deleteJob, readTimeline, requestRun, stopRun } from '@conclave/operator';
 import { createTestCluster } from '@conclave/testing';
 
 async function start(context: TestContext) {
@@ -13,6 +13,27 @@ async function start(context: TestContext) {
   const process = cluster.process();
   return { cluster, process, app: await process.connect({ onError: () => {} }), onCall: await cluster.connect() };
 }
+
+test('the timeline has the last hundred actions, and does not take them for runs that it has lost', async (context) => {
+  const { app, cluster, onCall } = await start(context);
+  cron(app, 'job', '@yearly', () => assert.fail('no disk'), { maxAttempts: 1, onError: () => {} });
+  await cluster.sleep(1_000);
+  const readTitles = async (): Promise<string[]> =>
+    (await readTimeline(onCall, { since: new Date(0) })).entries.map(({ title }) => title);
+  const pauseAndResume = async (times: number): Promise<void> => {
+    for (let i = 0; i < 2 * times; i++) {
+      await controlJob(onCall, 'job', i % 2 === 0 ? 'pause' : 'resume');
+      await cluster.sleep(1_000);
+    }
+  };
+  for (let i = 0; i < 2; i++) {
+    await requestRun(onCall, 'job');
+    await pauseAndResume(2);
+  }
+  assert.ok((await readTitles()).includes('The job job failed 2 times'));
+  await pauseAndResume(60);
+  assert.equal((await readTitles()).filter((title) => /job was (?:paused|resumed)/.test(title)).length, 100);
+});
 
 test('a manual run succeeds if it starts or a live run precedes it, and fails once the instance is dead', async (context) => {
   const { app, cluster, onCall, process } = await start(context);

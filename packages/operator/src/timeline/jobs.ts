@@ -38,7 +38,7 @@ interface Found {
 export async function readJobProblems(
   root: Client,
   folders: readonly JobFolder[],
-  since: Date,
+  { actions, since }: { readonly actions: readonly JobId[]; readonly since: Date },
   read: ReadOptions,
 ): Promise<Timeline> {
   const lists = await listEach(
@@ -62,8 +62,9 @@ export async function readJobProblems(
   for (const [index, history] of (await listEach(root, ranges, read)).entries()) {
     const found = chosen[index]!;
     found.job = parseValidJob('cron', found.record, history.entries) ?? found.job;
-    // The record is written at registration, and at the start and the end of each run. The last may be in progress.
-    found.hadOlderRuns = history.more || found.record.version > 2 * history.entries.length + 2;
+    // Each run and each action writes the record at most twice. So do the registration and a run in progress together.
+    const own = actions.filter(({ name, namespace }) => name === found.id.name && namespace === found.id.namespace);
+    found.hadOlderRuns = history.more || found.record.version > 2 * (history.entries.length + own.length + 1);
   }
   return {
     entries: jobs.flatMap((found) => describeJob(found, since)).filter(isPlausible),

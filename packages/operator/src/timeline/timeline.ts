@@ -15,9 +15,10 @@ import {
   unwrap,
 } from '@conclave/client/internal';
 import { configKeys, type NamespaceContent } from '@conclave/protocol';
-import { keepFairShares, type Timeline, type TimelineEntry } from './entry.ts';
+import { isPlausible, keepFairShares, type Timeline, type TimelineEntry } from './entry.ts';
 import { describeEpisode } from './episodes.ts';
 import { describeIncident } from './incidents.ts';
+import { describeJobAction, readJobActions } from './job-actions.ts';
 import { type JobFolder, readJobProblems } from './jobs.ts';
 import { readLeaderProblems } from './leaders.ts';
 import { describeLosses } from './lost-locks.ts';
@@ -99,8 +100,11 @@ export async function openTimeline(
     .filter(({ kind, namespace }) => mayRead(namespace + jobFolders[kind]))
     .filter(({ kind, namespace }) => kind === 'once' || mayRead(namespace + jobFolders.runs));
   const withLeaders = select(withJobs.namespaces).filter((namespace) => mayRead(namespace + jobFolders.terms));
+  // The last job of a namespace may have been deleted.
+  const withActions = [...namespaces].filter((namespace) => mayRead(namespace + jobFolders.runs));
+  const actions = await readJobActions(root, withActions, read);
   const [jobs, leaders, ...others] = await Promise.all([
-    readJobProblems(root, folders, since, read),
+    readJobProblems(root, folders, { actions, since }, read),
     readLeaderProblems(root, withLeaders, since, read),
     losses(),
     releases(),
@@ -113,6 +117,13 @@ export async function openTimeline(
   const failing = new Set(leaders.entries.flatMap(({ isOngoing, namespace }) => (isOngoing ? [namespace] : [])));
   const past = [
     ...others,
+    {
+      entries: actions
+        .filter(({ at }) => at >= since)
+        .map(describeJobAction)
+        .filter(isPlausible),
+      more: false,
+    },
     { ...jobs, entries: jobs.entries.filter(isSettled) },
     { ...leaders, entries: leaders.entries.filter(({ namespace }) => !failing.has(namespace)) },
   ];
@@ -132,7 +143,7 @@ export async function openTimeline(
   };
   return async (next) => {
     const local = { ...next, consistency: 'local' } as const;
-    const liveJobs = readJobProblems(root, folders.filter(isLive), since, local);
+    const liveJobs = readJobProblems(root, folders.filter(isLive), { actions, since }, local);
     const live = withLeaders.filter((namespace) => failing.has(namespace));
     const liveLeaders = readLeaderProblems(root, live, since, local);
     const parts = [...(await Promise.all([incidents(next), contention(next), liveJobs, liveLeaders])), ...past];
