@@ -750,6 +750,9 @@ importers:
       diff:
         specifier: 'catalog:'
         version: 10.0.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
       marked:
         specifier: 'catalog:'
         version: 18.4.6

@@ -6,6 +6,7 @@ import { useEdit } from './auth/kept-edits.ts';
 import { ReasonField, toReasonOption } from './design/controls.tsx';
 import { Dialog, type DialogProps, Modal } from './design/dialog.tsx';
 import { Callout } from './design/feedback.tsx';
+import { describeKey } from './design/wording.ts';
 import { TargetNamespace, type TargetProps } from './namespaces/target-namespace.tsx';
 import { Diff, type DiffProps } from './pages/keys/diff.tsx';
 import { useChange } from './use-change.tsx';
@@ -34,6 +35,8 @@ export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit'>, Target
   readonly basis: string | Uint8Array | null;
   /** Names what `basis` describes, if the user can choose that in the dialog. Another choice is no conflict. */
   readonly basisName?: string;
+  /** Set if the dialog's content already shows `basis` as it is now, so that a conflict needs no difference. */
+  readonly isBasisShown?: boolean;
   /** Must write on the condition that the state from which `basis` was rendered still holds, and throw otherwise. */
   readonly change: (options: ChangeOptions) => Promise<unknown>;
   /** Styles the action as destructive. */
@@ -53,10 +56,14 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
   const seen = accepted.value;
   const write = async (stopped: AbortSignal): Promise<void> =>
     change({ signal: stopped, ...toReasonOption(reason) }).then(onDone);
-  const named = target ?? props.basisName ?? '';
-  const subject = title.replace(/\?$/, '') + (title.includes(named) ? '' : ` (${named})`);
-  const { canSubmit, cancel, feedback, isBusy, isOver, submit } = useChange(subject, write, onClose);
+  const named = props.basisName ?? target ?? '';
+  const subject = title.replace(/\?$/, '') + (title.includes(named) ? '' : ` (${describeKey(named)})`);
+  const { canSubmit, cancel, clearError, feedback, isBusy, isOver, submit } = useChange(subject, write, onClose);
   const hasChanged = seen !== current && (seen === null || current === null || compareBytes(seen, current) !== 0);
+  const accept = (): void => {
+    accepted.value = current;
+    clearError();
+  };
   const disabled = !canSubmit || hasChanged || props.disabled === true || (asked === 'required' && !reason.trim());
   return (
     <Modal title={title} onCancel={cancel} onClose={onClose} onSubmit={submit}>
@@ -64,7 +71,7 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
       {children}
       {asked === 'none' ? null : <ReasonField value={reason} onInput={setReason} />}
       {hasChanged && !isBusy && !isOver ? (
-        <Conflict before={seen} after={current} onAccept={() => (accepted.value = current)} />
+        <Conflict diff={props.isBasisShown === true ? null : { before: seen, after: current }} onAccept={accept} />
       ) : (
         feedback
       )}
@@ -80,20 +87,22 @@ export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
   );
 }
 
+interface ConflictProps {
+  /** `null` if the form itself shows the new state. */
+  readonly diff: DiffProps | null;
+  readonly onAccept: () => void;
+}
+
 /** Shows what has changed since a form was opened. */
-export function Conflict({
-  children,
-  onAccept,
-  ...diff
-}: RenderableProps<DiffProps & { readonly onAccept: () => void }>): JSX.Element {
+export function Conflict({ children, diff, onAccept }: RenderableProps<ConflictProps>): JSX.Element {
   return (
     <Callout tone="warn">
       <div class="stack">
         <strong>This has changed since you opened it. Nothing was written.</strong>
-        <Diff {...diff} />
+        {diff === null ? <p>The dialog now shows the new version.</p> : <Diff {...diff} />}
         {children}
         <button type="button" class="button" onClick={onAccept}>
-          Continue with my change
+          {diff === null ? 'Decide on the new version' : 'Continue with my change'}
         </button>
       </div>
     </Callout>

@@ -7,18 +7,21 @@ import { client } from './cluster/connection.ts';
 import { confirmLeader, outage } from './cluster/freshness.ts';
 import { refreshNow } from './cluster/polling.ts';
 import { Callout, Failure, keepNotice, type Message } from './design/feedback.tsx';
+import { formatError } from './design/format.ts';
 
 export interface Change {
   /** Stays true after a success, because the form is then about to disappear. */
   readonly isBusy: boolean;
   readonly canSubmit: boolean;
-  /** Whether the change was interrupted after a write had been sent. The form can then only be closed. */
+  /** Whether the change failed or stopped after a write had been sent. The form can then only be closed. */
   readonly isOver: boolean;
   /** Why the latest attempt changed nothing, or `null`. */
   readonly error: unknown;
   /** Shows the error, the outcome of an interrupted change, or why none can be made now. */
   readonly feedback: JSX.Element;
   readonly submit: (event: Event) => void;
+  /** Call this once the user has dealt with the cause of `error`. */
+  readonly clearError: () => void;
   /** Stops the change. Calls `onClose`, unless the user must first learn that a write was already sent. */
   readonly cancel: () => void;
 }
@@ -35,9 +38,12 @@ export function useChange(subject: string, write: (signal: AbortSignal) => Promi
       await write(calls.signal);
     } catch (failure) {
       const isInterrupted = calls.signal.aborted || (ConclaveError.is(failure) && failure.outcome === 'unknown');
-      if (!isInterrupted || !calls.mayHaveWritten) return setState({ isBusy: false, error: failure });
       const say = (tone: Message['tone'], text: string): void =>
         void (outcome.value = { tone, text: `“${subject}” ${text}` });
+      // The page will soon show this write as a change, which the form must not take for somebody else's.
+      if (!isInterrupted && (await calls.withdraw().catch(() => false)))
+        return say('warn', `was accepted, but ${formatError(failure)}`);
+      if (!isInterrupted || !calls.mayHaveWritten) return setState({ isBusy: false, error: failure });
       say('warn', 'was already sent. The outcome is unknown until the cluster answers.');
       const hadEffect = await calls.withdraw().catch(() => null);
       if (hadEffect === null) say('bad', 'may or may not have taken effect. Check before you repeat it.');
@@ -69,6 +75,7 @@ export function useChange(subject: string, write: (signal: AbortSignal) => Promi
       running.current = new CallGroup(client);
       void run(running.current);
     },
+    clearError: () => setState({ isBusy, error: null }),
     cancel: () => {
       running.current?.abort();
       if (running.current?.mayHaveWritten !== true || outcome.value !== null) onClose();

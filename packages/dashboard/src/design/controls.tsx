@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useContext, useEffect, useState } from 'preact/hooks';
+import { useContext, useEffect, useRef, useState } from 'preact/hooks';
 import { outage } from '../cluster/freshness.ts';
 import { route, setParameter } from '../router.ts';
 import { Icon } from './icon.tsx';
@@ -56,8 +56,8 @@ export interface SearchBoxProps {
   readonly label: string;
   readonly placeholder?: string;
   readonly class?: string;
-  /** Opens what has exactly this name. */
-  readonly onEnter?: (text: string) => void;
+  /** Opens what the text names. See `findName`. `signal` aborts once the user has moved on. */
+  readonly onEnter?: (text: string, signal: AbortSignal) => Promise<void>;
 }
 
 /** Each keystroke would otherwise start a scan. Browsers also limit how often a page may change its URL. */
@@ -73,6 +73,21 @@ export function SearchBox({ class: className = '', label, onEnter, placeholder =
     const timer = text === stored ? undefined : setTimeout(store, debounceMs);
     return () => clearTimeout(timer);
   }, [text]);
+  const opening = useRef<AbortController | null>(null);
+  useEffect(() => () => opening.current?.abort(), []);
+  const open = (): void => {
+    store();
+    opening.current?.abort();
+    const own = (opening.current = new AbortController());
+    // The list runs the same search, and shows its errors.
+    void onEnter?.(text.trim(), own.signal)
+      .catch(() => {})
+      .finally(() => own.abort());
+  };
+  const edit = (next: string): void => {
+    opening.current?.abort();
+    setText(next);
+  };
   return (
     <input
       class={`input ${className}`}
@@ -80,8 +95,8 @@ export function SearchBox({ class: className = '', label, onEnter, placeholder =
       placeholder={placeholder}
       aria-label={label}
       value={text}
-      onInput={({ currentTarget }) => setText(currentTarget.value)}
-      onKeyDown={({ key }) => key === 'Enter' && text.trim() !== '' && [store(), onEnter?.(text.trim())]}
+      onInput={({ currentTarget }) => edit(currentTarget.value)}
+      onKeyDown={({ key }) => key === 'Enter' && text.trim() !== '' && open()}
     />
   );
 }

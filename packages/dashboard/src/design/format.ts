@@ -1,3 +1,5 @@
+import { inPageWords } from './wording.ts';
+
 export { formatAge, formatDuration } from '@conclave/operator';
 
 const grouped = new Intl.NumberFormat('en-US');
@@ -47,5 +49,5 @@ function threeDigits(value: number): string {
 }
 
 export function formatError(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return inPageWords(error instanceof Error ? error.message : String(error));
 }

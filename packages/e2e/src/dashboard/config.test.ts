@@ -148,13 +148,15 @@ test('an approval or a rejection applies only to the release that was shown', op
   await rollbackConfig(shop, 'limits');
   await setConfigs(shop, [{ name: 'limits', text: stored(666) }]);
   const dialog = reviewer.getByRole('dialog');
-  await expectConflict(reviewer, '/perSecond: 666', 'Approve');
+  await expectConflict(reviewer, 'the new version', 'Approve');
+  await expectText(dialog, '/perSecond: 666');
   await confirm(reviewer, 'Cancel');
   await button(reviewer, 'Reject').click();
   await rollbackConfig(shop, 'limits');
   await setConfigs(shop, [{ name: 'limits', text: stored(777) }]);
-  await expectConflict(reviewer, '/perSecond: 777', 'Reject');
-  await button(dialog, 'Continue with my change').click();
+  await expectConflict(reviewer, 'the new version', 'Reject');
+  await expectText(dialog, '/perSecond: 777');
+  await button(dialog, 'Decide on the new version').click();
   await dialog.getByLabel('Reason').fill('the database cannot take it');
   await checkAppearance(reviewer, 'config-reject');
   await reviewer.setViewportSize(phone);

@@ -167,7 +167,7 @@ test('an election’s page has the leader’s value, who led before, and why tha
   await checkAppearance(page, 'locks-election');
 });
 
-test('a search opens exactly the typed name, and a revocation concerns only the hold shown', options, async () => {
+test('a search opens the name in any kind, and a revocation concerns only the hold shown', options, async () => {
   const search = async (text: string): Promise<void> => {
     await open('locks');
     await page.getByLabel('Search locks').fill(text);
@@ -176,7 +176,6 @@ test('a search opens exactly the typed name, and a revocation concerns only the 
     await page.getByRole('heading', { level: 1, name: text, exact: true }).waitFor();
   };
   const first = await team.app.lock('orders/42', await onHost('web-4'));
-  await search('shop/orders/4');
   await search('shop/dispatcher');
   await expectText(region('Earlier leaders'), 'web-3');
   await search('shop/orders/42');

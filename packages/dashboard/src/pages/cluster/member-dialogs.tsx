@@ -60,6 +60,9 @@ export function MemberDialog({ action, id, members, name, onClose }: MemberDialo
       danger
       disabled={typed !== name}
     >
+      <p>
+        This is member {id}, at <code>{members.find((member) => member.id === id)?.clientUrl}</code>.
+      </p>
       <p>This cannot be undone. To replace this member, first add the new one and wait until it is a voter.</p>
       <TextField label={`Type ${name} to confirm`} value={typed} onInput={setTyped} />
     </ChangeDialog>

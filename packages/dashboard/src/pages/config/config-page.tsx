@@ -6,6 +6,7 @@ import { Loading } from '../../connection-status.tsx';
 import { SearchBox, Segments } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
 import { Ago } from '../../design/time.tsx';
+import { findName } from '../../find-name.ts';
 import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, chosenNamespace, hrefWith, route, searchText } from '../../router.ts';
 import { documentAt } from './document.ts';
@@ -53,7 +54,13 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
       </li>
     );
   };
-  const searchBox = <SearchBox class="grow" label="Search documents" />;
+  const open = async (text: string, signal: AbortSignal): Promise<void> => {
+    const listed = (await documentLister(text, isDeleted)(signal)).rows.map(({ document }) => document.key);
+    const findExact = async () => listed.find((key) => key === text || key === `${namespace}config/${text}`);
+    const [key, other] = await findName({ findExact, listAll: () => listed, isMatch: () => true });
+    if (key !== undefined && other === undefined) location.assign(hrefWith({ key, before: null }));
+  };
+  const searchBox = <SearchBox class="grow" label="Search documents" onEnter={open} />;
   return (
     <Panel
       title="Documents"
@@ -68,7 +75,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
         <ul class="documents">{rows.map(row)}</ul>
       ) : (
         <NoneFound title="No documents found" seesAll={may.value.readPrefix(namespace)}>
-          {isDeleted ? undefined : 'Create one with “New document” or conclave config set.'}
+          {isDeleted ? undefined : 'Create one with “New document”.'}
         </NoneFound>
       )}
       <Cut shown={rows?.length ?? 0} total={(rows?.length ?? 0) + omitted} more={isPartial}>

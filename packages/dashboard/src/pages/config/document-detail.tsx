@@ -30,6 +30,11 @@ const policyDeletion = {
   consequence: 'Any value can then be stored, and reaches all readers at once, without approval or steps.',
 };
 
+const documentDeletion = {
+  label: 'Delete',
+  consequence: 'Its policy stays, and applies to the next document of this name. To undo this, use its history.',
+};
+
 export function DocumentDetail({ document }: { readonly document: Document }): JSX.Element {
   const { key } = document;
   const [value, policyRecord, releaseRecord] = [useEntry(key), useEntry(document.policy), useEntry(document.release)];
@@ -78,7 +83,12 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
           edit: { label: 'Edit policy', start: editPolicy },
           deletion: policyDeletion,
         }
-      : { name: key, live: value, edit: { label: 'Edit', start: editValue }, deletion: null };
+      : {
+          name: key,
+          live: value,
+          edit: { label: 'Edit', start: editValue },
+          deletion: section === 'value' ? documentDeletion : null,
+        };
   return (
     <KeyPanel title={key} data={[status, ...readings]} {...edited}>
       <Segments label="Section" options={sections} value={section} onChange={setSection} />

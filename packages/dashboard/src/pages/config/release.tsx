@@ -20,6 +20,7 @@ import type { LiveEntry } from '../keys/queries.ts';
 import { changedMeanwhile } from '../keys/saving.tsx';
 import type { Document } from './document.ts';
 import { InstanceProgress } from './instances.tsx';
+import { Review } from './review.tsx';
 import { StateBadge, stateBadges } from './state-badge.tsx';
 
 const encoder = new TextEncoder();
@@ -103,10 +104,7 @@ function Status({ document, entry, onDecide, status, time }: StatusProps): JSX.E
       )}
       <dl class="facts">
         <dt>Proposed by</dt>
-        <dd>
-          {release.author ?? 'unknown'}
-          {release.reason === null ? null : `: ${reveal(release.reason)}`}
-        </dd>
+        <dd>{describeAuthor(release)}</dd>
         {release.approver === undefined ? null : (
           <>
             <dt>Approved by</dt>
@@ -127,6 +125,10 @@ function Status({ document, entry, onDecide, status, time }: StatusProps): JSX.E
       {documents.length > 0 ? null : <p class="muted">The values and reports of this release have been compacted.</p>}
     </>
   );
+}
+
+function describeAuthor(release: Release): string {
+  return (release.author ?? 'unknown') + (release.reason === null ? '' : `: ${reveal(release.reason)}`);
 }
 
 function Steps({ status: { policy, release } }: { readonly status: ReleaseStatus }): JSX.Element | null {
@@ -183,8 +185,8 @@ function decisionsOn({ policy, release, revision }: ReleaseStatus, entry: Entry 
 
 /** Describes a release without its progress, which changes by itself. */
 function basisOf({ documents, release }: ReleaseStatus): string {
-  const values = documents.map(({ candidate, key }) => `,${JSON.stringify(key)}:${candidate}`);
-  return `{"release":${JSON.stringify(release, ['author', 'reason', 'approver', 'outcome'])}${values.join('')}}`;
+  const { approver, author: proposer, outcome, reason } = release;
+  return JSON.stringify([proposer, reason, approver, outcome, documents.map(({ candidate, key }) => [key, candidate])]);
 }
 
 function DecisionDialog(
@@ -201,21 +203,37 @@ function DecisionDialog(
     if (!ok) throw new Error(changedMeanwhile);
     notify(`${confirmation} ${document.key}.`);
   };
+  const basis = status ? basisOf(status) : null;
+  const [seenBasis, setSeenBasis] = useState<string | null>(null);
+  const changes = status?.documents.map((item) => (
+    <Change key={item.key} item={item} isUndo={decision === 'Roll back'} />
+  ));
+  const isUnread = decision === 'Approve' && seenBasis !== basis;
   return (
     <ChangeDialog
       target={document.key}
       title={`${decision} this ${object}?`}
       action={decision}
       danger={decision !== 'Approve'}
-      basis={status ? basisOf(status) : null}
-      disabled={!status || !decisionsOn(status, entry).includes(decision)}
+      basis={basis}
+      isBasisShown
+      disabled={!status || isUnread || !decisionsOn(status, entry).includes(decision)}
       change={change}
       onClose={onClose}
     >
       {consequence && <p>{consequence}</p>}
-      {status?.documents.map((item) => (
-        <Change key={item.key} item={item} isUndo={decision === 'Roll back'} />
-      ))}
+      {status && (
+        <p>
+          By {describeAuthor(status.release)} <StateBadge release={status.release} />
+        </p>
+      )}
+      {decision === 'Approve' ? (
+        <Review key={basis} onSeen={(isComplete) => setSeenBasis(isComplete ? basis : null)}>
+          {changes}
+        </Review>
+      ) : (
+        changes
+      )}
     </ChangeDialog>
   );
 }

@@ -41,7 +41,7 @@ export function SecretFields(props: SecretFieldsProps): JSX.Element {
         ) : isEncryptedFor(encrypted, policy?.recipients ?? []) ? (
           <span class="badge good">Encrypted</span>
         ) : (
-          <span class="badge warn" title="Set it again, or run conclave config rekey.">
+          <span class="badge warn" title="Replace it, so that the present recipients can read it.">
             For earlier recipients
           </span>
         )}

@@ -1,9 +1,7 @@
-import { ConclaveError, type Selector } from '@conclave/client';
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { MissingGrant, NoneFound } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
-import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
 import { Loading } from '../../connection-status.tsx';
 import { SearchBox } from '../../design/controls.tsx';
@@ -11,31 +9,39 @@ import { Callout, Cut } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
-import { hidesJobKeys, JobInternalsToggle } from '../../job-internals.tsx';
+import { JobInternalsToggle } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { PageHead, Panel } from '../../panel.tsx';
 import { chosenNamespace, route, searchText, setParameter } from '../../router.ts';
-import { jobFolderOf } from '../keys/job-keys.ts';
 import { KeyLink } from '../keys/key-link.tsx';
 import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
-import { type Change, matches, mergeChanges, toChanges, withRecords } from './feed.ts';
+import { type Change, matches } from './feed.ts';
+import { type Feed, type Gap, maxChanges, useFeed } from './use-feed.ts';
 
 /** Beyond this lag, the page offers to skip to the latest revision. */
 const maxLagRevisions = 10_000;
-const maxShown = 300;
-const maxChanges = 10_000;
+const rowsPerStep = 300;
 
 export function EventsPage(): JSX.Element {
   const { prefix: requested = '' } = route.value.query;
   const prefix = coveredPart(requested) ?? chosenNamespace.value;
   const [generation, setGeneration] = useState(0);
-  const [paused, setPaused] = useState<Feed | null>(null);
+  const [frozen, setPaused] = useState<Feed | null>(null);
+  const [maxShown, setMaxShown] = useState(rowsPerStep);
   const live = useFeed(prefix, generation);
+  const paused = frozen?.id === live.id ? frozen : null;
   const feed = paused ?? live;
   const missed = paused === null ? 0 : live.received - paused.received;
   const behind = (status.value?.revision ?? 0) - live.revision;
   const found = feed.changes.filter((change) => matches(change, searchText.value));
   const shown = found.slice(0, maxShown);
+  const oldestShown = shown.length < found.length ? shown.at(-1)!.revision : 0;
+  const rows = [
+    ...shown.map((change) => [change.revision, <ChangeRow key={change.id} change={change} />] as const),
+    ...feed.gaps
+      .filter(({ last }) => last >= oldestShown)
+      .map((gap, index) => [gap.last, <GapRow key={index} {...gap} />] as const),
+  ].toSorted(([a], [b]) => b - a);
   const header = (
     <>
       <input
@@ -77,7 +83,7 @@ export function EventsPage(): JSX.Element {
           <MissingGrant needs={`keys read ${prefix}`} />
         ) : live.revision === 0 ? (
           <Loading />
-        ) : shown.length === 0 ? (
+        ) : rows.length === 0 ? (
           <NoneFound title={feed.received === 0 ? 'No recent changes' : 'No matching changes'}>
             New changes appear here as they happen.
           </NoneFound>
@@ -92,14 +98,16 @@ export function EventsPage(): JSX.Element {
                 <th class="number wide-only">Revision</th>
               </tr>
             </thead>
-            <tbody>
-              {shown.map((change) => (
-                <ChangeRow key={change.id} change={change} />
-              ))}
-            </tbody>
+            <tbody>{rows.map(([, row]) => row)}</tbody>
           </table>
         )}
-        <Cut shown={shown.length} total={searchText.value === '' ? feed.received : found.length} />
+        <Cut shown={shown.length} total={searchText.value === '' ? feed.received : found.length}>
+          {shown.length < found.length ? (
+            <button type="button" class="button" onClick={() => setMaxShown(2 * maxShown)}>
+              Show more
+            </button>
+          ) : null}
+        </Cut>
         <footer class="list-footer muted">
           {feed.received > maxChanges
             ? `The list and its filter cover the latest ${formatCount(maxChanges)} changes.`
@@ -108,6 +116,18 @@ export function EventsPage(): JSX.Element {
         </footer>
       </Panel>
     </>
+  );
+}
+
+function GapRow({ first, last }: Gap): JSX.Element {
+  return (
+    <tr>
+      <td colSpan={3} class="long-name">
+        <span class="badge warn">gap</span> Revisions {formatCount(first)} to {formatCount(last)} were compacted before
+        this page could read them.
+      </td>
+      <td colSpan={2} class="wide-only" aria-hidden="true" />
+    </tr>
   );
 }
 
@@ -140,65 +160,4 @@ function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
       <td class="muted number mono wide-only">{formatCount(revision)}</td>
     </tr>
   );
-}
-
-interface Feed {
-  /** Newest first. */
-  readonly changes: readonly Change[];
-  /** The number of changes so far, including those that no longer fit. */
-  readonly received: number;
-  /** The first revision that the feed covers. */
-  readonly start: number;
-  /** The latest revision received, or 0 until a member has sent events or progress. */
-  readonly revision: number;
-  readonly error: unknown;
-}
-
-const emptyFeed: Feed = { changes: [], received: 0, start: 1, revision: 0, error: null };
-/** The feed starts this far back, so that it opens with recent changes. */
-const backfillRevisions = 2_000;
-const renderIntervalMs = 200;
-const rangesPerWatch = 64;
-
-/** Streams the readable changes under a prefix. Incrementing `generation` restarts it at the current revision. */
-function useFeed(prefix: string, generation: number): Feed {
-  const [shown, setShown] = useState(emptyFeed);
-  const hidesJobs = hidesJobKeys(prefix);
-  // Hidden changes never enter the buffer, where a frequent job would push out all others.
-  const isShown = ({ key }: Change): boolean => !hidesJobs || jobFolderOf(key) === null;
-  useEffect(() => {
-    const feed = { ...emptyFeed };
-    const arrived: Change[] = [];
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const abort = new AbortController();
-    const { signal } = abort;
-    const show = (): void => {
-      timer = undefined;
-      feed.received += arrived.length;
-      feed.changes = mergeChanges(feed.changes, arrived.splice(0)).slice(0, maxChanges);
-      if (!signal.aborted) setShown({ ...feed });
-    };
-    const follow = async (ranges: readonly Selector[], backfill: number): Promise<void> => {
-      try {
-        const call = { timeoutMs: Infinity, signal };
-        const now = await client.list(ranges[0]!, { ...call, countOnly: true, consistency: 'local' });
-        const from = Math.max(1, now.revision + 1 - backfill);
-        feed.start = Math.max(feed.start, from);
-        for await (const batch of await client.watch(ranges, { ...call, from, keysOnly: true, progressMs: 1_000 })) {
-          feed.revision = batch.revision;
-          if (batch.type === 'events') for (const change of toChanges(batch)) if (isShown(change)) arrived.push(change);
-          timer ??= setTimeout(show, renderIntervalMs);
-        }
-      } catch (error) {
-        if (ConclaveError.is(error, 'COMPACTED')) return follow(ranges, 0);
-        feed.error = error;
-        show();
-      }
-    };
-    show();
-    const ranges = withRecords(prefix).flatMap(may.value.readableRanges);
-    while (ranges.length > 0) void follow(ranges.splice(0, rangesPerWatch), generation === 0 ? backfillRevisions : 0);
-    return () => abort.abort();
-  }, [prefix, generation, hidesJobs]);
-  return shown;
 }

@@ -1,15 +1,17 @@
 import type { WriteOptions } from '@conclave/client';
-import { controlCron, type Job, type JobCheck, type JobId, wholeJobKey } from '@conclave/client/internal';
-import { deleteJob, requestRun, stopRun } from '@conclave/operator';
+import { type Job, type JobCheck, type JobId, wholeJobKey } from '@conclave/client/internal';
+import { controlJob, deleteJob, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { clientIn } from '../../cluster/connection.ts';
 import { ActionButton } from '../../design/controls.tsx';
+import { notify } from '../../design/feedback.tsx';
 
 const actions = {
   run: { label: 'Run', effect: 'One instance runs the job as soon as no other run is in progress or due.' },
+  withdraw: { label: 'Withdraw run', effect: 'The manual run that is waiting will not start. The schedule continues.' },
   stop: { label: 'Stop', effect: 'The current run is aborted and recorded as failed. No instance starts it again.' },
   pause: { label: 'Pause', effect: 'The job does not fire until somebody resumes it. A run in progress continues.' },
   resume: { label: 'Resume', effect: 'The job continues with its next firing. Those that it has missed do not run.' },
@@ -18,6 +20,9 @@ const actions = {
     effect: 'Its run stops, and its history goes too. An instance that still has the job registers it again.',
   },
 } as const;
+
+/** After this long without a start, the dialog says what the run waits for. */
+const waitMs = 2_000;
 
 type Action = keyof typeof actions;
 
@@ -30,7 +35,9 @@ const afterStop = {
 export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job | null | undefined }): JSX.Element {
   const [chosen, choose] = useState<Action | null>(null);
   const stop: Action[] = job?.running && may.value.revokeLock('lock', wholeJobKey(id)) ? ['stop'] : [];
-  const controls: Action[] = job?.cron ? ['run', ...stop, job.cron.isPaused ? 'resume' : 'pause'] : [];
+  const controls: Action[] = job?.cron
+    ? [job.cron.requestedAt === null ? 'run' : 'withdraw', ...stop, job.cron.isPaused ? 'resume' : 'pause']
+    : [];
   const possible: Action[] = id.kind === 'cron' ? [...controls, 'delete'] : stop;
   const offered = job !== undefined && may.value.writeKey(wholeJobKey(id)) ? possible : [];
   const basis = chosen && job !== undefined ? describeBasis(chosen, job) : null;
@@ -48,10 +55,11 @@ export function JobActions({ id, job }: { readonly id: JobId; readonly job: Job 
       {chosen && (
         <ChangeDialog
           target={wholeJobKey(id)}
-          title={`${actions[chosen].label} ${id.name}?`}
+          title={`${actions[chosen].label} ${chosen === 'withdraw' ? 'of ' : ''}${id.name}?`}
           action={actions[chosen].label}
           danger={chosen === 'stop' || chosen === 'delete'}
           basis={basis}
+          basisName={id.namespace + id.name}
           disabled={!offered.includes(chosen)}
           change={(options) => apply(id, chosen, basis, options)}
           onClose={() => choose(null)}
@@ -71,7 +79,7 @@ function describeBasis(action: Action, job: Parameters<JobCheck>[0]): string {
   return [
     cron && `Schedule: ${cron.schedule} in ${cron.timezone}`,
     cron?.isPaused && `Paused: ${cron.pauseReason ?? 'no reason given'}`,
-    (action === 'run' || action === 'stop') && cron?.requestedAt && 'A manual run is waiting',
+    ['run', 'withdraw', 'stop'].includes(action) && cron?.requestedAt && 'A manual run is waiting',
     action === 'stop' && running && `Running on ${running.by} since ${running.startedAt.toISOString()}`,
   ]
     .filter(Boolean)
@@ -83,10 +91,13 @@ async function apply(id: JobId, action: Action, basis: string | null, options: W
   const check: JobCheck = (job) => {
     if (describeBasis(action, job) !== basis) throw new Error('The job has changed since you opened this dialog.');
   };
-  if (action === 'pause' || action === 'resume')
-    return void (await controlCron(client, id.name, action, options, check));
-  const { changed, message, ok } = await (action === 'stop'
-    ? stopRun(client, id, options, check)
-    : (action === 'run' ? requestRun : deleteJob)(client, id.name, options, check));
+  const start = async (): Promise<JobActionResult> => {
+    if (action === 'run') return requestRun(client, id.name, { ...options, waitMs }, check);
+    if (action === 'stop') return stopRun(client, id, options, check);
+    if (action === 'delete') return deleteJob(client, id.name, options, check);
+    return controlJob(client, id.name, action, options, check);
+  };
+  const { changed, message, ok } = await start();
   if (!ok || !changed) throw new Error(message);
+  notify(message);
 }

@@ -1,4 +1,4 @@
-import { type Job, type JobId, type JobStatus, skipCauses, stringifyJson } from '@conclave/client/internal';
+import { type Job, type JobId, type JobStatus, skipCauses, skipsNext, stringifyJson } from '@conclave/client/internal';
 import type { ComponentChildren, JSX } from 'preact';
 import { useQuery } from '../../cluster/polling.ts';
 import { sessionText } from '../../cluster/sessions.tsx';
@@ -61,6 +61,7 @@ export function StatusBadge({ text, tone }: JobStatus): JSX.Element {
 
 export function NextRun({ job }: { readonly job: Job }): JSX.Element {
   if (job.cron?.isPaused) return <>paused</>;
+  if (job.cron && skipsNext(job.cron)) return <>as scheduled</>;
   const next = job.cron?.next ?? null;
   return next === null ? <>never</> : <Until timeMs={next.getTime()} />;
 }
@@ -85,7 +86,7 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
       {cron && (
         <Fact name="Next run">
           <NextRun job={job} />
-          {cron.next && !cron.isPaused && (
+          {cron.next && !cron.isPaused && !skipsNext(cron) && (
             <span class="muted">
               {' · '}
               <DateTime timeMs={cron.next.getTime()} />

@@ -174,7 +174,7 @@ function JobRow({ columns, index, isSelected, others, job: { details, id, key } 
   return (
     <tr aria-rowindex={index + 2} class={isSelected ? 'selected' : ''} onClick={() => location.assign(href)}>
       <td class="mono" aria-label={id.namespace + id.name}>
-        <a class="row-link job-name" href={href} title={id.namespace + id.name}>
+        <a class="row-link job-name" href={href} title={id.namespace + id.name} aria-label={id.namespace + id.name}>
           <span class="muted">
             <RowName name={id.namespace} others={others.map((job) => job.id.namespace)} />
           </span>

@@ -12,13 +12,19 @@ import { detectView, formatValue, prettyJson, validateJson } from './value.ts';
 export interface Row {
   readonly kind: 'added' | 'removed' | 'same' | 'gap';
   readonly line: string;
+  /** The start of `line` that names a field, if any. */
+  readonly path: string;
+  /** Counts the changes from 0. The rows of one change are shown together. */
+  readonly change: number;
 }
 
 const decoder = new TextDecoder();
 /** Unchanged lines shown around each change. */
 const contextLines = 2;
 
-const rowsOf = (kind: Row['kind'], lines: readonly string[]): Row[] => lines.map((line) => ({ kind, line }));
+function rowsOf(kind: Row['kind'], lines: readonly string[], change: number, path = ''): Row[] {
+  return lines.map((line) => ({ kind, line, path, change }));
+}
 
 /** Lists the changes by path. Returns none if a value is not JSON, or if it was replaced as a whole. */
 export function changedFields(before: Uint8Array | null, after: Uint8Array | null): Row[] {
@@ -27,14 +33,14 @@ export function changedFields(before: Uint8Array | null, after: Uint8Array | nul
   return changes[0]?.path === '' && changes[0].hunks.length === 0 ? [] : changes.flatMap(toRows);
 }
 
-function toRows({ after, before, hunks, path }: ShownChange): Row[] {
+function toRows({ after, before, hunks, path }: ShownChange, change: number): Row[] {
   return [
-    ...rowsOf('removed', before === null ? [] : [`${path}: ${before}`]),
-    ...rowsOf('added', after === null ? [] : [`${path}: ${after}`]),
+    ...rowsOf('removed', before === null ? [] : [`${path}: ${before}`], change, path),
+    ...rowsOf('added', after === null ? [] : [`${path}: ${after}`], change, path),
     ...hunks.flatMap(({ added, line, removed }) => [
-      ...rowsOf('gap', [`${path} at line ${line}`]),
-      ...rowsOf('removed', removed),
-      ...rowsOf('added', added),
+      ...rowsOf('gap', [`${path} at line ${line}`], change),
+      ...rowsOf('removed', removed, change),
+      ...rowsOf('added', added, change),
     ]),
   ];
 }
@@ -50,25 +56,25 @@ export function changedLines(before: Uint8Array | null, after: Uint8Array | null
     const end = line - 1 + added.length;
     shownUpTo = Math.min(end + contextLines, (hunks[index + 1]?.line ?? lines.length + 1) - 1);
     return [
-      ...rowsOf('gap', gap),
-      ...rowsOf('same', lines.slice(start, line - 1)),
-      ...rowsOf('removed', removed),
-      ...rowsOf('added', added),
-      ...rowsOf('same', lines.slice(end, shownUpTo)),
+      ...rowsOf('gap', gap, index),
+      ...rowsOf('same', lines.slice(start, line - 1), index),
+      ...rowsOf('removed', removed, index),
+      ...rowsOf('added', added, index),
+      ...rowsOf('same', lines.slice(end, shownUpTo), index),
     ];
   });
-  if (hunks.length > 0 && shownUpTo < lines.length) rows.push({ kind: 'gap', line: '⋯' });
+  if (hunks.length > 0 && shownUpTo < lines.length) rows.push(...rowsOf('gap', ['⋯'], hunks.length - 1));
   return revealRows(rows);
 }
 
 export function allLines(value: Uint8Array | null): Row[] {
-  return revealRows(rowsOf('same', linesOf(value)));
+  return revealRows(rowsOf('same', linesOf(value), 0));
 }
 
 function revealRows(rows: readonly Row[]): Row[] {
   // Indentation stays as it is, however deep.
   const shown = revealTogether(rows.map(({ line }) => line.replace(/^ +/, '')));
-  return rows.map(({ kind, line }, index) => ({ kind, line: /^ */.exec(line)![0] + shown[index] }));
+  return rows.map((row, index) => ({ ...row, line: /^ */.exec(row.line)![0] + shown[index] }));
 }
 
 function linesOf(value: Uint8Array | null): string[] {

@@ -1,5 +1,5 @@
 import type { Entry } from '@conclave/client';
-import { configKeys } from '@conclave/config/internal';
+import { configKeys, secretPaths } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { Conflict } from '../../change-dialog.tsx';
@@ -7,6 +7,7 @@ import { CodeEditor } from '../../design/code-editor.tsx';
 import { Field, ReasonField, Segments, toReasonOption } from '../../design/controls.tsx';
 import { Callout } from '../../design/feedback.tsx';
 import { formatError } from '../../design/format.ts';
+import { describeKey } from '../../design/wording.ts';
 import { TargetNamespace } from '../../namespaces/target-namespace.tsx';
 import { useChange } from '../../use-change.tsx';
 import { documentAt } from '../config/document.ts';
@@ -16,7 +17,7 @@ import { isDocument } from '../config/recognition.ts';
 import { type Draft, setDraft } from './drafts.ts';
 import { type Editable, type Notation, toBytes, toEditableAs } from './editable.ts';
 import { locateRefusal } from './refusal.ts';
-import { useSaving } from './saving.tsx';
+import { saveAndEncrypt, useSaving } from './saving.tsx';
 import { detectView, prettyJson, validateJson } from './value.ts';
 
 export interface KeyEditorProps {
@@ -29,7 +30,8 @@ export interface KeyEditorProps {
 }
 
 const schemaHint =
-  'A JSON Schema that every value must match, such as {"type": "object"}. Mark a secret with "writeOnly": true.';
+  'A JSON Schema that every value must match, such as {"type": "object"}. Mark a secret with "writeOnly": true. ' +
+  'Before you require a new field, add it to the value.';
 
 /** Edits the key's draft, and saves it with compare-and-swap against the revision the user has seen. */
 export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorProps): JSX.Element {
@@ -37,6 +39,7 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
   const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
   const setText = (next: string): void => update({ editable: { ...editable, text: next } });
   const { action, isBlocked, isManaged, notice, save, warning } = useSaving(name, 'Save');
+  const [encrypts, setEncrypts] = useState(false);
   const [submittedText, setSubmittedText] = useState<string | null>(null);
   const { notation, text } = editable;
   const { hexError, value } = tryEncode(editable);
@@ -56,13 +59,21 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
     if (changed === null) setRefused(editable);
     else update({ editable: changed });
   };
+  const hasSecrets =
+    settings !== undefined && jsonError === null && secretPaths(JSON.parse(text.trim() || '{}')).length > 0;
   const close = (): void => setDraft(name, null);
   const write = async (signal: AbortSignal): Promise<void> => {
     setSubmittedText(text);
-    await save(base, settings ? toPolicy(settings, text) : toBytes(editable), { signal, ...toReasonOption(reason) });
+    const store = encrypts && hasSecrets ? saveAndEncrypt.bind(null, name) : save;
+    await store(base, settings ? toPolicy(settings, text) : toBytes(editable), { signal, ...toReasonOption(reason) });
     close();
   };
-  const { canSubmit, cancel, error, feedback, isBusy, isOver, submit } = useChange(`${action} ${name}`, write, close);
+  const change = useChange(`${action} ${describeKey(name)}`, write, close);
+  const { canSubmit, cancel, clearError, error, feedback, isBusy, isOver, submit } = change;
+  const accept = (): void => {
+    update({ base: entry });
+    clearError();
+  };
   const label = settings ? 'Schema' : base === null ? 'Value' : 'New value';
   const hint = notation === 'hex' ? 'Two hexadecimal digits per byte' : mustBeJson ? 'JSON' : undefined;
   const isLocatable = isJson && jsonError === null && text === submittedText && settings === undefined;
@@ -92,6 +103,14 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
           </button>
         )}
       </div>
+      {hasSecrets ? (
+        <label class="check">
+          <input type="checkbox" checked={encrypts} onChange={() => setEncrypts(!encrypts)} />
+          <span>
+            Encrypt the stored values of the secret fields. This changes the document at once, without a release.
+          </span>
+        </label>
+      ) : null}
       {problem === null ? null : <Callout tone="warn">{problem}</Callout>}
       {jsonError === null ? null : (
         <Callout tone="warn">
@@ -99,7 +118,7 @@ export function KeyEditor({ draft, entry, isJsonOnly = false, name }: KeyEditorP
         </Callout>
       )}
       {isOutdated && !isBusy && !isOver ? (
-        <Conflict before={base?.value ?? null} after={entry?.value ?? null} onAccept={() => update({ base: entry })}>
+        <Conflict diff={{ before: base?.value ?? null, after: entry?.value ?? null }} onAccept={accept}>
           If you continue, your value replaces that change.
         </Conflict>
       ) : (

@@ -14,7 +14,7 @@ import { client } from '../../cluster/connection.ts';
 import { useRead } from '../../cluster/use-read.ts';
 import { Loading } from '../../connection-status.tsx';
 import { ActionButton } from '../../design/controls.tsx';
-import { Failure } from '../../design/feedback.tsx';
+import { Callout, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { hrefWith, route } from '../../router.ts';
@@ -22,6 +22,7 @@ import { StateBadge } from '../config/state-badge.tsx';
 import { Diff } from './diff.tsx';
 import { summarize } from './diff-rows.ts';
 import { parseKey, textOfName } from './key-name.ts';
+import { useProtection } from './protection.ts';
 import { RestoreDialog } from './saving.tsx';
 
 const pageSize = 20;
@@ -39,6 +40,8 @@ export interface KeyHistoryProps {
 export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): JSX.Element {
   const [restoring, setRestoring] = useState<Entry | null>(null);
   const before = Number(/^\d{1,15}$/.exec(route.value.query['before'] ?? '')?.[0] ?? 0);
+  const { fromRestoring } = useProtection(name);
+  const obstacle = entry === null ? fromRestoring : null;
   const newest = entry?.modRevision ?? null;
   const { error, value: loaded } = useRead<DocumentHistory>(
     `${newest} ${recordRevisions} ${before}`,
@@ -57,12 +60,13 @@ export function KeyHistory({ entry, name, recordRevisions }: KeyHistoryProps): J
       name={name}
       item={item}
       previous={written.find(({ revision }) => revision < item.revision)?.entry?.value}
-      onRestore={item.revision !== newest && may.value.writeKey(name) ? setRestoring : null}
+      onRestore={item.revision !== newest && may.value.writeKey(name) && obstacle === null ? setRestoring : null}
     />
   );
   return (
     <div class="stack">
       <Failure error={error} />
+      {obstacle === null ? null : <Callout tone="plain">{obstacle}</Callout>}
       {before > 0 ? <a href={hrefWith({ before: null })}>Show the newest revisions</a> : null}
       <ol class="history">{loaded.revisions.map(row)}</ol>
       {loaded.next === null ? null : <a href={hrefWith({ before: `${loaded.next}` })}>Show older revisions</a>}

@@ -1,15 +1,19 @@
+import { deleteDocument } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { MissingGrant } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { ChangeDialog, type ChangeOptions } from '../../change-dialog.tsx';
-import { client } from '../../cluster/connection.ts';
+import { client, clientIn } from '../../cluster/connection.ts';
 import { ActionButton, BackLink } from '../../design/controls.tsx';
 import { notify } from '../../design/feedback.tsx';
+import { describeKey } from '../../design/wording.ts';
 import { Panel, type PanelProps } from '../../panel.tsx';
 import { hrefWith } from '../../router.ts';
+import { documentAt } from '../config/document.ts';
 import { drafts } from './drafts.ts';
 import { parseKey } from './key-name.ts';
+import { useProtection } from './protection.ts';
 import type { LiveEntry } from './queries.ts';
 import { changedMeanwhile } from './saving.tsx';
 
@@ -27,10 +31,14 @@ export function KeyPanel({ children, deletion, edit, live, name, ...panel }: Key
   const { title } = panel;
   const [isDeleting, setDeleting] = useState(false);
   const entry = live?.entry ?? null;
+  const { fromDeletion } = useProtection(title);
   const remove = async (options: ChangeOptions): Promise<void> => {
-    const { ok } = await client.delete(parseKey(name), { ...options, ifRevision: entry?.modRevision ?? 0 });
-    if (!ok) throw new Error(changedMeanwhile);
-    notify(`Deleted ${name}.`);
+    const [document, ifRevision] = [documentAt(name), entry?.modRevision ?? 0];
+    const { deleted } = await (document === null
+      ? client.delete(parseKey(name), { ...options, ifRevision }).then(({ ok }) => ({ deleted: ok }))
+      : deleteDocument(clientIn(document.namespace), document.name, ifRevision, options));
+    if (!deleted) throw new Error(changedMeanwhile);
+    notify(`Deleted ${describeKey(name)}.`);
   };
   const header = (
     <>
@@ -41,7 +49,9 @@ export function KeyPanel({ children, deletion, edit, live, name, ...panel }: Key
           <ActionButton disabled={live === undefined || drafts.value.has(name)} onClick={edit.start}>
             {edit.label}
           </ActionButton>
-          {deletion && (
+          {deletion === null ? null : fromDeletion !== null && entry !== null ? (
+            <span class="badge">{fromDeletion}</span>
+          ) : (
             <ActionButton disabled={entry === null} onClick={() => setDeleting(true)}>
               {deletion.label}
             </ActionButton>

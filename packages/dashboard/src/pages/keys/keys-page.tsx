@@ -19,7 +19,7 @@ import { chosenNamespace, hrefTo, hrefWith, route, searchText } from '../../rout
 import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
 import { formatKey, parseKey } from './key-name.ts';
-import { countKeys, useFolderListing, useSearch } from './queries.ts';
+import { countKeys, findKey, useFolderListing, useSearch } from './queries.ts';
 import { UnknownPrefix } from './unknown-prefix.tsx';
 
 const rowHeight = 30;
@@ -112,13 +112,17 @@ function KeyList({ prefix, selected }: { readonly prefix: string; readonly selec
       </li>
     );
   };
+  const open = async (text: string, signal: AbortSignal): Promise<void> => {
+    const key = await findKey(prefix, text, signal);
+    if (key !== null) location.assign(hrefWith({ key, before: null }));
+  };
   const header = (
     <>
       <Breadcrumbs prefix={prefix} />
       <SearchBox
         label="Search keys"
         placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`}
-        onEnter={(text) => location.assign(hrefWith({ key: text.startsWith(prefix) ? text : prefix + text }))}
+        onEnter={open}
       />
     </>
   );

@@ -7,6 +7,7 @@ import { client } from '../../cluster/connection.ts';
 import { type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
 import { inGroups } from '../../cluster/watch-keys.ts';
+import { findName, type NameSearch } from '../../find-name.ts';
 import { hidesJobKeys } from '../../job-internals.tsx';
 import { matchesSearch } from '../../router.ts';
 import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
@@ -121,17 +122,40 @@ export function useFolderListing(prefix: string): LiveFolderListing {
   return { ...list, keys };
 }
 
-/** Scans the keys under `prefix` once for a case-insensitive substring. An empty `searchText` disables the scan. */
-export function useSearch(prefix: string, searchText: string): Scan<Item> {
-  async function* listKeys(signal: AbortSignal): AsyncGenerator<Item, void, void> {
-    const options = { keysOnly: true, consistency: 'local', signal } as const;
-    for (const range of may.peek().readableRanges(prefix)) {
-      for await (const { keyBytes } of client.list(range, options)) yield { kind: 'key', start: keyBytes };
-    }
-  }
-  const isMatch = ({ start }: Item): boolean => {
-    const key = formatKey(start);
-    return matchesSearch(searchText, key) && (!hidesJobKeys(prefix) || jobFolderOf(key) === null);
+/** Finds the keys under `prefix` that contain a text, in any case. */
+function searchKeys(
+  prefix: string,
+  text: string,
+): Pick<NameSearch<Item>, 'isMatch'> & { readonly list: (signal: AbortSignal) => AsyncIterable<Item> } {
+  return {
+    async *list(signal) {
+      const options = { keysOnly: true, consistency: 'local', signal } as const;
+      for (const range of may.peek().readableRanges(prefix)) {
+        for await (const { keyBytes } of client.list(range, options)) yield { kind: 'key', start: keyBytes };
+      }
+    },
+    isMatch({ start }) {
+      const key = formatKey(start);
+      return matchesSearch(text, key) && (!hidesJobKeys(prefix) || jobFolderOf(key) === null);
+    },
   };
-  return useScan(searchText === '' ? null : `${prefix} ${searchText}`, listKeys, isMatch, { idleMs: Infinity });
+}
+
+/** Returns the key that a search opens, or `null`. A deleted key counts as long as it has a history. */
+export async function findKey(prefix: string, text: string, signal: AbortSignal): Promise<string | null> {
+  const name = text.startsWith(prefix) ? text : prefix + text;
+  const { isMatch, list } = searchKeys(prefix, text);
+  const findExact = async (): Promise<Item | undefined> => {
+    if (!may.peek().readKey(name)) return undefined;
+    const { revisions } = await listKeyHistory(client, parseKey(name), { limit: 1, signal });
+    return revisions.length === 0 ? undefined : { kind: 'key', start: parseKey(name) };
+  };
+  const [only, other] = await findName({ findExact, isMatch, listAll: () => list(signal) });
+  return only !== undefined && other === undefined ? formatKey(only.start) : null;
+}
+
+/** An empty `searchText` disables the scan. */
+export function useSearch(prefix: string, searchText: string): Scan<Item> {
+  const { isMatch, list } = searchKeys(prefix, searchText);
+  return useScan(searchText === '' ? null : `${prefix} ${searchText}`, list, isMatch, { idleMs: 2_000 });
 }

@@ -1,18 +1,28 @@
 import type { Entry, WriteOptions } from '@conclave/client';
+import { pickCallOptions } from '@conclave/client/internal';
 import type { Policy, Release, SetResult } from '@conclave/config';
-import { describeApprover, isOpen, replaceDocument, requiresRelease } from '@conclave/config/internal';
+import {
+  configKeys,
+  describeApprover,
+  isOpen,
+  readStored,
+  replaceDocument,
+  requiresRelease,
+  storePolicyAndEncrypt,
+} from '@conclave/config/internal';
 import { signal } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { ChangeDialog, Conflict } from '../../change-dialog.tsx';
 import { client, clientIn } from '../../cluster/connection.ts';
-import { Callout, notify } from '../../design/feedback.tsx';
+import { Callout, keepNotice, notify } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
+import { describeKey } from '../../design/wording.ts';
 import { navigate } from '../../router.ts';
 import { documentAt } from '../config/document.ts';
 import { Diff } from './diff.tsx';
-import { parseKey } from './key-name.ts';
+import { parseKey, textOfName } from './key-name.ts';
 import { useEntry } from './queries.ts';
 
 export const changedMeanwhile = 'Someone else has just changed this. Nothing was written.';
@@ -53,7 +63,9 @@ export function useSaving(name: string, verb: string): Saving {
     if (!result.ok) throw new Error(changedMeanwhile);
     const isProposed = result.proposed.length > 0;
     notify(
-      isProposed ? `Proposed a release of ${name}.` : `Saved ${name} at revision ${formatCount(result.revision)}.`,
+      isProposed
+        ? `Proposed a release of ${name}.`
+        : `Saved ${describeKey(name)} at revision ${formatCount(result.revision)}.`,
     );
     if (isProposed) navigate('config', { key: name, show: 'release' });
   };
@@ -73,8 +85,7 @@ export function useSaving(name: string, verb: string): Saving {
     isBlocked,
     warning: hasNewPolicy ? (
       <Conflict
-        before={accepted.value?.value ?? null}
-        after={stored?.value ?? null}
+        diff={{ before: accepted.value?.value ?? null, after: stored?.value ?? null }}
         onAccept={() => (accepted.value = stored)}
       >
         This is the policy of {name}.
@@ -86,6 +97,23 @@ export function useSaving(name: string, verb: string): Saving {
     notice,
     save,
   };
+}
+
+/** Saves the policy at the key `name`, as `conclave config schema --encrypt` does. */
+export async function saveAndEncrypt(
+  name: string,
+  ...[base, value, options]: Parameters<Saving['save']>
+): Promise<void> {
+  const key = textOfName(name).slice(configKeys.policy.length);
+  const stored = await readStored(client, key, pickCallOptions(options));
+  const isCurrent = stored.revisions.policy === (base?.modRevision ?? 0);
+  const result = isCurrent
+    ? await storePolicyAndEncrypt(client, stored, new TextDecoder().decode(value), options)
+    : null;
+  if (result === null) throw new Error(changedMeanwhile);
+  notify(`Saved the policy of ${key} at revision ${formatCount(result.revision)}.`);
+  const text = `The history and backups still have ${result.exposed.join(', ')} of ${key} in plain text. Change those secrets.`;
+  if (result.exposed.length > 0) keepNotice(signal({ tone: 'warn', text }));
 }
 
 export function describeOpenRelease(release: Release | null): string {

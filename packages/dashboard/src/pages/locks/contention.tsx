@@ -6,6 +6,7 @@ import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { Cut, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
+import { RowName } from '../../design/row-name.tsx';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { isLockShown } from '../../job-internals.tsx';
 import { Panel } from '../../panel.tsx';
@@ -70,6 +71,7 @@ function Ranking({ children, grouping, limit, span, title }: RankingProps): JSX.
   const rows = all.map((row) => ({ ...row, name: formatKey(row.nameBytes) })).filter(isLockShown);
   const sort = useSort(rows.slice(0, limit), columns, 'Time waited', 'rank');
   const [shown, more] = firstRows('ranked', sort.rows, firstRanked);
+  const names = shown.map(({ name }) => name);
   const mostWaitMs = Math.max(1, ...rows.map(({ waitMs }) => waitMs));
   const side = (
     <>
@@ -96,7 +98,7 @@ function Ranking({ children, grouping, limit, span, title }: RankingProps): JSX.
               <SortHeader sort={sort} by="Held longest by" width="232px" class="widest-only" />
             </tr>
           </thead>
-          <tbody>{shown.map((row) => rankingRow(row, grouping === 'locks', row.waitMs / mostWaitMs))}</tbody>
+          <tbody>{shown.map((row) => rankingRow(row, names, grouping === 'locks', row.waitMs / mostWaitMs))}</tbody>
         </table>
       )}
       {more}
@@ -106,13 +108,19 @@ function Ranking({ children, grouping, limit, span, title }: RankingProps): JSX.
 }
 
 /** `share` is the length of the bar, from 0 to 1. */
-function rankingRow(row: Ranked, isLock: boolean, share: number): JSX.Element {
+function rankingRow(row: Ranked, names: readonly string[], isLock: boolean, share: number): JSX.Element {
   const { holders, kind, name, timeouts } = row;
   return (
     <tr key={`${kind} ${name}`} onClick={isLock ? () => location.assign(hrefToLock(kind, name)) : undefined}>
       <td>
-        {isLock ? <LockLink kind={kind} name={name} /> : <bdi class="mono">{name}</bdi>}
-        {isLock ? null : <KindBadge kind={kind} />}
+        {isLock ? (
+          <LockLink kind={kind} name={name} others={names} />
+        ) : (
+          <span class="lock-link" title={name}>
+            <RowName name={name} others={names} />
+            <KindBadge kind={kind} />
+          </span>
+        )}
       </td>
       <td>
         <strong class="waited" style={{ '--share': `${share}` }}>

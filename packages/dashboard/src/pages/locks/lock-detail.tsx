@@ -2,11 +2,11 @@ import { inspectLock } from '@conclave/client/admin';
 import { inspectLockActivity, type LockActivity, type LockFigures, lockStatsLimits } from '@conclave/client/internal';
 import { describeEpisode } from '@conclave/operator';
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { Loading } from '../../connection-status.tsx';
-import { Cut } from '../../design/feedback.tsx';
+import { Cut, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatCountOf, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
@@ -48,6 +48,10 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
   }, []);
   const { figures, requests = [], since } = activity.value ?? {};
   const bars = toBars(requests, current.value, current.readMs ?? 0);
+  // The answers arrive separately, so a lock that has just been released is in none of them for a moment.
+  const isKnown = useRef(false);
+  isKnown.current ||= Boolean(figures || bars.length > 0 || current.value?.holding || losses.value?.length);
+  const isLoaded = current.value !== undefined && [activity, losses].every(({ error, value }) => value ?? error);
   return (
     <section class="stack lock-page" aria-labelledby="lock">
       <div class="page-head">
@@ -67,13 +71,17 @@ export function LockDetail({ kind, name }: LockId): JSX.Element {
         </Panel>
       )}
       {isElection ? <FailingLeaders name={name} /> : null}
-      <Episodes activity={activity} />
+      <Episodes activity={activity} waiting={current.value?.waiting ?? Infinity} />
       {losses.error === null && !losses.value?.length ? null : <LossPanel query={losses} />}
       <LockTimeline bars={bars} isStandby={isStandby({ kind, name })} data={[current, activity]} />
       <div class="split">
         <Panel title="Now" data={[current]}>
-          {current.value === undefined ? (
+          {current.value === undefined || !(isKnown.current || isLoaded) ? (
             <Loading />
+          ) : !isKnown.current ? (
+            <Empty title="Unknown name">
+              The cluster has no holder and no recent record under this name. Check its spelling and its namespace.
+            </Empty>
           ) : (
             <LockState name={name} lock={current.value} losses={losses.value ?? []} />
           )}
@@ -111,8 +119,12 @@ function Figures({ figures }: { readonly figures: LockFigures }): JSX.Element {
   );
 }
 
-function Episodes({ activity }: ActivityProps): JSX.Element | null {
-  const [shown, more] = firstRows('episodes', activity.value?.episodes ?? [], firstEpisodes);
+/** An episode is some seconds older than `waiting`. */
+function Episodes({ activity, waiting }: ActivityProps & { readonly waiting: number }): JSX.Element | null {
+  const episodes = (activity.value?.episodes ?? []).map((episode) =>
+    episode.pattern === null ? { ...episode, waiting: Math.min(episode.waiting, waiting) } : episode,
+  );
+  const [shown, more] = firstRows('episodes', episodes, firstEpisodes);
   if (shown.length === 0) return null;
   return (
     <Panel title="Timeouts and long waits" class="lock-panel" data={[activity]}>

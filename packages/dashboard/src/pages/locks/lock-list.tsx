@@ -13,7 +13,7 @@ import { namespaces } from '../../namespaces/coverage.ts';
 import { Panel } from '../../panel.tsx';
 import { chosenNamespace, searchText } from '../../router.ts';
 import { hrefToLock, isStandby, LockLink, Requester } from './labels.tsx';
-import { listsAllLocks, useLockSearch, useLocks } from './queries.ts';
+import { findLocks, listsAllLocks, useLockSearch, useLocks } from './queries.ts';
 
 /** A narrow list drops columns, so that names stay readable. See locks.css. */
 const columns: readonly Column[] = [
@@ -71,11 +71,13 @@ export function LockList(): JSX.Element {
   );
 }
 
-/** A user who may read only one namespace need not choose it. */
-function openByName(name: string): void {
-  const only = namespaces.value?.length === 1 && !may.value.readLock('lock', name) ? namespaces.value[0] : undefined;
+/** A user who may read only one namespace need not choose it. Without any match, the page says that it is unknown. */
+async function openByName(text: string, signal: AbortSignal): Promise<void> {
+  const only = namespaces.value?.length === 1 && !may.value.readLock('lock', text) ? namespaces.value[0] : undefined;
   const prefix = chosenNamespace.value || (only ?? '');
-  location.assign(hrefToLock(null, name.startsWith(prefix) ? name : prefix + name));
+  const name = text.startsWith(prefix) ? text : prefix + text;
+  const [first, other] = await findLocks(name, text, signal);
+  if (other === undefined) location.assign(hrefToLock(first?.kind ?? null, first?.name ?? name));
 }
 
 function lockRow(lock: LockListing, index: number, others: readonly LockListing[]): JSX.Element {

@@ -6,10 +6,12 @@ import { client } from '../../cluster/connection.ts';
 import { maxMatches, type Scan, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
 import { type Sort, type SortColumns, sortRows } from '../../design/sortable.tsx';
+import { findName } from '../../find-name.ts';
 import { isLockShown } from '../../job-internals.tsx';
 import { coveredPart } from '../../namespaces/coverage.ts';
 import { matchesSearch } from '../../router.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
+import type { LockId } from './labels.tsx';
 
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
 const kindOrder = ['election', 'semaphore', 'lock'] as const;
@@ -74,6 +76,19 @@ export async function findKind(
     if ((await listLostLocks(client, { lock: { kind, name }, limit: 1, signal })).length > 0) return kind;
   }
   return undefined;
+}
+
+/** Returns the lock `name` if it is known, or else up to two of those that match `text`. */
+export async function findLocks(name: string, text: string, signal: AbortSignal): Promise<readonly LockId[]> {
+  return findName<LockId>({
+    async findExact() {
+      const readable = kindOrder.toReversed().filter((each) => may.peek().readLock(each, name));
+      const kind = await findKind(readable, parseKey(name), signal);
+      return kind && { kind, name };
+    },
+    listAll: () => listShownLocks(null, { signal }),
+    isMatch: (lock) => matchesSearch(text, lock.name),
+  });
 }
 
 /** The remaining TTL by session ID: `null` if the session has ended, absent if not loaded yet. */

@@ -6,7 +6,7 @@ import { sanitizeLabel } from '../../cluster/sessions.tsx';
 import { Loading } from '../../connection-status.tsx';
 import { Cut } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
-import { DateTime, Since } from '../../design/time.tsx';
+import { DateTime, formatTime, Since } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
 import { type Fold, topicOf } from './folding.ts';
 
@@ -67,6 +67,7 @@ function Entry({ entry }: { readonly entry: TimelineEntry }): JSX.Element {
         {namespace && !title.includes(namespace) ? <span class="muted">in {namespace} </span> : null}
         {isOngoing ? <span class={`badge ${tone}`}>{length ?? <Since timeMs={at.getTime()} />} so far</span> : null}
         {!isOngoing && length !== null ? <span class="badge">for {length}</span> : null}
+        {!isOngoing && until !== null ? <span class="muted"> until {formatTime(until.getTime())}</span> : null}
         <p class="muted">
           {sanitizeLabel(detail.slice(0, maxDetailLength).replaceAll('\n', ' '))}
           {detail.length > maxDetailLength ? '…' : null}

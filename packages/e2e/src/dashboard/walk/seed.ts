@@ -1,7 +1,15 @@
 // Fills a cluster with one of everything that the dashboard can show or change.
 import { generateKeyPairSync } from 'node:crypto';
 import { type Client, grantLease } from '@conclave/client';
-import { addMember, blockPrincipal, createToken, revokeLock, setIssuer, setRole } from '@conclave/client/admin';
+import {
+  addMember,
+  blockPrincipal,
+  compact,
+  createToken,
+  revokeLock,
+  setIssuer,
+  setRole,
+} from '@conclave/client/admin';
 import { controlCron } from '@conclave/client/internal';
 import { type CronHandle, cron, once } from '@conclave/client/jobs';
 import {
@@ -25,6 +33,7 @@ const longNamespace = 'payments-platform-production-europe-west/';
 /** `author` and `reviewer` are different admins. Afterward, nothing changes by itself. */
 export async function seed(author: Client, reviewer: Client, unusedUrls: readonly string[]): Promise<void> {
   for (const namespace of ['shop/', longNamespace]) await createNamespace(author, namespace);
+  await seedPast(author);
   const [clientUrl = '', peerUrl = ''] = unusedUrls;
   await addMember(author, { clientUrl, peerUrl, role: 'learner' });
   await Promise.all([seedAccess(author), seedLocks(author), seedJobs(author), seedDocuments(author, reviewer)]);
@@ -34,6 +43,13 @@ export async function seed(author: Client, reviewer: Client, unusedUrls: readonl
   });
   for (const name of ['shop/services/api/web-1', `${longNamespace}services/${long}/${long}`])
     await author.announce(name, 'http://10.0.0.7:3000', { ttlMs });
+}
+
+/** Makes the cluster an old one, whose first writes have been compacted. */
+async function seedPast(client: Client): Promise<void> {
+  for (const max of [1, 2]) await setConfigs(client.namespace('shop/'), [{ name: 'old', text: `{"max":${max}}` }]);
+  for (const value of ['one', 'two']) await client.put('motto', value);
+  await compact(client, (await client.put('greeting', 'hello')).revision);
 }
 
 async function seedAccess(client: Client): Promise<void> {

@@ -314,10 +314,24 @@ async function overtake(kind: string, paths: readonly Path[]): Promise<Write> {
   for (const { gate } of [first, second]) [gate.held, gate.applied] = [null, 0];
   await second.gate.deliver(other);
   await waitForResult(second);
+  await expectTruth(second);
   if (second.gate.applied > 0) return write;
   // An earlier change rules this one out for this item.
   await closing(first, second)[Symbol.asyncDispose]();
   return overtake(kind, paths.slice(paths.indexOf(path) + 1));
+}
+
+/** Compares what a form says in the end with what the cluster has done. */
+async function expectTruth(tab: Tab): Promise<void> {
+  let text = '';
+  const hasEnded = async (): Promise<boolean> => {
+    text = (await formOf(tab).allInnerTexts()).join();
+    return !text.includes('Working…');
+  };
+  await waitFor(hasEnded, waitTimeoutMs, () => `the form is still busy: ${text}`);
+  const claimsEffect = text === '' || /was accepted/.test(text);
+  assert.equal(claimsEffect, tab.gate.applied > 0, `after ${tab.gate.applied} writes, the form says: ${text}`);
+  assert.doesNotMatch(text, claimsEffect ? /Nothing was/ : /`conclave |conclave\/(?:policy|release)\//);
 }
 
 async function waitForResult(tab: Tab): Promise<void> {
