@@ -141,6 +141,7 @@ test('locks list and inspect show holders and waiters, and revoke takes the lock
     'queue',
     'requests',
     'lost',
+    'failing',
   ]);
   const [first] = info['holders'] as { fence: number; mode: string; metadata: Record<string, string> }[];
   assert.deepEqual([first?.fence, first?.mode, first?.metadata['program']], [fence, 'exclusive', 'conclave lock']);
