@@ -42,7 +42,7 @@ export function useChange(subject: string, write: (signal: AbortSignal) => Promi
         void (outcome.value = { tone, text: `“${subject}” ${text}` });
       // The page will soon show this write as a change, which the form must not take for somebody else's.
       if (!isInterrupted && (await calls.withdraw().catch(() => false)))
-        return say('warn', `was accepted, but ${formatError(failure)}`);
+        return say('warn', `was accepted: ${formatError(failure)}`);
       if (!isInterrupted || !calls.mayHaveWritten) return setState({ isBusy: false, error: failure });
       say('warn', 'was already sent. The outcome is unknown until the cluster answers.');
       const hadEffect = await calls.withdraw().catch(() => null);

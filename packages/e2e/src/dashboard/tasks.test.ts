@@ -50,7 +50,7 @@ test('a run that waits is called accepted, can be withdrawn, and the timeline ha
   await open(staff, 'jobs?prefix=shop/&job=report');
   await button(staff, 'Run').click();
   await button(dialogOf(staff), 'Run').click();
-  await expectText(dialogOf(staff), /was accepted, but no instance has started.*“Withdraw run”/);
+  await expectText(dialogOf(staff), /was accepted: no instance has started.*“Withdraw run”/);
   await expectText(staff, 'waiting for');
   assert.doesNotMatch(await dialogOf(staff).innerText(), /Nothing was written/);
   await checkAppearance(staff, 'tasks-run');
@@ -79,7 +79,7 @@ test('a run that follows a stop says what it waits for', options, async () => {
   }
   await button(staff, 'Run').click();
   await button(dialogOf(staff), 'Run').click();
-  await expectText(dialogOf(staff), /was accepted, but .*It starts once the stopped run/);
+  await expectText(dialogOf(staff), /was accepted: .*It starts once the stopped run/);
   await confirm(staff, 'Close');
 });
 

@@ -56,7 +56,8 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
   };
   const open = async (text: string, signal: AbortSignal): Promise<void> => {
     const listed = (await documentLister(text, isDeleted)(signal)).rows.map(({ document }) => document.key);
-    const findExact = async () => listed.find((key) => key === text || key === `${namespace}config/${text}`);
+    const named = listed.filter((key) => key === text || documentAt(key)?.name === text);
+    const findExact = async () => (named.length === 1 ? named[0] : undefined);
     const [key, other] = await findName({ findExact, listAll: () => listed, isMatch: () => true });
     if (key !== undefined && other === undefined) location.assign(hrefWith({ key, before: null }));
   };

@@ -32,7 +32,7 @@ const policyDeletion = {
 
 const documentDeletion = {
   label: 'Delete',
-  consequence: 'Its policy stays, and applies to the next document of this name. To undo this, use its history.',
+  consequence: 'If it has a policy, that stays for the next document of this name. To undo this, use its history.',
 };
 
 export function DocumentDetail({ document }: { readonly document: Document }): JSX.Element {

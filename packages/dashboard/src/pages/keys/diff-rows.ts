@@ -30,19 +30,25 @@ function rowsOf(kind: Row['kind'], lines: readonly string[], change: number, pat
 export function changedFields(before: Uint8Array | null, after: Uint8Array | null): Row[] {
   if (before === null || after === null || validateJson(before) !== null || validateJson(after) !== null) return [];
   const changes = describeChanges(decoder.decode(before), decoder.decode(after));
-  return changes[0]?.path === '' && changes[0].hunks.length === 0 ? [] : changes.flatMap(toRows);
+  return changes[0]?.path === '' && changes[0].hunks.length === 0 ? [] : toRows(changes);
 }
 
-function toRows({ after, before, hunks, path }: ShownChange, change: number): Row[] {
-  return [
-    ...rowsOf('removed', before === null ? [] : [`${path}: ${before}`], change, path),
-    ...rowsOf('added', after === null ? [] : [`${path}: ${after}`], change, path),
-    ...hunks.flatMap(({ added, line, removed }) => [
-      ...rowsOf('gap', [`${path} at line ${line}`], change),
-      ...rowsOf('removed', removed, change),
-      ...rowsOf('added', added, change),
-    ]),
-  ];
+function toRows(changes: readonly ShownChange[]): Row[] {
+  let change = -1;
+  return changes.flatMap(({ after, before, hunks, path }) => {
+    const field = (kind: Row['kind'], text: string | null): Row[] =>
+      rowsOf(kind, text === null ? [] : [`${path}: ${text}`], change, path);
+    if (hunks.length === 0) change++;
+    return [
+      ...field('removed', before),
+      ...field('added', after),
+      ...hunks.flatMap(({ added, line, removed }) => [
+        ...rowsOf('gap', [`${path} at line ${line}`], ++change),
+        ...rowsOf('removed', removed, change),
+        ...rowsOf('added', added, change),
+      ]),
+    ];
+  });
 }
 
 /** Lists the changed lines with their neighbors. JSON is indented first, so its formatting makes no difference. */

@@ -21,6 +21,21 @@ test('the changed words are marked, and a removal is not compared with another f
   ]);
 });
 
+test('a line is compared with its successor, although its neighbors were added or removed', () => {
+  assert.deepEqual(show({ a: 'Title\nOld\nit takes two days\nEnd' }, { a: 'Title\nit takes ten days\nA\nB\nEnd' }), [
+    '/a at line 2',
+    '<"Old">',
+    '"it takes [two] days"',
+    '"it takes [ten] days"',
+    '<"A">',
+    '<"B">',
+  ]);
+});
+
+test('each changed part of a text counts as a change', () => {
+  assert.equal(rowsOf({ a: '1\n2\n3', b: 1 }, { a: 'x\n2\ny', b: 2 }).at(-1)?.change, 2);
+});
+
 test('one character in a long string shows with its path and little else', () => {
   const [name, half, context] = ['n'.repeat(200), 'x'.repeat(9_000), 'x'.repeat(40)];
   const [, added] = show({ [name]: `${half}a${half}` }, { [name]: `${half}b${half}` });
@@ -36,7 +51,7 @@ test('whatever is not marked is the same on both sides, and every change has a m
     const [old, current] = marked.map((row) => row.filter(({ kind }) => kind === 'same' || kind === 'folded'));
     assert.deepEqual(old, current);
     const changed = marked.flat().filter(({ kind }) => kind === 'words' || kind === 'line');
-    assert.ok(changed.length > 0 && changed.every((piece) => piece.text.isWellFormed() && piece.text.length <= 400));
+    assert.ok(changed.length > 0 && changed.every((piece) => piece.text.isWellFormed() && piece.text.length <= 160));
   });
   fc.assert(property, { seed: 1 });
 });

@@ -11,8 +11,10 @@ export interface Piece {
 /** Unchanged characters that stay beside a change. A longer word is marked only in part. */
 const contextLength = 40;
 /** A changed piece must fit on a small screen, so that it can be in view as a whole. */
-const pieces = /.{1,200}/gsu;
+const pieces = /.{1,80}/gsu;
 const maxEditLength = 200;
+/** How far ahead the successor of a line is looked for. */
+const maxSkippedLines = 50;
 /** Longer differences are marked as one. */
 const maxComparedLength = 20_000;
 
@@ -23,13 +25,30 @@ export function markWords(rows: readonly Row[]): Piece[][] {
     change === rows[index - 1]?.change ? kind[0] : kind[0]!.toUpperCase(),
   );
   for (const { 1: removed = '', 2: added = '', index } of kinds.join('').matchAll(/([rR]r*)(a+)/g)) {
-    if (removed.length !== added.length) continue;
-    for (let at = index; at < index + removed.length; at++) {
-      const [before, after] = [rows[at]!, rows[at + removed.length]!];
-      if (before.line !== after.line) [marked[at], marked[at + removed.length]] = compare(before, after);
+    const [middle, end] = [index + removed.length, index + removed.length + added.length];
+    for (const [old, current] of pairUp(rows.slice(index, middle), rows.slice(middle, end))) {
+      const [before, after] = [rows[index + old]!, rows[middle + current]!];
+      if (before.line !== after.line) [marked[index + old], marked[middle + current]] = compare(before, after);
     }
   }
   return marked;
+}
+
+/** Returns the positions of each removed line and of its successor, in order. That has most of its words. */
+function pairUp(removed: readonly Row[], added: readonly Row[]): [number, number][] {
+  if (removed.length === 1 && added.length === 1) return [[0, 0]];
+  const wordsOf = ({ line }: Row): Set<string> => new Set(line.match(/[^\s"]{1,8}/gu));
+  const candidates = added.map(wordsOf);
+  const pairs: [number, number][] = [];
+  for (const [position, words] of removed.map(wordsOf).entries()) {
+    const start = (pairs.at(-1)?.[1] ?? -1) + 1;
+    const shares = candidates
+      .slice(start, start + maxSkippedLines)
+      .map((other) => words.intersection(other).size / Math.max(1, words.size, other.size));
+    const best = Math.max(0, ...shares);
+    if (best >= 0.5) pairs.push([position, start + shares.indexOf(best)]);
+  }
+  return pairs;
 }
 
 function cut(kind: Piece['kind'], text: string): Piece[] {
