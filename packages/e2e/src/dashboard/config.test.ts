@@ -203,7 +203,8 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   await expectText(reviewer, 'stopped early');
   assert.equal(await reviewer.getByText('pending').count(), 0);
   await setConfigs(shop, [{ name: 'limits', text: stored(21) }]);
-  await expectConflict(reviewer, '/perSecond: 21', 'Roll back');
+  await expectConflict(reviewer, 'the new version', 'Roll back');
+  await expectText(reviewer.getByRole('dialog'), '/perSecond: 21');
   await confirm(reviewer, 'Cancel');
   await rollbackConfig(shop, 'limits');
   await expectState(reviewer, 'Withdrawn');
