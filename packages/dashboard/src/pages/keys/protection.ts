@@ -14,7 +14,7 @@ export interface Protection {
 /** Follows the policy and the release of a key that is a document. `name` must not change between renders. */
 export function useProtection(name: string): Protection {
   const document = documentAt(name);
-  const policy = (useEntry(document?.policy ?? null)?.entry?.json() ?? null) as Policy | null;
+  const policy = (useEntry(document?.policy ?? null)?.entry?.json() as Policy | undefined) ?? null;
   const release = useEntry(document?.release ?? null)?.entry;
   if (document === null || policy === null) return { fromDeletion: null, fromRestoring: null };
   if (may.value.writeKey(document.policy) && may.value.writeKey(document.release)) {
