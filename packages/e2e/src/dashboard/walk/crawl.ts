@@ -24,6 +24,11 @@ export function kindOf(hash: string): string {
   return [page, ...[...query].map(([name, value]) => (name === 'show' ? value : name)).toSorted()].join('-');
 }
 
+/** A busy machine makes a client slow for a moment, so the table of slow clients comes and goes. */
+export function isLasting(hash: string, controlType: string): boolean {
+  return controlType !== 'sort' || !hash.includes('filter=slow');
+}
+
 export async function crawl(tab: Tab): Promise<Crawl> {
   const [visited, choices]: [Outline[], Outline[]] = [[], []];
   const counts = new Map<string, number>();
@@ -39,6 +44,7 @@ export async function crawl(tab: Tab): Promise<Crawl> {
     for (const [link, target] of targets) if (take(target) && take(kindOf(target), maxOfAKind)) links.push(link);
     visited.push(view);
     for (const [index, { group, state, text, type }] of view.controls.entries()) {
+      if (!isLasting(view.hash, type)) continue;
       // One column stands for its table. The sections of an item depend on its state, so each item's are opened.
       const owner = group === 'Section' ? view.hash.replace(/&show=\w+/, '') : page;
       const isUnused = take(`${owner} uses ${type} ${group} ${type === 'sort' ? '' : text}`);

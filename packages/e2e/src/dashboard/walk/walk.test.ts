@@ -12,7 +12,7 @@ import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { BrowserContext } from 'playwright-core';
 import { buildDashboard, checkAppearance, expectText, saveEveryLook } from '../harness.ts';
 import { waitTimeoutMs } from '../team.ts';
-import { type Crawl, crawl, kindOf, parseHash } from './crawl.ts';
+import { type Crawl, crawl, isLasting, kindOf, parseHash } from './crawl.ts';
 import { addEntrances, dismiss, type Entrance, enter, formOf, type Path, readFields, submitOf } from './forms.ts';
 import type { Write } from './gate.ts';
 import { expectFrozen, expectLive } from './outage.ts';
@@ -98,10 +98,8 @@ test('the URL holds every search, tab, filter and order', options, async (contex
   context.diagnostic(`${found.views.length} views, ${found.choices.length} choices`);
   // Nobody uses the controls of the second tab, so it knows only the URL.
   await checkEach(found.choices, byHash, async ({ controls, hash }) => {
-    // A busy machine makes a client slow for a moment, so the table of slow clients comes and goes.
-    const isLasting = ({ type }: { readonly type: string }): boolean =>
-      type !== 'sort' || !hash.includes('filter=slow');
-    assert.deepEqual((await second.show(hash)).controls.filter(isLasting), controls.filter(isLasting));
+    const lasting = (all: typeof controls): unknown => all.filter(({ type }) => isLasting(hash, type));
+    assert.deepEqual(lasting((await second.show(hash)).controls), lasting(controls));
   });
   assert.deepEqual([...first.errors, ...second.errors], []);
   assert.deepEqual(first.gate.held, [], 'a link or a control has sent a write');
