@@ -1,9 +1,9 @@
-// What people have done to jobs. The history of a job's record would bury that under its runs, and ends with the job.
+// A log of operator actions on jobs. A job's own history is filled with its runs, and is deleted with the job.
 import { type Client, ConclaveError, type Entry, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { type JobName, jobFolders, pickCallOptions, unwrap } from '@conclave/client/internal';
 
-/** Whoever may change jobs may write here, and no job has this name once it is escaped. */
+/** The roles that can change jobs can already write here. `@` is escaped in job names, so none can collide. */
 export const jobLogFolder: string = `${jobFolders.runs}@actions/`;
 /** In each namespace. */
 export const maxLoggedActions = 100;

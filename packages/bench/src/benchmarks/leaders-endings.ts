@@ -1,4 +1,4 @@
-// What the benchmark `leaders` shares with the processes that it ends.
+// Code shared by the benchmark `leaders` and the leader processes that it starts.
 import { once } from 'node:events';
 import type { Client } from '@conclave/client';
 import type { Etcd3 } from 'etcd3';

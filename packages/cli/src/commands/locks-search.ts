@@ -1,4 +1,4 @@
-// Looks for what a person means by the name of a lock that nobody holds.
+// For a lock name that is not in use, finds shards of that name, the name in other namespaces, or a similar name.
 import { type LockListing, listLocks, whoami } from '@conclave/client/admin';
 import { isJobLock, listNamespaces, suggestName, unwrap } from '@conclave/client/internal';
 import type { Connection } from '../client.ts';

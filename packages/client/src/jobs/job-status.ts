@@ -45,7 +45,7 @@ export function findFailure(job: Job): FailedRun | null {
   return last?.state === 'failed' && job.cron?.isPaused !== true ? last : null;
 }
 
-/** Whether `next` fell into a pause that has ended. An instance will skip it, and record the one that follows. */
+/** Whether `next` was due while the job was paused. An instance will skip that firing and store the following one. */
 export function skipsNext({ next, resumedAt }: CronInfo): boolean {
   return next !== null && resumedAt !== null && next <= resumedAt;
 }

@@ -1,4 +1,4 @@
-// What the person on call sees of leaders and shards, with the roles of a namespace and no admin.
+// Tests how commands show leaders and shards to a user who has only the on-call roles of a namespace.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
