@@ -115,12 +115,14 @@ test('a failed fdatasync poisons the store and loses no durable job', {
   skip: lacksStrace,
 }, async (context) => {
   const directory = await newDirectory(context);
-  const inject = 'inject=fdatasync:error=EIO:when=12+';
-  const strace = ['strace', '-f', '-o', '/dev/null', '-e', 'trace=fdatasync', '-e', inject];
+  // strace counts the calls of each thread. With one worker, the 40th always comes after those that open the store.
+  const inject = ['-E', 'UV_THREADPOOL_SIZE=1', '-e', 'inject=fdatasync:error=EIO:when=40+'];
+  const strace = ['strace', '-f', '-o', '/dev/null', '-e', 'trace=fdatasync', ...inject];
   const lines = await runUntil(context, [directory, '280', '0'], () => false, strace);
   assert.equal(lines.at(-1), 'write-failed');
   const durable = Number(lines.at(-2));
-  await assertHolds(directory, Number.isNaN(durable) ? 0 : durable, 280);
+  assert.ok(durable > 0, `no job was durable: ${lines.join(', ')}`);
+  await assertHolds(directory, durable, 280);
 });
 
 async function fillUp(folder: string): Promise<void> {
