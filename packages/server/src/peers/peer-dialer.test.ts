@@ -4,10 +4,12 @@ import { EventEmitter, once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import { syncBuiltinESMExports } from 'node:module';
-import type { AddressInfo } from 'node:net';
+import net, { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import tls from 'node:tls';
 import { channels, encodeHello, type Member, type MemberId, type PeerHello } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -290,3 +292,19 @@ test('the connections to a peer wait for one lookup together (nodejs/node#62599)
 
 const sending: { connection: OutboundConnection | null } = { connection: null };
 const seen = { bytes: 0, pings: 0, changed: (): void => {} };
+
+test('a member starts no TLS handshake with a peer that does not listen', async (context) => {
+  const server = net.createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  const [dials, handshakes] = [context.mock.method(net, 'connect'), context.mock.method(tls, 'connect')];
+  syncBuiltinESMExports();
+  context.after(() => {
+    context.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+  await using _running = await startOne(near, port);
+  while (dials.mock.callCount() < 3 * channels.length) await sleep(10);
+  assert.equal(handshakes.mock.callCount(), 0);
+});

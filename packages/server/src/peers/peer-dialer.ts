@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import type { ClientRequestArgs } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import {
@@ -27,7 +29,7 @@ import {
   verdictCodes,
 } from './peer-listener.ts';
 import { lookupOf, type PeerLocation, PeerLocator, type PeerSource, secureUrl } from './peer-locator.ts';
-import { type DialerOptions, describeConnection, dial } from './peer-tls.ts';
+import { type DialerOptions, describeConnection, dial, secure } from './peer-tls.ts';
 
 /** State that the connections to one peer share. */
 interface ConnectionContext {
@@ -231,8 +233,16 @@ export class OutboundConnection {
     // A repair requires that the URL itself leads to the damaged member.
     const subprotocols = location.isSource ? [peerSubprotocol] : [peerSubprotocol, repairSubprotocol];
     const isAdmitted = (): boolean => socket === this.#socket && this.#isReady;
+    const { host, port } = parseEndpoint(url);
+    const tcp = dial(host, port, lookupOf(location));
+    // TLS starts only if the peer listens. Key shares for a dead leader would take CPU time from the election.
+    const createConnection: ClientRequestArgs['createConnection'] = (_, done) =>
+      void once(tcp, 'connect').then(
+        () => done(null, secure(tcp, host, tls, isAdmitted)),
+        (error: Error) => done(error, tcp),
+      );
     const socket: WebSocket = new WebSocket(new URL(`/${this.#channel}`, secureUrl(url)).href, subprotocols, {
-      createConnection: () => dial(tls, { ...parseEndpoint(url), lookup: lookupOf(location), isAdmitted }),
+      createConnection,
       perMessageDeflate: false,
       // The peer sends only its hello or its request for a repair on this connection.
       maxPayload: bounds.maxPeerHelloBytes,
@@ -258,6 +268,7 @@ export class OutboundConnection {
     );
     socket.on('error', onError);
     socket.on('close', (code, reason) => {
+      tcp.destroy();
       for (const verdict of ['removed', 'lost'] as const) {
         if (code !== verdictCodes[verdict] || this.#connection === null) continue;
         member().rejectedBy(peer, verdict, this.#connection);

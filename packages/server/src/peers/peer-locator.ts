@@ -5,7 +5,7 @@ import { bounds } from '../bounds.ts';
 import { parseEndpoint } from '../config/options.ts';
 import { presentedCertificate } from '../tls/presented-certificate.ts';
 import { encodePublicKey } from './member-key.ts';
-import { type DialerOptions, dial } from './peer-tls.ts';
+import { type DialerOptions, dial, secure } from './peer-tls.ts';
 
 /** The other end of an admitted connection from a peer. */
 export interface PeerSource {
@@ -58,7 +58,7 @@ export class PeerLocator {
     if (isIP(host) !== 0 || this.#probe?.address === address) return;
     this.#probe?.socket.destroy();
     const location = { addresses: [{ address, family: isIP(address) }], isSource: true };
-    const socket = dial(this.#tls, { host, port, lookup: lookupOf(location), isAdmitted: () => false });
+    const socket = secure(dial(host, port, lookupOf(location)), host, this.#tls, () => false);
     const timer = setTimeout(() => socket.destroy(), bounds.peerSilenceMs);
     this.#probe = { address, socket };
     // Every error is followed by `close`.

@@ -1,6 +1,6 @@
 // TLS between members. Certificates only carry keys: `Member` checks the key, and nothing checks names or dates.
 import { constants } from 'node:crypto';
-import { connect, isIP, type LookupFunction } from 'node:net';
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { type ConnectionOptions, createSecureContext, type TLSSocket, type TlsOptions } from 'node:tls';
 import { type MemberId, type PeerConnection, PeerRefusedError } from '@conclave/member';
 import { bounds } from '../bounds.ts';
@@ -39,19 +39,13 @@ export function dialerOptions(certificate: KeyedCertificate, self: MemberId): Di
 /** Room for the handshakes of TLS and WebSocket, and for a hello. */
 const maxStrangerBytes = 2 * bounds.maxPeerHelloBytes;
 
-interface DialTarget {
-  readonly host: string;
-  readonly port: number;
-  /** Resolves `host`. */
-  readonly lookup: LookupFunction;
-  /** Returns whether the other end has proved that it is a member. */
-  readonly isAdmitted: () => boolean;
+/** Opens a TCP connection to the address of a peer. Its errors also reach the socket that `secure` returns. */
+export function dial(host: string, port: number, lookup: LookupFunction): Socket {
+  return connect({ host, port, lookup, noDelay: true }).on('error', () => {});
 }
 
-/** Connects to the address of a peer. Anyone may answer, so input is screened and limited until it is admitted. */
-export function dial(options: DialerOptions, { host, isAdmitted, lookup, port }: DialTarget): TLSSocket {
-  // Every error also reaches the TLS socket.
-  const socket = connect({ host, port, lookup, noDelay: true }).on('error', () => {});
+/** Starts TLS. Anyone may have answered, so input is screened and limited until the other end `isAdmitted`. */
+export function secure(socket: Socket, host: string, options: DialerOptions, isAdmitted: () => boolean): TLSSocket {
   let receivedBytes = 0;
   const limit = (bytes: number): void => {
     if (!isAdmitted() && (receivedBytes += bytes) > maxStrangerBytes)
