@@ -6,6 +6,7 @@ import type {
   LevelRange,
   MemberEnroll,
   MemberRoleChange,
+  Operation,
   ProtocolError,
 } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
@@ -94,4 +95,12 @@ export type TtlCallback = (ttlsMs: readonly (number | null)[] | null) => void;
 
 export function asError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown));
+}
+
+export interface InternalProposer {
+  /**
+   * Queues one of the leader's own commands. It has no response and is never forwarded. `build` runs just before each
+   * attempt, so it can account for all earlier proposals. It can return `null` to drop the command.
+   */
+  proposeInternal(build: () => Operation | null): void;
 }

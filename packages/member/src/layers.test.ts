@@ -6,6 +6,7 @@ import { test } from 'node:test';
 /** The files and folders of `src`, lowest layer first. */
 const layers = [
   'copy-views.ts',
+  'invariant.ts',
   'decode-known.ts',
   'environment.ts',
   'tuning.ts',

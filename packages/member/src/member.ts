@@ -133,8 +133,8 @@ export class Member {
       directory: peers.membership.directory,
       reports: replication.reports,
     });
-    const leaderRole = new LeaderRole(context, replication, service.writes, peers);
-    const repairs = new Repairs(context, peers, replication, service.writes);
+    const leaderRole = new LeaderRole(context, replication, service.writes.proposer, peers);
+    const repairs = new Repairs(context, peers, replication, service.writes.proposer);
     const memory =
       environment.memory &&
       new environment.memory.Controller(context, environment.memory, {

@@ -1,12 +1,14 @@
 import { type Outcome, ProtocolError } from '@conclave/protocol';
 import { isDiskFault } from '@conclave/state-machine';
 import { asError, type MemberContext } from './component.ts';
+import { InvariantError } from './invariant.ts';
 
 /**
  * Returns the error for a request whose work threw outside the state machine's `apply`.
  *
  * Such work changes no replicated state, so a bug in it fails only the request. If the member stopped instead, the
- * client would retry the request on the next one. A disk fault does stop the member (P7).
+ * client would retry the request on the next one. A disk fault does stop the member (P7), and so does a broken
+ * invariant, which no request can cause.
  */
 export function toRequestError(context: MemberContext, thrown: unknown, outcome: Outcome): ProtocolError {
   return thrown instanceof ProtocolError ? thrown : reportUnexpected(context, thrown, outcome);
@@ -14,7 +16,7 @@ export function toRequestError(context: MemberContext, thrown: unknown, outcome:
 
 /** Like `toRequestError`, for work that should not even throw `ProtocolError`. */
 export function reportUnexpected({ events, log }: MemberContext, thrown: unknown, outcome: Outcome): ProtocolError {
-  if (isDiskFault(thrown)) {
+  if (isDiskFault(thrown) || thrown instanceof InvariantError) {
     events.failed(thrown);
     return new ProtocolError('UNAVAILABLE', 'this member has failed', outcome);
   }

@@ -186,7 +186,7 @@ active [CLIENTS] proctype Leader() {
   :: d_step { request.stage == CONFIRMED && request.isAtDeposed ->
        when(deposedEnds == HELD, forgetDeposed());  // It renews the session or expires it, but not both.
        answer() }
-  // A write renews its session when it enters the log. `WritePipeline.#prepare`, `Lessor.touch`
+  // A write renews its session when it enters the log. `Proposer.#prepare`, `Lessor.touch`
   :: d_step { request.stage == SENT && request.kind == WRITE && !session.hasEnded && hasRoom ->
        when(isStarted && rule(WriteRenews), lease.left = ttl);
        when(!isStarted && rule(WriteRenewsBeforeStart), lease.isTouched = true);
@@ -311,7 +311,7 @@ active proctype Cluster() {
          dropLease(); lease.inFlight = NONE
        };
        inherited = len(log); isStarted = false; delayLeft = 0; queuedCheckpoint = NONE; c = 0 }
-  // The new leader lacks the last uncommitted entry. If that is a write, it is retried. `WritePipeline.overwritten`
+  // The new leader lacks the last uncommitted entry. If that is a write, it is retried. `ClientWrites.overwritten`
   :: d_step { !isStarted && inherited > 0 && inherited == len(log) ->
        inherited--;
        for (n : 1 .. inherited) { log ? kind, c, value; log ! kind, c, value };

@@ -260,7 +260,7 @@ test('a repair is recorded with the damage', async (context) => {
   const { cluster, follower, leader, recorded } = await startIdle(context);
   await cluster.kill(follower);
   const repair = { member: follower, successor: 4, joinSecretHash: new Uint8Array(32), problem: 'bad log' };
-  cluster.member(leader)!.service.writes.proposeInternal(() => ({ type: 'memberRepair', ...repair }));
+  cluster.member(leader)!.service.writes.proposer.proposeInternal(() => ({ type: 'memberRepair', ...repair }));
   const details = (await recorded(/repair/i)).map(({ detail }) => detail);
   assert.deepEqual(details, [`it replaces the damaged member ${follower}: bad log`]);
 });

@@ -94,7 +94,7 @@ test('a repair ends even if its successor is the only member left', async (conte
   await client.put('a', 'there is a leader');
   const secret = new Uint8Array(16);
   const repair = { member: 3, successor: 4, joinSecretHash: sha256(secret), problem: 'bad log' };
-  cluster.member(cluster.leader!)!.service.writes.proposeInternal(() => ({ type: 'memberRepair', ...repair }));
+  cluster.member(cluster.leader!)!.service.writes.proposer.proposeInternal(() => ({ type: 'memberRepair', ...repair }));
   await until(async () => (await listMembers(client)).length === 4);
   await cluster.join(4, secret);
   const resumeDisk = cluster.stallDisk(4);

@@ -150,7 +150,7 @@ test('an alarm arrives while all disks are too full for the cursor', async () =>
 test('an alarm arrives while the leader can record nothing', async (context) => {
   await using world = await start(1);
   const { cluster, raise, receiver } = world;
-  context.mock.method(cluster.hosts.member(1)!.service.writes, 'proposeInternal', () => {});
+  context.mock.method(cluster.hosts.member(1)!.service.writes.proposer, 'proposeInternal', () => {});
   raise({ kind: 'diskStalled' });
   await cluster.sleep(40_000);
   assert.deepEqual(receiver.types, ['alarm.raised']);
@@ -174,7 +174,7 @@ test('a repair is announced, and cleared after a day', async () => {
   const atMs = Math.floor(cluster.hosts.world.clock.wallMs());
   const repair = { kind: 'repair', severity: 'warning', member: 4, document: null, detail: 'bad log' } as const;
   const incident = { ...repair, sinceMs: atMs, untilMs: atMs };
-  cluster.hosts.member(1)!.service.writes.proposeInternal(() => ({ type: 'incidentSet', incident }));
+  cluster.hosts.member(1)!.service.writes.proposer.proposeInternal(() => ({ type: 'incidentSet', incident }));
   await cluster.sleep(40_000);
   notifiers.aheadMs = 86_400_000;
   await cluster.sleep(5_000);

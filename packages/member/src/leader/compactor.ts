@@ -1,8 +1,7 @@
-import type { MemberContext } from '../component.ts';
+import type { InternalProposer, MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import type { ClusterClock } from './cluster-clock.ts';
-import type { InternalProposer } from './internal-proposer.ts';
 import type { MemoryGuard } from './memory-guard.ts';
 
 /** Proposes history compaction when retention or memory calls for it. It does not wait for slow watchers. */

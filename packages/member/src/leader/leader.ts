@@ -1,7 +1,7 @@
 import type { Entry, Term } from '@conclave/core';
 import { configKeys } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
-import type { Component, LocalLeader, MemberContext } from '../component.ts';
+import type { Component, InternalProposer, LocalLeader, MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
@@ -9,7 +9,6 @@ import { bounds } from '../settings.ts';
 import { ClusterClock, TermDurations } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
-import type { InternalProposer } from './internal-proposer.ts';
 import { Lessor } from './lessor.ts';
 import { LevelGuard } from './level-guard.ts';
 import { type KnownKeys, MembershipReconciler } from './membership-reconciler.ts';

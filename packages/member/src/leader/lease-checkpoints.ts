@@ -1,10 +1,9 @@
 import { type LeaseId, type LeaseRemaining, limits, type Operation } from '@conclave/protocol';
 import type { LeaseDeadline } from '@conclave/state-machine';
-import type { MemberContext } from '../component.ts';
+import type { InternalProposer, MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
 import type { Tuning } from '../tuning.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
-import type { InternalProposer } from './internal-proposer.ts';
 
 export interface LeaseTime {
   readonly ttlMs: number;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LeaseId } from '@conclave/protocol';
 import { stubContext } from '../../testing/stubs.ts';
+import type { InternalProposer } from '../component.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
-import type { InternalProposer } from './internal-proposer.ts';
 import { Lessor } from './lessor.ts';
 
 const heartbeatMs = 100;

@@ -1,13 +1,12 @@
 import { decodeMetadata, type LeaseId, type LockRequestId, limits } from '@conclave/protocol';
 import type { DeadlineChange } from '@conclave/state-machine';
-import type { MemberContext, TtlCallback } from '../component.ts';
+import type { InternalProposer, MemberContext, TtlCallback } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { ReadBarrier } from '../replication/read-barrier.ts';
 import { bounds } from '../settings.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
 import { EarlyRenewals } from './early-renewals.ts';
 import type { ExpiryAlarm } from './expiry-alarm.ts';
-import type { InternalProposer } from './internal-proposer.ts';
 import { LeaseCheckpoints, type LeaseTime } from './lease-checkpoints.ts';
 import { OverdueLeases } from './overdue-leases.ts';
 

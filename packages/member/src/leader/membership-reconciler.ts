@@ -1,11 +1,11 @@
 import { type ConfigurationChange, isJoint, type MemberId } from '@conclave/core';
 import { type MemberEnroll, type MemberRoleChange, memberMay, memberState } from '@conclave/protocol';
+import type { InternalProposer } from '../component.ts';
 import { asError, type MemberContext } from '../component.ts';
 import { roleIn } from '../peers/directory.ts';
 import type { Enrollment } from '../peers/enrollment.ts';
 import { chooseSuccessor, replicatingPeers } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
-import type { InternalProposer } from './internal-proposer.ts';
 import type { LevelGuard } from './level-guard.ts';
 import { describeStuck, planChange, type Roles, refuseDeparture } from './membership-plan.ts';
 

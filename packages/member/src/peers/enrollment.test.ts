@@ -248,7 +248,7 @@ for (const [source, rosterLevel, offerLevel] of [
     await repaired;
     const joinSecretHash = decodeRepairRequest(damaged.request(connection)).joinSecretHash ?? assert.fail('no hash');
     const repair = { type: 'memberRepair', member: 3, successor: 5, joinSecretHash, problem: '' } as const;
-    fixture.member(cluster.leader).service.writes.proposeInternal(() => repair);
+    fixture.member(cluster.leader).service.writes.proposer.proposeInternal(() => repair);
     await fixture.joinPastRemoved(5, saved[0]?.joinSecret ?? assert.fail('no roster was saved'));
     assert.equal(saved[0]?.level, 2);
   });

@@ -207,7 +207,7 @@ test('the removal of a voter waits until a majority of the remaining voters is r
   await until(() => fixture.cluster.member(leader)?.raft.peers.find(({ id }) => id === dead)?.state === 'probe');
   // A client's request would be refused.
   const { writes } = (fixture.cluster.member(leader) as Member).service;
-  writes.proposeInternal(() => ({ type: 'memberRole', member: live, role: 'removed' }));
+  writes.proposer.proposeInternal(() => ({ type: 'memberRole', member: live, role: 'removed' }));
   await until(
     () => fixture.cluster.member(leader)?.status.members.some(({ membership }) => membership === 'leaving') === true,
   );

@@ -5,8 +5,8 @@ import { configurationOf, type MemberId, type RaftStatus } from '@conclave/core'
 import type { Membership } from '@conclave/state-machine';
 import type { RepairStore } from '@conclave/storage';
 import { leadership, stub, stubContext } from '../../testing/stubs.ts';
+import type { InternalProposer } from '../component.ts';
 import { fakeSignatures } from '../in-memory/fake-signatures.ts';
-import type { InternalProposer } from '../leader/internal-proposer.ts';
 import { endorsementMessage } from '../peers/endorsements.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';

@@ -1,8 +1,7 @@
 import { type MemberId, votersOf } from '@conclave/core';
 import type { Membership } from '@conclave/state-machine';
-import type { Component, Leadership, MemberContext } from '../component.ts';
+import type { Component, InternalProposer, Leadership, MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
-import type { InternalProposer } from '../leader/internal-proposer.ts';
 import type { Peers } from '../peers/peers.ts';
 import { PeerRefusedError } from '../peers/refusal.ts';
 import type { Replication } from '../replication/replication.ts';

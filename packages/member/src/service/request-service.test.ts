@@ -8,10 +8,11 @@ import { bytes, get, put } from '../../testing/raw-client.ts';
 import { watch } from '../../testing/secure-members.ts';
 import { virtualTime } from '../../testing/virtual-time.ts';
 import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../in-memory/index.ts';
+import { InvariantError } from '../invariant.ts';
 import type { Member } from '../member.ts';
 import type { Call, CallOf, Notice, Reply } from './calls.ts';
 import type { ServiceClient } from './service-client.ts';
-import { WritePipeline } from './writes/write-pipeline.ts';
+import { PendingWrites } from './writes/pending-writes.ts';
 
 const largeValue = 'x'.repeat(1_000_000);
 
@@ -132,7 +133,7 @@ test('large deletes of a client enter the log one at a time, and leave room for 
     client.send(mutate({ type: 'txn', compares: [], then, else: [] }));
   }
   await world.advance(2_000);
-  const submit = mock.method(WritePipeline.prototype, 'submit', () => {});
+  const submit = mock.method(PendingWrites.prototype, 'submit', () => {});
   const range = { key: bytes('k'), end: bytes('l') };
   for (let i = 0; i < 5; i++) client.send(mutate({ type: 'delete', range, returnPrevious: false }));
   await world.advance(2_000);
@@ -259,6 +260,16 @@ test('a write that cannot be encoded fails alone, and the puts that share its en
   await world.advance(50);
   assert.deepEqual(writes.map(outcome), ['put', 'INTERNAL not-applied', 'put']);
   assertHoldsNothing(broken);
+});
+
+test('a broken invariant of the write path stops the member, although a request has met it', async (context) => {
+  const world = await World.start();
+  context.mock.method(PendingWrites.prototype, 'submit', () => {
+    throw new InvariantError('a write went astray');
+  });
+  new DirectClient(world.member).send(mutate(put('k', 'v')));
+  await world.advance(50);
+  assert.equal(world.member.unready, 'this member is stopping');
 });
 
 test('a bug in a read fails only that read, but a disk fault stops the member', async (context) => {

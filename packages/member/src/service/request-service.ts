@@ -109,7 +109,7 @@ export class RequestService implements Component {
     const staleness = new Staleness(context, barrier);
     this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };
     this.#reads = new ReadPipeline(context, barrier);
-    this.#writeRequests = new WriteRequests(context, this.writes, this.access.policy);
+    this.#writeRequests = new WriteRequests(context, this.writes.pending, this.access.policy);
     const hasQuorum = (): boolean => this.hasQuorum;
     this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication.reports, hasQuorum);
     this.#exits = new Exits(context, this.writes);
@@ -123,7 +123,7 @@ export class RequestService implements Component {
       else staleness.stop();
     });
     const onClosed = (client: ServiceClient): void => {
-      for (const part of [this.#clients, this.#authorizer, this.writes, this.#admin, this.#exits])
+      for (const part of [this.#clients, this.#authorizer, this.writes.clients, this.#admin, this.#exits])
         part.clientClosed(client);
     };
     const { attachments } = this.#sessions;
@@ -280,7 +280,7 @@ export class RequestService implements Component {
   }
 
   get counts(): Record<'connections' | 'sessions' | 'watches' | 'pending', number> {
-    let pending = this.writes.pendingCount;
+    let pending = this.writes.pending.count;
     let connections = 0;
     for (const { isStandby, waitingWrites } of this.#clients.all) {
       pending += waitingWrites;
@@ -328,7 +328,7 @@ export class RequestService implements Component {
 
   applied(entry: Entry, result: Applied, position: number): void {
     // The response comes first: it may attach the session that the notifications are for.
-    this.writes.waiters.applied(entry, result, position);
+    this.writes.clients.waiters.applied(entry, result, position);
     this.#sessions.attachments.notify(result.notifications);
     this.#joined.notify(result.notifications);
     if (this.cluster.leaderId === this.#context.settings.id) {
@@ -344,7 +344,7 @@ export class RequestService implements Component {
   }
 
   snapshotInstalled(index: Index): void {
-    this.writes.waiters.skipTo(index);
+    this.writes.clients.waiters.skipTo(index);
     this.#clients.applyRules();
   }
 

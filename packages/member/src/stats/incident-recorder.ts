@@ -7,8 +7,7 @@ import {
   statsLimits,
   truncateUtf8,
 } from '@conclave/protocol';
-import type { Component, MemberContext } from '../component.ts';
-import type { InternalProposer } from '../leader/internal-proposer.ts';
+import type { Component, InternalProposer, MemberContext } from '../component.ts';
 import type { LeaderRole } from '../leader/leader.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import type { ElectionCause, LeaderChanges } from './leader-changes.ts';

@@ -94,7 +94,10 @@ export class Stats implements Component, StatsService {
     this.#context = context;
     this.#sources = sources;
     this.locks = new LockStats(context);
-    this.#episodes = new EpisodeRecorder(context, { leaderRole: sources.leaderRole, proposer: sources.service.writes });
+    this.#episodes = new EpisodeRecorder(context, {
+      leaderRole: sources.leaderRole,
+      proposer: sources.service.writes.proposer,
+    });
     this.locks.onHarm = (harmful, all) => this.#episodes.count(harmful, all);
     this.locks.onCleared = (prefix) => this.#episodes.forget(prefix);
     sources.replication.reports.lockStatsSinceMs = () => this.locks.sinceMs;
@@ -102,7 +105,7 @@ export class Stats implements Component, StatsService {
     this.incidents = new IncidentRecorder(context, {
       leaderRole: sources.leaderRole,
       reports: sources.replication.reports,
-      proposer: sources.service.writes,
+      proposer: sources.service.writes.proposer,
       leaderChanges: this.leaderChanges,
     });
     this.#inspections = new Inspections(context, { ...sources, locks: this.locks, alarmMonitor: this.alarmMonitor });

@@ -12,8 +12,7 @@ class Fixture {
   /** The outcome of each write, in order. */
   readonly log: string[] = [];
   readonly waiters = new CommitWaiters({
-    complete: ({ intent }, result) =>
-      this.log.push(`${intent.author} ${'error' in result ? result.error.code : result.response.type}`),
+    end: ({ intent }, ending) => this.log.push(`${intent.author} ${'response' in ending && ending.response.type}`),
     overwritten: ({ intent }) => this.log.push(`${intent.author} overwritten`),
     outdated: ({ intent }) => this.log.push(`${intent.author} outdated`),
     unreviewed: ({ intent }) => this.log.push(`${intent.author} unreviewed`),
@@ -23,7 +22,7 @@ class Fixture {
   wait(index: number, term: number, ...authors: (string | null)[]): void {
     for (const [position, author] of authors.entries()) {
       const mutation = new Mutation(stub<Intent>({ author, operation: new Uint8Array() }), stub<Origin>({}), 0);
-      if (author !== null) this.waiters.add(mutation, index as Index, term as Term, position);
+      if (author !== null) this.waiters.add(mutation, { index: index as Index, term: term as Term, position });
     }
   }
 

@@ -1,8 +1,10 @@
 import type { Entry, Index, Term } from '@conclave/core';
 import { IdMap } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
+import { broken } from '../../invariant.ts';
 import type { RequestTrace } from '../request-trace.ts';
-import type { Mutation, MutationResult } from './mutation.ts';
+import type { Completion, Mutation } from './mutation.ts';
+import type { Ending, LogPlace } from './pending-writes.ts';
 
 /** The writes that wait for one entry. */
 interface AwaitedEntry {
@@ -13,7 +15,7 @@ interface AwaitedEntry {
 }
 
 export interface CommitListener {
-  complete(mutation: Mutation, result: MutationResult): void;
+  end(mutation: Mutation, ending: Ending): void;
   /** Another leader's entry replaced this attempt, so it will never be applied. */
   overwritten(mutation: Mutation): void;
   /** A revocation overtook this attempt, so it had no effect. */
@@ -39,13 +41,14 @@ export class CommitWaiters {
     this.#listener = listener;
   }
 
-  add(mutation: Mutation, index: Index, term: Term, position: number): void {
+  add(mutation: Mutation, { index, position, term }: LogPlace): void {
     const entries = this.#byIndex.get(index) ?? [];
     let entry = entries.find((other) => other.term === term);
     if (entry === undefined) {
       entry = { term, writes: [], count: 0 };
       this.#byIndex.set(index, [...entries, entry]);
     }
+    if (entry.writes[position] !== undefined) broken(`two writes wait for command ${position} of entry ${index}`);
     entry.writes[position] = mutation;
     entry.count++;
     if (mutation.trace === null) return;
@@ -62,16 +65,16 @@ export class CommitWaiters {
     awaited.writes[position] = undefined;
     if (--awaited.count === 0) this.#byIndex.delete(entry.index);
     if (review === 'needed') return this.#listener.unreviewed(mutation);
-    if (response === null) throw new Error(`entry ${entry.index} produced no response for its waiting client`);
+    if (response === null) broken(`entry ${entry.index} produced no response for its waiting client`);
     this.#settle(mutation, { response, repeated }, action);
   }
 
-  #settle(mutation: Mutation, result: Extract<MutationResult, { repeated: boolean }>, action: Applied['action']): void {
+  #settle(mutation: Mutation, result: Completion, action: Applied['action']): void {
     const { origin } = mutation;
     if (action !== null && origin.from === 'client') origin.caller.audit('action', action.action, action.details);
     const { response } = result;
     if (response.type === 'error' && response.code === 'UNAUTHENTICATED') this.#listener.outdated(mutation);
-    else this.#listener.complete(mutation, result);
+    else this.#listener.end(mutation, result);
   }
 
   /** Retries the writes whose entries conflict with this committed one. Terms never decrease along the log. */
@@ -87,16 +90,14 @@ export class CommitWaiters {
 
   /** Fails the writes up to `index`, which a snapshot covers. Their clients can retry to learn the outcome. */
   skipTo(index: Index): void {
-    for (const mutation of this.remove((_, i) => i <= index)) {
-      const message = 'this member installed a snapshot before it saw the result of the write';
-      this.#listener.complete(mutation, mutation.failure('OUTCOME_UNKNOWN', message));
-    }
+    const message = 'this member installed a snapshot before it saw the result of the write';
+    for (const mutation of this.remove((_, i) => i <= index))
+      this.#listener.end(mutation, { code: 'OUTCOME_UNKNOWN', message });
   }
 
   /** Moves the traces of committed writes to their next phase. */
-  traceCommit(entries: readonly Entry[]): void {
+  traceCommit(commitIndex: Index): void {
     if (this.#uncommittedTraces.size === 0) return;
-    const commitIndex = entries.at(-1)?.index ?? 0;
     for (const [trace, index] of this.#uncommittedTraces) {
       if (index > commitIndex) continue;
       this.#uncommittedTraces.delete(trace);

@@ -107,8 +107,8 @@ class World {
       { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client, respond },
       deadlineMs,
     );
-    this.writes.limitDeadline(mutation);
-    this.writes.submit(mutation);
+    this.writes.pending.limitDeadline(mutation);
+    this.writes.pending.submit(mutation);
   }
 
   /** Runs until `isDone` returns true, for at most `forMs`. */
@@ -206,8 +206,8 @@ class World {
     this.#lastTurnAtMs = Math.max(this.nowMs, this.#lastTurnAtMs) + this.turnMs;
     this.#after(this.#lastTurnAtMs - this.nowMs + latencyMs, () => {
       if (!this.losesResponse(index))
-        this.writes.handleProposed(leader, { type: 'proposed', request, index, term, position: 0 });
-      if (!this.isBehind) this.writes.waiters.applied(entry, outcome, 0);
+        this.writes.forwarder.handleProposed(leader, { type: 'proposed', request, index, term, position: 0 });
+      if (!this.isBehind) this.writes.clients.waiters.applied(entry, outcome, 0);
     });
   }
 }
@@ -342,13 +342,13 @@ test('a write whose entry arrives in a snapshot fails with an unknown outcome', 
   world.run(1_000, () => world.log.length === 2);
   world.run(10);
   assert.equal(world.responses.length, 0);
-  world.writes.waiters.skipTo(1 as Index);
+  world.writes.clients.waiters.skipTo(1 as Index);
   assert.deepEqual(
     world.responses.map(({ error, name }) => [name, error?.code, error?.outcome]),
     [['first', 'OUTCOME_UNKNOWN', 'unknown']],
   );
   world.isBehind = false;
-  world.writes.waiters.skipTo(2 as Index);
+  world.writes.clients.waiters.skipTo(2 as Index);
   assert.equal(world.responses.length, 2);
 });
 

@@ -1,77 +1,109 @@
 import type { MemberId } from '@conclave/core';
 import { encodeCommand, IdMap, limits } from '@conclave/protocol';
 import type { MemberContext } from '../../component.ts';
-import type { Clock } from '../../environment.ts';
-import type { PeerRequestId } from '../../peers/messages.ts';
+import type { Cancel } from '../../environment.ts';
+import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
-import type { Tuning } from '../../tuning.ts';
+import type { ClientWrites } from './client-writes.ts';
+import { type Flight, InFlight } from './in-flight.ts';
 import type { Mutation } from './mutation.ts';
-import { SendWindow, type Sent } from './send-window.ts';
+import { type PendingWrites, refusals } from './pending-writes.ts';
 
 interface Forwarded {
   /** `null` once the write has been given up. */
   mutation: Mutation | null;
-  readonly sent: Sent;
-  readonly workMs: number;
+  readonly flight: Flight;
   /** When a sweep first noticed that the leader had acknowledged a later request. */
   overtakenMs: number | null;
 }
 
 /**
- * Sends writes to the leader, and tracks each until the leader reports its log index or declines it.
+ * The follower's role: sends writes to the leader, and tracks each until the leader reports its place or declines it.
  *
- * A window limits the writes in flight. The rest stay in the fair queue rather than in a socket buffer, which preserves
- * fairness and limits how many writes a broken connection can lose.
+ * Writes without room stay in the fair queue rather than in a socket buffer, which preserves fairness and limits how
+ * many writes a broken connection can lose.
  */
 export class Forwarder {
+  readonly #context: MemberContext;
   readonly #messenger: PeerMessenger;
-  readonly #clock: Clock;
-  readonly #tuning: Tuning;
-  readonly #inFlight = new IdMap<Forwarded>();
-  readonly #window: SendWindow;
-  #workMs = 0;
+  readonly #pending: PendingWrites;
+  readonly #clients: Pick<ClientWrites, 'awaitCommit'>;
+  readonly #requests = new IdMap<Forwarded>();
+  readonly #inFlight: InFlight;
   /** Time of the leader's last response, including responses to requests that counted as lost. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
   /** The tolerated silence. Each late response doubles it, or else writes to a slow leader would be resent forever. */
   #patienceMs: number;
+  #isDisconnected = false;
+  #reconnectTimer: Cancel | null = null;
 
-  constructor(context: MemberContext, messenger: PeerMessenger) {
+  constructor(
+    context: MemberContext,
+    messenger: PeerMessenger,
+    pending: PendingWrites,
+    clients: Pick<ClientWrites, 'awaitCommit'>,
+  ) {
+    this.#context = context;
     this.#messenger = messenger;
-    this.#clock = context.clock;
-    this.#tuning = context.tuning;
-    this.#window = new SendWindow(context);
+    this.#pending = pending;
+    this.#clients = clients;
+    this.#inFlight = new InFlight(context);
     this.#patienceMs = context.tuning.forwardTimeoutMs;
+    messenger.on('proposed', (peer, message) => this.handleProposed(peer, message));
+    messenger.on('declined', (peer, message) => this.#handleDeclined(peer, message));
   }
 
-  /** Returns a function that gives the share of the free room that a write takes, or `null` if there is no room. */
-  measureRoom(leader: MemberId): ((mutation: Mutation) => number) | null {
-    const { forwardWindowMs, forwardWindowRequests, sendWindowBytes } = this.#tuning;
-    // Requests that count as lost may still fill the socket buffer, and the transport would drop frames behind them.
-    if (this.#messenger.bulkBacklogBytes(leader) > sendWindowBytes.max) return null;
-    // The leader serves a follower's writes in order, so their work is also what a newcomer must wait for.
-    const [roomBytes, roomMs] = [this.#window.roomBytes, forwardWindowMs - this.#workMs];
-    if (Math.min(roomBytes, roomMs, forwardWindowRequests - this.#inFlight.size) <= 0) return null;
-    return ({ bytes, worstCost }) => Math.max(bytes / roomBytes, worstCost.workMs / roomMs);
+  forward(leader: MemberId, max: number): void {
+    const room = this.#isDisconnected ? null : this.#inFlight.roomToForward(this.#messenger.bulkBacklogBytes(leader));
+    // The leader's next response asks for another turn, and so does the next sweep.
+    if (room === null) return;
+    for (const mutation of this.#pending.take(max, room)) {
+      // A write travels one hop at most. The peer that sent it here retries with the real leader.
+      if (mutation.origin.from === 'client') this.#send(leader, mutation);
+      else this.#pending.end(mutation, refusals.notLeader);
+    }
   }
 
-  /** Throws, without any effect, if the write cannot be encoded. */
-  send(leader: MemberId, mutation: Mutation): void {
-    const command = encodeCommand(mutation.intent);
+  #send(leader: MemberId, mutation: Mutation): void {
+    let command: Uint8Array;
+    try {
+      command = encodeCommand(mutation.intent);
+    } catch (error) {
+      return this.#pending.end(mutation, this.#pending.reportBug(error));
+    }
     const request = this.#messenger.nextRequestId();
+    mutation.moveTo('forwarded');
     mutation.trace?.enter('forward');
-    mutation.unresolvedAttempts++;
-    const { workMs } = mutation.worstCost;
-    this.#workMs += workMs;
-    this.#inFlight.set(request, { mutation, sent: this.#window.add(mutation.bytes), workMs, overtakenMs: null });
+    this.#requests.set(request, { mutation, flight: this.#inFlight.add([mutation]), overtakenMs: null });
     this.#messenger.send(leader, { type: 'forward', request, command });
   }
 
+  handleProposed(peer: MemberId, message: Packed<'proposed'>): void {
+    const mutation = this.#acknowledge(peer, message.request);
+    if (mutation === null) return;
+    // If the entry was already applied, its response was missed. A retry gets it from the deduplication table.
+    if (message.index <= this.#context.machine.applied.index) this.#retry(mutation);
+    else this.#clients.awaitCommit(mutation, message);
+  }
+
+  #handleDeclined(peer: MemberId, { code, message, request }: Packed<'declined'>): void {
+    const mutation = this.#acknowledge(peer, request);
+    if (mutation === null) return;
+    mutation.ruleOutAttempt();
+    if (code === 'NOT_LEADER') this.#retry(mutation);
+    else if (code === 'UNSUPPORTED_VERSION' || code === 'NO_SPACE' || code === 'INVALID_ARGUMENT')
+      this.#pending.end(mutation, { code, message });
+    else this.#pending.end(mutation, code === 'INTERNAL' ? refusals.bug : refusals.overloaded);
+  }
+
   /** Records the leader's response. Returns the write, or `null` if it was given up or counted as lost. */
-  acknowledge(request: PeerRequestId): Mutation | null {
-    this.#lastResponseMs = this.#clock.nowMs();
-    const forwarded = this.#inFlight.get(request);
+  #acknowledge(peer: MemberId, request: PeerRequestId): Mutation | null {
+    if (peer !== this.#pending.leaderId) return null;
+    this.#pending.wakeIfQueued();
+    this.#lastResponseMs = this.#context.clock.nowMs();
+    const forwarded = this.#requests.delete(request);
     if (forwarded === undefined) {
       // The leader keeps a write no longer than this. With less patience, copies would pile up in its queue.
       this.#patienceMs = Math.min(2 * this.#patienceMs, bounds.defaultDeadlineMs);
@@ -79,20 +111,20 @@ export class Forwarder {
     }
     // Only known requests count. A response to a previous process of this member may have a larger ID.
     this.#newestAcknowledged = Math.max(this.#newestAcknowledged, request);
-    this.#window.measure(forwarded.sent);
-    this.#forget(request, forwarded);
-    if (this.#inFlight.size === 0) this.#patienceMs = this.#tuning.forwardTimeoutMs;
+    this.#inFlight.deliver(forwarded.flight);
+    this.#inFlight.remove(forwarded.flight);
+    if (this.#requests.size === 0) this.#patienceMs = this.#context.tuning.forwardTimeoutMs;
     return forwarded.mutation;
   }
 
   items(): readonly Mutation[] {
-    return this.#inFlight.values().flatMap(({ mutation }) => mutation ?? []);
+    return this.#requests.values().flatMap(({ mutation }) => mutation ?? []);
   }
 
-  /** Gives writes up. They keep their room in the window, because the leader still has them. */
+  /** Gives writes up. They keep their room, because the leader still has them. */
   remove(matches: (mutation: Mutation) => boolean): Mutation[] {
     const removed: Mutation[] = [];
-    for (const forwarded of this.#inFlight.values()) {
+    for (const forwarded of this.#requests.values()) {
       if (forwarded.mutation === null || !matches(forwarded.mutation)) continue;
       removed.push(forwarded.mutation);
       forwarded.mutation = null;
@@ -100,43 +132,56 @@ export class Forwarder {
     return removed;
   }
 
-  /** Empties the window and returns its writes, because no response will arrive. */
-  clear(): Mutation[] {
-    this.#patienceMs = this.#tuning.forwardTimeoutMs;
-    return this.#removeWhere(() => true);
+  /** Retries all writes, because no response will arrive. */
+  reset(isDisconnected: boolean): void {
+    this.#isDisconnected = isDisconnected;
+    this.#patienceMs = this.#context.tuning.forwardTimeoutMs;
+    this.#retryWhere(() => true);
+  }
+
+  /** Sends again after one heartbeat interval. An immediate retry would spin while disconnected. */
+  disconnected(): void {
+    this.reset(true);
+    this.#reconnectTimer ??= this.#context.timers.after(this.#context.settings.heartbeatMs, () => {
+      this.#reconnectTimer = null;
+      this.#isDisconnected = false;
+      this.#pending.wakeIfQueued();
+    });
   }
 
   /**
-   * Removes and returns the writes that were probably lost: see `Intent.ifLost`. A slow network can delay a request
+   * Retries the writes that were probably lost: see `Intent.ifLost`. A slow network can delay a request
    * for a long time, so the timeout restarts with each response, until a later request overtakes this one.
    */
-  takeTimedOut(nowMs: number): Mutation[] {
-    const { forwardTimeoutMs, peerFrameBytes } = this.#tuning;
+  retryLost(nowMs: number): void {
+    const { forwardTimeoutMs, peerFrameBytes } = this.#context.tuning;
     // The leader cannot respond before a whole frame has arrived, so the timeout allows for the largest one.
-    const inFlightBytes = Math.min(this.#window.bytes, peerFrameBytes + limits.maxOperationBytes);
+    const inFlightBytes = Math.min(this.#inFlight.bytes, peerFrameBytes + limits.maxOperationBytes);
     const silenceMs = this.#patienceMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
-    return this.#removeWhere((forwarded, request) => {
+    this.#retryWhere((forwarded, request) => {
       if (forwarded.mutation?.isRetryable === false && forwarded.mutation.intent.ifLost !== 'fail') return false;
       if (request > this.#newestAcknowledged)
-        return nowMs - Math.max(forwarded.sent.atMs, this.#lastResponseMs) >= silenceMs;
+        return nowMs - Math.max(forwarded.flight.sentMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;
       return nowMs - forwarded.overtakenMs >= forwardTimeoutMs;
     });
   }
 
-  #removeWhere(matches: (forwarded: Forwarded, request: PeerRequestId) => boolean): Mutation[] {
-    const removed: Mutation[] = [];
-    for (const [request, forwarded] of this.#inFlight.entries()) {
-      if (!matches(forwarded, request)) continue;
-      this.#forget(request, forwarded);
-      if (forwarded.mutation !== null) removed.push(forwarded.mutation);
+  #retryWhere(isLost: (forwarded: Forwarded, request: PeerRequestId) => boolean): void {
+    const lost = this.#requests.entries().filter(([request, forwarded]) => isLost(forwarded, request));
+    for (const [request, { flight }] of lost) {
+      this.#requests.delete(request);
+      this.#inFlight.remove(flight);
     }
-    return removed;
+    for (const [, { mutation }] of lost) if (mutation !== null) this.#retry(mutation);
   }
 
-  #forget(request: PeerRequestId, { sent, workMs }: Forwarded): void {
-    this.#inFlight.delete(request);
-    this.#window.remove(sent);
-    this.#workMs -= workMs;
+  #retry(mutation: Mutation): void {
+    if (mutation.isRetryable) this.#pending.enqueue(mutation);
+    else this.#pending.end(mutation, refusals.lost);
+  }
+
+  stop(): void {
+    this.#reconnectTimer?.();
   }
 }

@@ -1,12 +1,12 @@
 import type { MemberId } from '@conclave/core';
-import { type Command, type ErrorCode, type Flow, limits, type Operation, ProtocolError } from '@conclave/protocol';
+import type { Command, Flow, Operation, Outcome, ProtocolError } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import { copyViews } from '../../copy-views.ts';
-import type { Clock } from '../../environment.ts';
+import { broken } from '../../invariant.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { RequestTrace } from '../request-trace.ts';
-import type { Cost } from './unapplied-writes.ts';
+import type { Cost } from './worst-cost.ts';
 
 /** A write's room in the pool `writes`. It has that room when it is submitted. */
 export interface WriteWindow {
@@ -32,8 +32,13 @@ export type Origin =
   | { readonly from: 'peer'; readonly peer: MemberId; readonly request: PeerRequestId }
   | { readonly from: 'leader'; readonly build: () => Operation | null };
 
-export type MutationResult =
-  { readonly response: Response; readonly repeated: boolean } | { readonly error: ProtocolError };
+export interface Completion {
+  readonly response: Response;
+  /** Whether an earlier attempt has produced the response. */
+  readonly repeated: boolean;
+}
+
+export type MutationResult = Completion | { readonly error: ProtocolError };
 
 /** A command that is not in the log yet. */
 export type Intent = Command & {
@@ -42,6 +47,31 @@ export type Intent = Command & {
    * deadline (the default), `resend` it, or `fail` it. Writes with a session or an idempotency key are always resent.
    */
   readonly ifLost?: 'wait' | 'resend' | 'fail';
+};
+
+/** The operation is a placeholder, because an internal command is built when it is proposed. */
+export const internalIntent: Intent = {
+  identity: { by: 'none' },
+  author: null,
+  reason: null,
+  emergency: null,
+  flow: null,
+  rulesIndex: null,
+  review: null,
+  operation: new Uint8Array(0),
+};
+
+/** Where a write is. `write-pipeline.ts` draws the stages. */
+type Stage = 'new' | 'queued' | 'proposing' | 'forwarded' | 'logged' | 'reviewing' | 'ended';
+
+const nextStages: Readonly<Record<Stage, readonly Stage[]>> = {
+  new: ['queued'],
+  queued: ['proposing', 'forwarded', 'ended'],
+  proposing: ['logged', 'queued', 'ended'],
+  forwarded: ['logged', 'queued', 'ended'],
+  logged: ['ended', 'reviewing', 'queued'],
+  reviewing: ['queued', 'ended'],
+  ended: [],
 };
 
 /** Fixed per-mutation overhead, in bytes, charged against the queue limits. */
@@ -56,10 +86,10 @@ export class Mutation {
   readonly bytes: number;
   /** Set when the write is submitted. */
   worstCost: Cost = { workMs: 0, memoryBytes: 0 };
-  /** Attempts that may have reached the log. A failure has the outcome `not-applied` only while this is 0. */
-  unresolvedAttempts = 0;
-  #isSettled = false;
   trace: RequestTrace | null = null;
+  #stage: Stage = 'new';
+  /** Attempts that may have reached the log. */
+  #unresolvedAttempts = 0;
   #sweeps = 0;
 
   constructor(intent: Intent, origin: Origin, deadlineMs: number) {
@@ -77,70 +107,31 @@ export class Mutation {
     if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
   }
 
+  /** A write is in one stage at a time, and ends once. */
+  moveTo(stage: Stage): void {
+    if (!nextStages[this.#stage].includes(stage)) broken(`a write went from the stage ${this.#stage} to ${stage}`);
+    if (stage === 'forwarded' || (stage === 'logged' && this.#stage === 'proposing')) this.#unresolvedAttempts++;
+    this.#stage = stage;
+  }
+
+  /** Records that the latest attempt is known to have had no effect. */
+  ruleOutAttempt(): void {
+    if (--this.#unresolvedAttempts < 0) broken('an attempt to write was ruled out twice');
+  }
+
+  /** What a failure must tell the client. */
+  get outcome(): Outcome {
+    return this.#unresolvedAttempts > 0 ? 'unknown' : 'not-applied';
+  }
+
   /** True if another attempt cannot apply the write twice. */
   get isRetryable(): boolean {
     const { identity, ifLost } = this.intent;
-    return identity.by !== 'none' || ifLost === 'resend' || this.unresolvedAttempts === 0;
-  }
-
-  get isSettled(): boolean {
-    return this.#isSettled;
-  }
-
-  /** Ends the mutation, and sends `result` to its client. */
-  settle(result: MutationResult): void {
-    this.#isSettled = true;
-    if (this.origin.from === 'client') this.origin.respond(result);
-  }
-
-  /** Returns an error result that states whether the write may have been applied. */
-  failure(code: ErrorCode, message: string, details?: ProtocolError['details']): MutationResult {
-    return {
-      error: new ProtocolError(code, message, this.unresolvedAttempts > 0 ? 'unknown' : 'not-applied', details),
-    };
+    return identity.by !== 'none' || ifLost === 'resend' || this.#unresolvedAttempts === 0;
   }
 }
 
 /** Only a client's write waits for its result. */
 export function clientOf({ origin }: Mutation): Extract<Origin, { readonly from: 'client' }> {
-  if (origin.from === 'client') return origin;
-  throw new Error(`a write from the ${origin.from} waited for its result`);
-}
-
-/** Clients stop retrying within this time of their first attempt. Idempotency keys are retained twice as long. */
-const maxTimeoutMs = limits.idempotencyTtlMs / 2;
-
-/** Socket read lag up to this limit is not deducted from a request's timeout. */
-const maxLagMs = limits.idempotencyTtlMs / 10;
-
-/**
- * Limits how long a write with an idempotency key may be proposed. After the key expires, it could be applied twice.
- *
- * After a pause, a process reads old requests that their clients have since completed through another member. The
- * timeout therefore counts from the earliest time at which a request can have arrived.
- */
-export class IdempotencyDeadline {
-  readonly #clock: Clock;
-  #lastTickMs: number;
-  /** All input that arrived before this time has been read. */
-  #readUpToMs: number;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#lastTickMs = clock.nowMs();
-    this.#readUpToMs = this.#lastTickMs;
-  }
-
-  /** Must be called from a timer. Input that had arrived at one tick has been read by the next. */
-  tick(nowMs: number): void {
-    this.#readUpToMs = this.#lastTickMs;
-    this.#lastTickMs = nowMs;
-  }
-
-  /** Returns the safe deadline for a request that was just read. */
-  limit(deadlineMs: number): number {
-    const nowMs = this.#clock.nowMs();
-    const timeoutMs = Math.min(deadlineMs - nowMs, maxTimeoutMs);
-    return Math.min(nowMs, this.#readUpToMs + maxLagMs) + timeoutMs;
-  }
+  return origin.from === 'client' ? origin : broken(`a write from the ${origin.from} waited for its result`);
 }

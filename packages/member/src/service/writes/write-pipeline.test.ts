@@ -9,6 +9,7 @@ import type { Clock } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { defaultTuning } from '../../tuning.ts';
 import { type Intent, Mutation, type MutationResult, type WriteWindow } from './mutation.ts';
+import { refusals } from './pending-writes.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
 const bytesOfEach = 100_000;
@@ -50,7 +51,11 @@ function intentOf(operation: Uint8Array): Intent {
 }
 
 function forward(writes: WritePipeline, peer: number, operation: Uint8Array): void {
-  writes.handleForward(peer as MemberId, { type: 'forward', request: 1, command: encodeCommand(intentOf(operation)) });
+  writes.proposer.handleForward(peer as MemberId, {
+    type: 'forward',
+    request: 1,
+    command: encodeCommand(intentOf(operation)),
+  });
 }
 
 /** Submits a write on a new connection. */
@@ -62,7 +67,7 @@ function submit(
   principal = '@app',
 ): void {
   const client = { flow: { client: principal, connection: 0 } };
-  writes.submit(
+  writes.pending.submit(
     new Mutation(
       intentOf(operation),
       { from: 'client', caller: stub<Caller>({}), window: stub<WriteWindow>({}), client, respond },
@@ -94,7 +99,7 @@ test("the leader's own commands keep their order if Raft has no room for the fir
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore);
   const built: number[] = [];
   for (const number of [1, 2, 3]) {
-    writes.proposeInternal(() => {
+    writes.proposer.proposeInternal(() => {
       built.push(number);
       return { type: 'retentionApply' };
     });
@@ -110,7 +115,7 @@ test("the leader's own commands get half of the turns, however many clients writ
     for (let i = 0; i < 1_000; i++) submit(writes, operationOf(100), 1_000, ignore, `@app-${i}`);
     let commands = 0;
     for (let i = 0; i < count; i++) {
-      writes.proposeInternal(() => {
+      writes.proposer.proposeInternal(() => {
         commands++;
         return { type: 'retentionApply' };
       });
@@ -125,7 +130,7 @@ test('a leader declines what a peer forwards beyond two windows, and still accep
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore, (message) => sent.push(message));
   for (let i = 0; i < count; i++) forward(writes, 2, operationOf(1_000_000));
   forward(writes, 3, operationOf(1_000_000));
-  assert.equal(writes.pendingCount, 9 + 1);
+  assert.equal(writes.pending.count, 9 + 1);
   const declined = { type: 'declined', request: 1, code: 'OVERLOADED', message: '' };
   assert.deepEqual(
     sent,
@@ -176,7 +181,16 @@ test('a leader declines a forwarded write that it cannot decode', () => {
     () => {},
     (message) => sent.push(message),
   );
-  writes.handleForward(2 as MemberId, { type: 'forward', request: 7, command: Uint8Array.of(0xc1) });
+  writes.proposer.handleForward(2 as MemberId, { type: 'forward', request: 7, command: Uint8Array.of(0xc1) });
   assert.deepEqual(sent, [{ type: 'declined', request: 7, code: 'INTERNAL', message: '' }]);
-  assert.equal(writes.pendingCount, 0);
+  assert.equal(writes.pending.count, 0);
+});
+
+test('a write cannot end twice, or vanish without ending', () => {
+  const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, ignore);
+  for (let i = 0; i < 2; i++) submit(writes, operationOf(100), 1_000, ignore);
+  const [ended] = writes.pending.queue.remove(() => true);
+  writes.pending.end(ended!, refusals.overloaded);
+  assert.throws(() => writes.pending.end(ended!, refusals.overloaded), /from the stage ended to ended/);
+  assert.throws(() => writes.sweep(0), /1 writes have not ended, but the stages have 0/);
 });

@@ -1,6 +1,7 @@
 import type { MemberId } from '@conclave/core';
 import type { Flow } from '@conclave/protocol';
 import { FairQueue } from '../../admission/fair-queue.ts';
+import { broken } from '../../invariant.ts';
 import type { Tuning } from '../../tuning.ts';
 import type { Mutation, Origin, Writer } from './mutation.ts';
 
@@ -107,6 +108,9 @@ export class WriteQueue {
   #subtract(mutations: Mutation[]): Mutation[] {
     this.length -= mutations.length;
     for (const { bytes } of mutations) this.bytes -= bytes;
+    const isEmpty = this.#lanes.size === 0;
+    if (isEmpty ? this.length !== 0 || this.bytes !== 0 : this.length <= 0)
+      broken(`${this.#lanes.size} lanes count as ${this.length} writes with ${this.bytes} bytes`);
     return mutations;
   }
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type ClientMessage, encodeOperation, type Operation, type Txn } from '@conclave/protocol';
 import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
-import { WritePipeline } from './write-pipeline.ts';
+import { PendingWrites } from './pending-writes.ts';
 
 const large = 'x'.repeat(1_000_000);
 const count = 50;
@@ -29,10 +29,10 @@ test('a write that has waited is priced by the state in which it starts', async 
   await other.call(put('grows', large));
   let maxInFlight = 0;
   const { writes } = cluster.member(1)!.service;
-  const submit = writes.submit.bind(writes);
-  context.mock.method(WritePipeline.prototype, 'submit', (...args: Parameters<typeof submit>) => {
+  const submit = writes.pending.submit.bind(writes.pending);
+  context.mock.method(PendingWrites.prototype, 'submit', (...args: Parameters<typeof submit>) => {
     submit(...args);
-    maxInFlight = Math.max(maxInFlight, writes.pendingCount);
+    maxInFlight = Math.max(maxInFlight, writes.pending.count);
   });
   parked.readAgain();
   await parked.response('result', count);

@@ -13,8 +13,8 @@ import type { MemberContext } from '../../component.ts';
 import type { Job, WriteEstimate } from '../job.ts';
 import type { Request } from '../request.ts';
 import { type Intent, Mutation, type MutationResult } from './mutation.ts';
+import type { PendingWrites } from './pending-writes.ts';
 import { refusePlaintext } from './plaintext-check.ts';
-import type { WritePipeline } from './write-pipeline.ts';
 
 /** The part of a command that depends on the call. The client supplies the rest. */
 type Write = Omit<Intent, 'author' | 'rulesIndex' | 'review'>;
@@ -22,12 +22,12 @@ type Write = Omit<Intent, 'author' | 'rulesIndex' | 'review'>;
 /** Validates writes, and turns them into jobs for the write pipeline. */
 export class WriteRequests {
   readonly #context: MemberContext;
-  readonly #pipeline: WritePipeline;
+  readonly #pending: PendingWrites;
   readonly #policy: Policy;
 
-  constructor(context: MemberContext, pipeline: WritePipeline, policy: Policy) {
+  constructor(context: MemberContext, pending: PendingWrites, policy: Policy) {
     this.#context = context;
-    this.#pipeline = pipeline;
+    this.#pending = pending;
     this.#policy = policy;
   }
 
@@ -96,7 +96,7 @@ export class WriteRequests {
       request.deadlineMs,
     );
     mutation.trace = request.trace;
-    this.#pipeline.limitDeadline(mutation);
+    this.#pending.limitDeadline(mutation);
     const { machine } = this.#context;
     let estimatedAt = machine.revision;
     const reestimate = (): WriteEstimate | null => {
@@ -109,7 +109,7 @@ export class WriteRequests {
       writeCostMs: costOf(intent, steps, responseBytes),
       reestimate: dependsOnState ? reestimate : undefined,
       estimateResponseBytes: () => responseBytes,
-      execute: () => this.#pipeline.submit(mutation),
+      execute: () => this.#pending.submit(mutation),
       onSweep: () => mutation.onSweep(),
     };
   }

@@ -1,7 +1,6 @@
 import { type EpisodeHolder, lockStatsLimits } from '@conclave/protocol';
 import { fromLatin1, type LockTransition, lockKey, processIn } from '@conclave/state-machine';
-import type { MemberContext } from '../../component.ts';
-import type { InternalProposer } from '../../leader/internal-proposer.ts';
+import type { InternalProposer, MemberContext } from '../../component.ts';
 import { endsHold, isTimeout } from './figures.ts';
 import { isLonger, OpenEpisode, patternKeyOf } from './open-episode.ts';
 import { patternOf, widestPattern } from './pattern.ts';

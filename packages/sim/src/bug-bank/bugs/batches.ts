@@ -1,6 +1,6 @@
 import type { Bug } from '../bug.ts';
 
-const pipeline = 'member/src/service/writes/write-pipeline.ts';
+const proposer = 'member/src/service/writes/proposer.ts';
 const seenIn = 'the rule that commands behave the same whether or not they share an entry';
 
 /** Bugs in log entries that hold several commands. */
@@ -12,7 +12,7 @@ export const batchBugs: readonly Bug[] = [
     level: 'whole members',
     edits: [
       {
-        file: pipeline,
+        file: proposer,
         find: 'mutations.map(({ intent }) => intent)',
         replace: 'mutations.map(({ intent }) => intent).reverse()',
       },
@@ -25,9 +25,9 @@ export const batchBugs: readonly Bug[] = [
     level: 'whole members',
     edits: [
       {
-        file: pipeline,
-        find: 'origin.request, index, term, position }',
-        replace: 'origin.request, index, term, position: 0 }',
+        file: proposer,
+        find: 'end(mutation, { index, term, position })',
+        replace: 'end(mutation, { index, term, position: 0 })',
       },
     ],
   },

@@ -1,34 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Index } from '@conclave/core';
 import { type Command, encodeOperation, type Relation } from '@conclave/protocol';
 import { bytes } from '../../../testing/raw-client.ts';
-import { stub, stubContext } from '../../../testing/stubs.ts';
-import { UnappliedWrites, worstCostOf } from './unapplied-writes.ts';
-
-/** Runs one entry of 400 ms through the log. Returns the room afterward, and after a further minute. */
-function roomAfter(commitMs: number, applyMs: number): number[] {
-  let nowMs = 0;
-  const unapplied = new UnappliedWrites(stubContext({ clock: { nowMs: () => nowMs } }));
-  const index = 1 as Index;
-  unapplied.add(index, [{ bytes: 0, worstCost: { workMs: 400, memoryBytes: 0 } }]);
-  assert.equal(unapplied.roomMs(500), 100);
-  nowMs += commitMs;
-  unapplied.committedUpTo(index);
-  nowMs += applyMs;
-  unapplied.appliedUpTo(index);
-  const room = unapplied.roomMs(500);
-  nowMs += 60_000;
-  return [room, unapplied.roomMs(500)];
-}
-
-test('there is less room for a while after entries took longer to apply than estimated', () => {
-  assert.deepEqual(roomAfter(1, 8_000), [25, 500]);
-});
-
-test('fast applying adds no room, and a slow commit takes none', () => {
-  assert.deepEqual(roomAfter(8_000, 1), [500, 500]);
-});
+import { stub } from '../../../testing/stubs.ts';
+import { worstCostOf } from './worst-cost.ts';
 
 test('each compare that orders values counts as a read of the largest value', () => {
   const workMs = (relation: Relation, count: number): number => {

@@ -4,8 +4,8 @@ import { encodeOperation, type Identity, maxEntryCommands, type Operation } from
 import { bytes, put } from '../../../testing/raw-client.ts';
 import { stub } from '../../../testing/stubs.ts';
 import { bounds } from '../../settings.ts';
-import { packIntoEntries } from './entry-packing.ts';
 import { type Intent, Mutation, type Origin } from './mutation.ts';
+import { packIntoEntries } from './proposer.ts';
 
 const session: Identity = { by: 'session', session: 1, sequence: 1, acknowledgedBelow: 1, epoch: 0 };
 
