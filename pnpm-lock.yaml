@@ -476,6 +476,31 @@ importers:
         specifier: 'catalog:'
         version: 4.7.2
 
+  packages/admin-tasks:
+    dependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      oauth4webapi:
+        specifier: 'catalog:'
+        version: 3.8.11
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/bench:
     dependencies:
       '@conclave/client':
@@ -546,9 +571,15 @@ importers:
       '@aws-sdk/lib-storage':
         specifier: 'catalog:'
         version: 3.1200.0
+      '@conclave/admin-tasks':
+        specifier: workspace:*
+        version: link:../admin-tasks
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -561,18 +592,18 @@ importers:
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
-      '@conclave/operator':
+      '@conclave/files':
         specifier: workspace:*
-        version: link:../operator
+        version: link:../files
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
-      '@conclave/trust':
-        specifier: workspace:*
-        version: link:../trust
       '@smithy/core':
         specifier: 'catalog:'
         version: 3.44.0
@@ -607,15 +638,18 @@ importers:
         specifier: 'catalog:'
         version: 8.23.4
     devDependencies:
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
+      '@conclave/files':
+        specifier: workspace:*
+        version: link:../files
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@conclave/trust':
-        specifier: workspace:*
-        version: link:../trust
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.10.0
@@ -625,6 +659,18 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/formats:
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
@@ -647,6 +693,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -674,6 +723,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -687,9 +739,9 @@ importers:
         specifier: 'catalog:'
         version: 4.7.2
     devDependencies:
-      '@conclave/operator':
+      '@conclave/admin-tasks':
         specifier: workspace:*
-        version: link:../operator
+        version: link:../admin-tasks
       '@types/node':
         specifier: 'catalog:'
         version: 26.6.13
@@ -729,15 +781,21 @@ importers:
       '@codemirror/view':
         specifier: 'catalog:'
         version: 6.45.0
+      '@conclave/admin-tasks':
+        specifier: workspace:*
+        version: link:../admin-tasks
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
-      '@conclave/operator':
+      '@conclave/protocol':
         specifier: workspace:*
-        version: link:../operator
+        version: link:../protocol
       '@lezer/highlight':
         specifier: 'catalog:'
         version: 1.2.5
@@ -774,12 +832,18 @@ importers:
       '@arethetypeswrong/core':
         specifier: 'catalog:'
         version: 0.18.5
+      '@conclave/admin-tasks':
+        specifier: workspace:*
+        version: link:../admin-tasks
       '@conclave/cli':
         specifier: workspace:*
         version: link:../cli
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -798,9 +862,6 @@ importers:
       '@conclave/openfeature':
         specifier: workspace:*
         version: link:../openfeature
-      '@conclave/operator':
-        specifier: workspace:*
-        version: link:../operator
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -903,6 +964,9 @@ importers:
 
   packages/etcd:
     dependencies:
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -923,11 +987,26 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/files:
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/harness:
     devDependencies:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
@@ -982,6 +1061,9 @@ importers:
 
   packages/member:
     dependencies:
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
@@ -1013,12 +1095,18 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
+      '@conclave/files':
+        specifier: workspace:*
+        version: link:../files
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -1034,9 +1122,6 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
-      '@conclave/trust':
-        specifier: workspace:*
-        version: link:../trust
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1054,12 +1139,18 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
       '@conclave/config-server':
         specifier: workspace:*
         version: link:../config-server
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@openfeature/core':
         specifier: 'catalog:'
         version: 1.12.0
@@ -1069,28 +1160,6 @@ importers:
       '@openfeature/web-sdk':
         specifier: 'catalog:'
         version: 1.10.0(@openfeature/core@1.12.0)
-      '@types/node':
-        specifier: 'catalog:'
-        version: 26.6.13
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
-  packages/operator:
-    dependencies:
-      '@conclave/client':
-        specifier: workspace:*
-        version: link:../client
-      '@conclave/config':
-        specifier: workspace:*
-        version: link:../config
-      '@conclave/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      oauth4webapi:
-        specifier: 'catalog:'
-        version: 3.8.11
-    devDependencies:
       '@types/node':
         specifier: 'catalog:'
         version: 26.6.13
@@ -1129,6 +1198,13 @@ importers:
         version: 7.1.2
 
   packages/protocol:
+    dependencies:
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
+      '@noble/curves':
+        specifier: 'catalog:'
+        version: 2.5.2
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1148,6 +1224,12 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@types/node':
         specifier: 'catalog:'
         version: 26.6.13
@@ -1175,15 +1257,18 @@ importers:
 
   packages/server:
     dependencies:
-      '@conclave/client':
+      '@conclave/formats':
         specifier: workspace:*
-        version: link:../client
+        version: link:../formats
       '@conclave/config-server':
         specifier: workspace:*
         version: link:../config-server
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
+      '@conclave/files':
+        specifier: workspace:*
+        version: link:../files
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -1196,9 +1281,6 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
-      '@conclave/trust':
-        specifier: workspace:*
-        version: link:../trust
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.10.0
@@ -1230,6 +1312,9 @@ importers:
         specifier: 'catalog:'
         version: 4.7.2
     devDependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
       '@types/node':
         specifier: 'catalog:'
         version: 26.6.13
@@ -1245,6 +1330,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -1312,6 +1400,9 @@ importers:
 
   packages/state-machine:
     dependencies:
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1337,9 +1428,12 @@ importers:
 
   packages/storage:
     dependencies:
-      '@conclave/trust':
+      '@conclave/formats':
         specifier: workspace:*
-        version: link:../trust
+        version: link:../formats
+      '@conclave/files':
+        specifier: workspace:*
+        version: link:../files
       '@node-rs/crc32':
         specifier: 'catalog:'
         version: 1.10.8
@@ -1368,6 +1462,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -1416,18 +1513,6 @@ importers:
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
-
-  packages/trust:
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 26.6.13
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
 
 packages:
 

@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/files/output';
 import { CertificateChain, createAuthority, issueCertificate } from '@conclave/server';
-import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from './exit.ts';
 import { reportRemoved } from './output.ts';
 

@@ -1,19 +1,27 @@
 import { readdir, stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
-import { defaultEndpoints } from '@conclave/client/internal';
+import {
+  type Client,
+  ConclaveError,
+  type ConclaveErrorCode,
+  type ConnectOptions,
+  type Credentials,
+  connect,
+} from '@conclave/client';
 import { readCaFile } from '@conclave/client/internal/node';
+import { credentialFile, readText } from '@conclave/files/input';
+import { defaultEndpoints, formatDuration, messageOf, toToken } from '@conclave/formats';
+import { wireLimits } from '@conclave/protocol';
 import { adminSocketPath } from '@conclave/server/admin-socket';
-import { formatDuration } from '@conclave/server/units';
 import { duration, type Flag, type FlagTable, given, text, toggle } from './command-line/flag.ts';
-import { readCredentials } from './credentials.ts';
 import { CommandFailed, exitCode, UsageError } from './exit.ts';
+import { readInput } from './input.ts';
 import { type NamespaceFlags, warnIfNamespaceRepeated } from './namespace.ts';
-import { formatError, json, type OutputFlags, printError, warnOnce } from './output.ts';
+import { json, type OutputFlags, printError, warnOnce } from './output.ts';
+import { loginCredentials } from './saved-logins.ts';
 
 export const defaultTimeoutMs = 10_000;
-const maxTimeoutMs = 3_600_000;
 const directoryPollMs = 50;
 
 interface EndpointFlags extends OutputFlags {
@@ -48,7 +56,10 @@ export const clientFlags: FlagTable<ClientFlags> = {
     defaultHelp: '$CONCLAVE_DATA, without endpoints or a token',
     conflicts: ['endpoints', 'tokenFile', 'ca'],
   },
-  timeoutMs: { ...duration('command timeout', 1, maxTimeoutMs), defaultHelp: formatDuration(defaultTimeoutMs) },
+  timeoutMs: {
+    ...duration('command timeout', 1, wireLimits.maxDeadlineMs),
+    defaultHelp: formatDuration(defaultTimeoutMs),
+  },
 };
 
 export const reason: Flag<string | undefined> = text('TEXT', 'reason to record with the change');
@@ -156,7 +167,7 @@ function userName(): string {
 
 /** The SDK's default would print a stack trace. */
 function onError(error: unknown, where: string): void {
-  if (!(error instanceof CommandFailed)) printError(`conclave: ${where}: ${formatError(error)}`);
+  if (!(error instanceof CommandFailed)) printError(`conclave: ${where}: ${messageOf(error)}`);
 }
 
 export interface Connection {
@@ -260,4 +271,36 @@ export function parseKey(flags: KeyFlags, word: string): string | Uint8Array {
 /** Returns the JSON fields that echo a name argument in its original encoding. */
 export function jsonName(flags: KeyFlags, name: string): object {
   return flags.base64 ? { name, nameEncoding: 'base64' } : { name };
+}
+
+/** A pipe, as in `--token-file <(vault …)`, can be read only once. */
+const tokensByPipe = new Map<string, string>();
+
+/**
+ * Reads `--token-file`, `$CONCLAVE_TOKEN`, `$CONCLAVE_TOKEN_FILE` or the login that is saved for the endpoints. A token
+ * in a flag would show in `ps`.
+ */
+export async function readCredentials(
+  path: string | undefined,
+  endpoints: readonly string[],
+): Promise<Credentials | undefined> {
+  if (path !== undefined) return fromFile('--token-file', path);
+  const { CONCLAVE_TOKEN: token = '', CONCLAVE_TOKEN_FILE: file = '' } = process.env;
+  if (token !== '') return token;
+  return file === '' ? loginCredentials(endpoints) : fromFile('$CONCLAVE_TOKEN_FILE', file);
+}
+
+async function fromFile(source: string, path: string): Promise<Credentials> {
+  const read = async (): Promise<string> => {
+    const contents = await readInput(`${source} ${path}`, readText(path, credentialFile)).catch((error: unknown) => {
+      throw /^(?:conclave_\w{64}|eyJ)/.test(path) ? new UsageError(`${source} must be a path, got a token`) : error;
+    });
+    if (contents.trim() === '') throw new UsageError(`cannot read ${source} ${path}: it is empty`);
+    return toToken(contents, `the contents of ${source} ${path}`);
+  };
+  const token = tokensByPipe.get(path) ?? (await read());
+  // A long-running command picks up a rotated token.
+  if ((await stat(path)).isFile()) return read;
+  tokensByPipe.set(path, token);
+  return token;
 }

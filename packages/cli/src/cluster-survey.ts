@@ -1,12 +1,8 @@
 import { connect as openSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClusterStatus, ConclaveError, connect } from '@conclave/client';
-import {
-  connectedMember,
-  originalClusterId,
-  type SnapshotDelivery,
-  snapshotDeliveries,
-} from '@conclave/client/internal';
+import { connectedMember, snapshotDeliveries } from '@conclave/client/internal';
+import { originalClusterId, type SnapshotDelivery } from '@conclave/protocol';
 import { isAccessError, type Target } from './client.ts';
 
 /** How long to wait for the other members after the first response. A frozen member never responds. */

@@ -296,7 +296,7 @@ test('a flag with two different values is a usage error', async () => {
 
 test('a duration needs a unit, and must not overflow a timer', async () => {
   for (const [value, message] of [
-    ['15', /^--max-wait must be a duration .* such as 500ms, 15s, 1h30m or 90d, got "15"$/],
+    ['15', /^--max-wait must be a duration such as 500ms, 1\.5s, 1h30m or 90d, got "15"$/],
     ['1.5h', /got "1.5h"$/],
     ['-1s', /got "-1s"$/],
     ['25d', /^--max-wait must be from 0 to 24d, got "25d"$/],

@@ -1,7 +1,8 @@
 // Copies keys and their leases from etcd, and then compares both sides.
 import { ConclaveError, type Entry, grantLease, type Selector } from '@conclave/client';
-import { describeLease, limits } from '@conclave/client/internal';
+import { describeLease } from '@conclave/client/internal';
 import type { EtcdEntry, EtcdReader, EtcdSnapshot } from '@conclave/etcd/reader';
+import { limits } from '@conclave/protocol';
 import type { Connection } from './client.ts';
 import { given } from './command-line/flag.ts';
 import { NegativeResult } from './exit.ts';

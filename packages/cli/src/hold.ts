@@ -1,13 +1,13 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
 import { once } from 'node:events';
 import { type Client, ConclaveError, type Held, type HoldOptions } from '@conclave/client';
-import { limits } from '@conclave/client/internal';
-import { formatDuration } from '@conclave/server/units';
+import { formatDuration, messageOf } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { base64, type ClientFlags, clientFlags, defaultTimeoutMs, jsonName, withClient } from './client.ts';
 import { duration, type FlagTable, given, toggle } from './command-line/flag.ts';
 import { exitCode, NegativeResult, UsageError } from './exit.ts';
 import { namespace, namespaceEnvironment } from './namespace.ts';
-import { formatError, printError, printLine } from './output.ts';
+import { printError, printLine } from './output.ts';
 import { commandMetadata } from './session-metadata.ts';
 import { sessionTtl } from './session-ttl.ts';
 import { onTerminationSignal } from './signals.ts';
@@ -180,7 +180,7 @@ async function waitForEnd<H extends Held>(
   clearInterval(keepAliveTimer);
   if (!held.signal.aborted) return exitCode.ok;
   const { reason } = held.signal;
-  printError(`conclave ${command}: ${name}: lost: ${formatError(reason)}`);
+  printError(`conclave ${command}: ${name}: lost: ${messageOf(reason)}`);
   return exitCode.holdLost;
 }
 

@@ -1,4 +1,4 @@
-import { credentialFile } from '@conclave/trust/input';
+import { credentialFile } from '@conclave/files/input';
 import { UsageError } from './exit.ts';
 import { readFlagFile } from './input.ts';
 

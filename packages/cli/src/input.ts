@@ -1,8 +1,8 @@
 // Turns the refusals of the shared reader into errors of a command.
 
-import { limits, parseJson as parseExactly } from '@conclave/client/internal';
+import { InputError, type InputRules, type InputSource, readText, readTextSync } from '@conclave/files/input';
+import { limits } from '@conclave/protocol';
 import { parseJsonInput } from '@conclave/server/json-input';
-import { InputError, type InputRules, type InputSource, readText, readTextSync } from '@conclave/trust/input';
 import { LimitExceeded, UsageError } from './exit.ts';
 
 /** Values, documents, schemas and policies. */
@@ -39,7 +39,7 @@ export async function readJson(label: string, source: InputSource): Promise<Json
 }
 
 export function parseJson(label: string, text: string, hint = ''): JsonInput {
-  return { text, value: readInputSync(label, () => parseJsonInput(text, parseExactly), hint) };
+  return { text, value: readInputSync(label, () => parseJsonInput(text, true), hint) };
 }
 
 function toCommandError(label: string, error: unknown, hint = ''): unknown {

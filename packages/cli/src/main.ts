@@ -1,11 +1,12 @@
 import { ConclaveError } from '@conclave/client';
+import { messageOf } from '@conclave/formats';
 import { suggestLocalCluster, toExitCode } from './client.ts';
 import { takesChild } from './command-line/command.ts';
 import { formatHelp, parse } from './command-line/parser.ts';
 import { locateCommand } from './commands.ts';
 import { environmentWarnings } from './environment.ts';
 import { CommandError, exitCode, isLocalMistake } from './exit.ts';
-import { formatError, printError, warnOnce } from './output.ts';
+import { printError, warnOnce } from './output.ts';
 import { flushAndExit, handleSignals } from './signals.ts';
 import { repairFileHandles } from './yarn.ts';
 
@@ -34,7 +35,7 @@ async function main(words: readonly string[]): Promise<number> {
     return (await run()) ?? exitCode.ok;
   } catch (error) {
     const code = reportError(line.path[0], error);
-    const advice = suggestLocalCluster(formatError(error));
+    const advice = suggestLocalCluster(messageOf(error));
     if (advice !== null) printError(advice);
     return code;
   }
@@ -54,7 +55,7 @@ function reportError(command: string | undefined, error: unknown): number {
   // FILE was a pipe, and its reader has closed it.
   if (name !== 'StorageError' && ((cause as NodeJS.ErrnoException | undefined)?.code ?? code) === 'EPIPE')
     return exitCode.brokenPipe;
-  printError(`${title}: ${formatError(error)}${code === 'EADDRINUSE' ? ': is another member running there?' : ''}`);
+  printError(`${title}: ${messageOf(error)}${code === 'EADDRINUSE' ? ': is another member running there?' : ''}`);
   if (error instanceof CommandError) return error.exitCode;
   // Matches by name, because `instanceof` would load the server for every command.
   if (name === 'StorageError' && code === 'bad-snapshot') return exitCode.negative;

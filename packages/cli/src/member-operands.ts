@@ -1,7 +1,7 @@
 // Lets the `member` commands name a server by its host. A repair changes a member's ID, but not its host.
 import { isIP } from 'node:net';
 import type { MemberInfo } from '@conclave/client/admin';
-import { suggestName } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
 import { parseInteger } from './command-line/flag.ts';
 import { NegativeResult, UsageError } from './exit.ts';
 import { parseUrls, type Urls } from './member-urls.ts';

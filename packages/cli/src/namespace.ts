@@ -1,4 +1,4 @@
-import { findNamespaceMistake } from '@conclave/client/internal';
+import { findNamespaceMistake } from '@conclave/formats';
 import { type Flag, parsed } from './command-line/flag.ts';
 import { UsageError } from './exit.ts';
 import { warnOnce } from './output.ts';

@@ -1,6 +1,7 @@
 // A command that does not find a name points to the namespaces that have it.
 import { whoami } from '@conclave/client/admin';
-import { limits, listEach, listNamespaces, listNamespacesInUse, unwrap } from '@conclave/client/internal';
+import { listEach, listNamespaces, listNamespacesInUse, unwrap } from '@conclave/client/internal';
+import { limits } from '@conclave/protocol';
 import type { Connection } from './client.ts';
 import type { NamespaceFlags } from './namespace.ts';
 import { quoteForShell } from './output.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { styleText } from 'node:util';
 import type { Entry } from '@conclave/client';
-import { stringifyJson, toExactText } from '@conclave/client/internal';
+import { stringifyJson, toExactText, toUnicodeEscapes } from '@conclave/formats';
 import { type Flag, toggle } from './command-line/flag.ts';
 
 // Keys, names and values are bytes. They are printed as text if they are valid UTF-8, and as base64 otherwise.
@@ -54,7 +54,7 @@ export function escapeControls(text: string): string {
   return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (character) => {
     if (character === '\n') return '\\n';
     if (character === '\t') return '\\t';
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+    return toUnicodeEscapes(character);
   });
 }
 
@@ -160,10 +160,6 @@ export function printValue(value: Uint8Array): void {
   }
   const lines = formatValue(value).replace(/\n$/, '').split('\n');
   for (const line of lines) printCells(line.split('\t'));
-}
-
-export function formatError(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 export function quoteForShell(word: string): string {

@@ -3,11 +3,12 @@ import { mkdir, readFile, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { type Login, refreshLogin } from '@conclave/admin-tasks/sign-in';
 import type { Credentials } from '@conclave/client';
-import { type Login, refreshLogin } from '@conclave/operator/sign-in';
-import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
+import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/files/output';
+import { formatDuration, messageOf } from '@conclave/formats';
 import { AccessDenied } from './exit.ts';
-import { formatError, warnOnce } from './output.ts';
+import { warnOnce } from './output.ts';
 
 export interface SavedLogin extends Login {
   /** The only addresses to which a command may present the ID token. */
@@ -68,7 +69,7 @@ async function lock(path: string): Promise<AsyncDisposable> {
       await rm(path, { recursive: true, force: true });
     await delay(lockRetryMs);
   }
-  throw new Error(`other commands have held ${path} for ${2 * staleLockMs} ms`);
+  throw new Error(`other commands have held ${path} for ${formatDuration(2 * staleLockMs)}`);
 }
 
 /** Returns whether the login was made for this endpoint. */
@@ -101,7 +102,7 @@ async function currentToken(matches: (login: SavedLogin) => boolean): Promise<st
       );
     } catch (error) {
       // The ID token may outlast the provider's outage.
-      warnOnce(formatError(error));
+      warnOnce(messageOf(error));
     }
   }
   const login = logins.find(matches);

@@ -1,12 +1,8 @@
 // Lists and checks cover every namespace that the caller may see, unless `--namespace` chooses one.
 import { type AccessInfo, whoami } from '@conclave/client/admin';
-import {
-  configKeys,
-  jobFolders,
-  listNamespaces,
-  listNamespacesInUse,
-  type NamespaceContent,
-} from '@conclave/client/internal';
+import { listNamespaces, listNamespacesInUse } from '@conclave/client/internal';
+import { configKeys, jobFolders } from '@conclave/formats';
+import type { NamespaceContent } from '@conclave/protocol';
 import type { Connection } from './client.ts';
 import type { NamespaceFlags } from './namespace.ts';
 import { type Cell, warnOnce } from './output.ts';

@@ -1,4 +1,4 @@
-import { limits } from '@conclave/client/internal';
+import { limits } from '@conclave/protocol';
 import { duration, type Flag } from './command-line/flag.ts';
 
 /** Declares the `--ttl` of a session. Without a value, the cluster chooses. */

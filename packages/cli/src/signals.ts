@@ -3,8 +3,8 @@ import { closeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { isatty } from 'node:tty';
+import { onTemporaryPath, removeTemporaryPaths } from '@conclave/files/output';
 import { standardError } from '@conclave/server/standard-error';
-import { onTemporaryPath, removeTemporaryPaths } from '@conclave/trust/files';
 import { launcherExited, watchLauncher } from './launcher.ts';
 import { isWindows } from './platform.ts';
 

@@ -2,11 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
+import { formatDuration, formatElapsed, messageOf } from '@conclave/formats';
 import { standardError } from '@conclave/server/standard-error';
 import { CommandProcesses, type SignalResult } from './command-processes.ts';
 import { CommandNotStarted, exitCode } from './exit.ts';
 import { launcherExited } from './launcher.ts';
-import { escapeControls, formatError } from './output.ts';
+import { escapeControls } from './output.ts';
 import type { ProcessInfo } from './process-table.ts';
 import { forwardSignals } from './signals.ts';
 
@@ -114,7 +115,9 @@ class Supervisor {
     process.on('SIGCONT', resume);
     let killTimer: NodeJS.Timeout | undefined;
     const stop = (): void => {
-      this.#warn(`npx or the package script has exited; sending SIGTERM, then SIGKILL in ${killAfterMs} ms`);
+      this.#warn(
+        `npx or the package script has exited; sending SIGTERM, then SIGKILL in ${formatDuration(killAfterMs)}`,
+      );
       this.#interruption = 'SIGTERM';
       forward('SIGTERM');
       killTimer = setTimeout(() => forward('SIGKILL'), killAfterMs);
@@ -155,7 +158,7 @@ class Supervisor {
       else if (this.#killAtMs !== null) this.#killAtMs = this.#safeUntilMs;
     } else {
       const untilMs = isNextGrantDelayed(signal.reason) ? this.#safeUntilMs : nowMs;
-      this.#terminate(`lost: ${formatError(signal.reason)}`, Math.min(untilMs, nowMs + killAfterMs));
+      this.#terminate(`lost: ${messageOf(signal.reason)}`, Math.min(untilMs, nowMs + killAfterMs));
     }
     this.#schedule(leftMs - killAfterMs);
   }
@@ -171,7 +174,7 @@ class Supervisor {
   #terminate(reason: string, killAtMs: number): void {
     const leftMs = killAtMs - performance.now();
     if (this.#killAtMs === null) {
-      const signals = leftMs > 0 ? `SIGTERM, then SIGKILL in ${Math.ceil(leftMs)} ms` : 'SIGKILL';
+      const signals = leftMs > 0 ? `SIGTERM, then SIGKILL in ${formatElapsed(leftMs)}` : 'SIGKILL';
       this.#warn(`${reason}; sending ${signals}`);
       if (leftMs > 0) this.#send('SIGTERM');
     }

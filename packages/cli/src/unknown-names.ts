@@ -2,7 +2,9 @@
 // A typo looks the same, so a command carries on, and warns.
 import { ConclaveError } from '@conclave/client';
 import { listAuditEntries, listLeases, whoami } from '@conclave/client/admin';
-import { foldSubject, getAccessRules, inspectMember, suggestName, unwrap } from '@conclave/client/internal';
+import { getAccessRules, inspectMember, unwrap } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
+import { foldSubject } from '@conclave/protocol';
 import type { Connection, KeyFlags } from './client.ts';
 import type { NamespaceFlags } from './namespace.ts';
 import { pointToKey } from './other-namespaces.ts';

@@ -1,7 +1,7 @@
 // `@conclave/client/admin`: access rules, quotas, sessions, locks, history, members, settings, upgrades and backups.
 
 export { type AuditEntry, listAuditEntries } from './admin/audit.ts';
-export { type ClusterInfo, compact, inspectCluster, setCluster } from './admin/cluster.ts';
+export { type ClusterInfo, compact, finalizeUpgrade, inspectCluster, setCluster } from './admin/cluster.ts';
 export { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from './admin/key-history.ts';
 export {
   inspectLease,
@@ -58,5 +58,4 @@ export {
   unblockPrincipal,
 } from './admin/rules.ts';
 export { saveSnapshot } from './admin/snapshot.ts';
-export { finalizeUpgrade } from './admin/upgrade.ts';
 export { type AccessInfo, whoami } from './admin/whoami.ts';

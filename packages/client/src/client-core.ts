@@ -1,14 +1,15 @@
+import { ConclaveError, type Credentials, findNamespaceMistake } from '@conclave/formats';
 import { type ClientMutation, type Consistency, isEmergencyWrite, type Query, type Txn } from '@conclave/protocol';
 import { bounds } from './bounds.ts';
 import { type CallOptions, type Deadline, toDeadline, type WriteOptions, waitBriefly, waitFor } from './call/call.ts';
 import { Emitter } from './call/emitter.ts';
-import { ConclaveError, clientClosedError } from './call/error.ts';
+import { clientClosedError } from './call/error.ts';
+import type { Key } from './entries/key-space.ts';
 import type { ControlFields, ControlResult, ControlType } from './exchange/control.ts';
 import { type ControlOptions, Exchange, encode, type ResultOf } from './exchange/exchange.ts';
 import { HistoryCheck } from './exchange/history-check.ts';
 import type { Reply } from './exchange/request.ts';
-import { findNamespaceMistake, type Key } from './keys/key-space.ts';
-import { CredentialSource, type Credentials } from './link/credentials.ts';
+import { CredentialSource } from './link/credentials.ts';
 import { Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
 import type { ClientState } from './link/status.ts';

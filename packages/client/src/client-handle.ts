@@ -1,25 +1,26 @@
-import { type Announcement, type AnnounceOptions, announce } from './announcement/announcement.ts';
 import {
+  bindMethods,
   check,
   checkArgumentCount,
   checkOptions,
   object,
   type Rule,
   type Rules,
+  type StandardSchema,
+  sharedWeakMap,
+  toValue,
   unsupported,
-} from './call/argument.ts';
-import { bindMethods } from './call/bind-methods.ts';
+} from '@conclave/formats';
+import { type Announcement, type AnnounceOptions, announce } from './announcement/announcement.ts';
 import { type CallOptions, callRules, shareDeadline, type WriteOptions } from './call/call.ts';
 import type { Unsubscribe } from './call/emitter.ts';
-import { toValue } from './call/text.ts';
 import type { Client } from './client.ts';
 import type { ClientCore, ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
 import { openConfig, openConfigs } from './config/open.ts';
-import type { StandardSchema } from './config/standard-schema.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
-import type { Entry } from './keys/entry.ts';
-import { type Key, KeySpace, type Selector } from './keys/key-space.ts';
+import type { Entry } from './entries/entry.ts';
+import { type Key, KeySpace, type Selector } from './entries/key-space.ts';
 import { type Listing, type ListOptions, list } from './keys/list.ts';
 import { get, type ReadOptions, type ReadSinceOptions } from './keys/read.ts';
 import { type TxnDone, type TxnRequest, type TxnStep, txn } from './keys/txn.ts';
@@ -46,7 +47,6 @@ import {
 } from './lock/lock.ts';
 import type { LockChoice } from './lock/name-list.ts';
 import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
-import { sharedWeakMap } from './platform/copies.ts';
 import type { Environment } from './platform/environment.ts';
 import { openSession, type Session, type SessionOptions } from './session/session.ts';
 import { startWatch, type Watcher, type WatchOptions } from './watch/watcher.ts';

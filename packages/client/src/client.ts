@@ -1,12 +1,12 @@
+import type { StandardSchema } from '@conclave/formats';
 import type { Announcement, AnnounceOptions } from './announcement/announcement.ts';
 import type { CallOptions, WriteOptions } from './call/call.ts';
 import type { Unsubscribe } from './call/emitter.ts';
 import type { ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
-import type { StandardSchema } from './config/standard-schema.ts';
 import type { Election } from './election/election.ts';
-import type { Entry, KeyEntry } from './keys/entry.ts';
-import type { Key, Selector } from './keys/key-space.ts';
+import type { Entry, KeyEntry } from './entries/entry.ts';
+import type { Key, Selector } from './entries/key-space.ts';
 import type { Listing, ListOptions } from './keys/list.ts';
 import type { ReadOptions, ReadSinceOptions } from './keys/read.ts';
 import type { TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../testing/harness.ts';
-import { ConclaveError } from './call/error.ts';
 import { createClient } from './connect.ts';
 
 test('close leaves no timer running, even if the member is silent', { timeout: 20_000 }, async (context) => {

@@ -1,14 +1,15 @@
-import { limits } from '@conclave/protocol';
-import { realEnvironment } from '#environment';
-import { explainFakeTimers, readOptionalVariable, tokenFileCredentials } from '#process';
 import {
   array,
   boolean,
+  ConclaveError,
+  type Credentials,
   callback,
   check,
   checkArgumentCount,
   checkedLater,
   checkOptions,
+  defaultEndpoints,
+  metadataRule,
   needsValue,
   object,
   oneOf,
@@ -16,19 +17,17 @@ import {
   type Rules,
   shortText,
   textOrBytes,
-} from './call/argument.ts';
+} from '@conclave/formats';
+import { limits } from '@conclave/protocol';
+import { realEnvironment } from '#environment';
+import { explainFakeTimers, readOptionalVariable, tokenFileCredentials } from '#process';
 import { type CallOptions, callRules } from './call/call.ts';
 import { callSafely, reportTo } from './call/callback.ts';
-import { ConclaveError } from './call/error.ts';
 import type { Client } from './client.ts';
 import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
-import { type Key, KeySpace } from './keys/key-space.ts';
-import type { Credentials } from './link/credentials.ts';
-import { defaultEndpoints } from './link/default-endpoints.ts';
-import type { Environment, Trust } from './platform/environment.ts';
-import type { Tracer } from './platform/tracer.ts';
-import { metadataRule } from './session/session.ts';
+import { type Key, KeySpace } from './entries/key-space.ts';
+import type { Environment, Tracer, Trust } from './platform/environment.ts';
 
 /** Options for `connect`. */
 export interface ConnectOptions extends CallOptions {

@@ -2,9 +2,8 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
-import { check, checkArgumentCount } from './call/argument.ts';
-import { ConclaveError } from './call/error.ts';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/files/output';
+import { ConclaveError, check, checkArgumentCount, messageOf } from '@conclave/formats';
 import type { ConfigCache } from './config/cache.ts';
 
 /** Room for more than 64 documents of the maximum size. A larger file is treated as corrupt. */
@@ -54,7 +53,7 @@ async function sizeOf(path: string): Promise<number | null> {
 
 function rethrow(path: string, cause: unknown): never {
   if (ConclaveError.is(cause)) throw cause;
-  const reason = cause instanceof Error ? cause.message : String(cause);
+  const reason = messageOf(cause);
   throw new ConclaveError('UNAVAILABLE', `cache ${path}: ${reason}`, { cause });
 }
 

@@ -1,5 +1,5 @@
+import type { StandardSchema } from '@conclave/formats';
 import type { ConfigCache } from '../src/config/cache.ts';
-import type { StandardSchema } from '../src/config/standard-schema.ts';
 
 export interface Limits {
   readonly perSecond: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { ConclaveError } from '@conclave/formats';
 import { bounds } from '../src/bounds.ts';
-import { ConclaveError } from '../src/call/error.ts';
 import type { Client } from '../src/client.ts';
 import { type Harness, until } from './harness.ts';
 import type { TestNetwork } from './network.ts';

@@ -1,5 +1,5 @@
 import type { Client, KeyEntry, Watcher } from '@conclave/client';
-import { configKeys } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { recordId } from './record-id.ts';
 
 const prefixes = [configKeys.instances, configKeys.policy];

@@ -1,7 +1,8 @@
 // Turns the writes of a command into the state of each affected document before and after it.
-import { toExactText } from '@conclave/client/internal';
+
 import type { Policy } from '@conclave/config';
-import { configKeys, policyKey, type ReleaseRecord, releaseKey, supersedes } from '@conclave/config/internal';
+import { policyKey, type ReleaseRecord, releaseKey, supersedes } from '@conclave/config/internal';
+import { configKeys, toExactText } from '@conclave/formats';
 import type { ReviewRequest } from '@conclave/member';
 import { type KeyValue, limits, type Put, printable } from '@conclave/protocol';
 import { parsePolicyLazily, parseRelease } from './record-shapes.ts';

@@ -3,7 +3,6 @@ import { type Environment, sleep, unwrap } from '@conclave/client/internal';
 import type { Release, StoredDocument } from '@conclave/config';
 import {
   awaitsApproval,
-  configKeys,
   deleteReports,
   type Fleet,
   isOpen,
@@ -15,6 +14,7 @@ import {
   toRelease,
   transition,
 } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import type { LeaderDuty, Logger, Member } from '@conclave/member';
 import { ChangeLog, changeId } from './change-log.ts';
 import { decide, dependsOnTime, type Observed } from './decide.ts';

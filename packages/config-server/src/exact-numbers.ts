@@ -1,8 +1,8 @@
 // The validator knows only floating-point numbers. So if a value or its schema has a longer one, each number in both is
 // replaced by a small stand-in that has the same order, and is whole or a multiple exactly if the original is.
 import type { SchemaObject as Schema } from '@cfworker/json-schema';
-import { parseJson, replaceNumerals, stringifyJson } from '@conclave/client/internal';
 import { exactNumber, mayBeRounded } from '@conclave/config/internal';
+import { parseJson, replaceNumerals, stringifyJson } from '@conclave/formats';
 import { SchemaError, type Subschemas } from './schema.ts';
 
 const compared = ['const', 'enum', 'minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum'] as const;

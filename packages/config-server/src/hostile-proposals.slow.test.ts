@@ -1,12 +1,12 @@
 // Nothing that an editor proposes can block or undo a rollback.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { type Client, type WriteOptions } from '@conclave/client';
 import { createToken, setQuota } from '@conclave/client/admin';
 import { approveRelease, inspectConfig, rollbackConfig, setConfigs } from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
 import { Random } from '@conclave/member/in-memory';
-import { createNamespace } from '@conclave/operator';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 

@@ -1,6 +1,7 @@
 // Tries each role of a namespace against each action, in its own namespace and in a neighbor's.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { type Client, ConclaveError } from '@conclave/client';
 import {
   createToken,
@@ -30,7 +31,6 @@ import {
   setConfigs,
   updatePolicy,
 } from '@conclave/config';
-import { createNamespace } from '@conclave/operator';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 

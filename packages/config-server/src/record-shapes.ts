@@ -1,9 +1,10 @@
 // The exact shapes of policies and releases. Everything that reads them later can rely on these checks.
+
 import type { Policy } from '@conclave/config';
 import { configLimits, isRecipient, percentOf, type ReleaseRecord } from '@conclave/config/internal';
-import { limits, utf8Length } from '@conclave/protocol';
+import { isObject, parseStrictJson, utf8Length } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import * as z from 'zod';
-import { isObject, parseJson, parseStrictJson } from './json.ts';
 import { violation } from './violation.ts';
 
 // The member parses records itself, and each item costs it far more time and memory than a character of a string.
@@ -111,7 +112,9 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
   const { maxPolicyBytes } = configLimits;
   if (bytes.length > maxPolicyBytes)
     throw violation('record', key, `the policy of ${key} has ${bytes.length} bytes, the limit is ${maxPolicyBytes}`);
-  const policy = parseRecord('policy', key, policyShape, () => parseStrictJson(bytes, maxPolicyItems)) as Policy;
+  const policy = parseRecord('policy', key, policyShape, () =>
+    parseStrictJson(bytes, { maxItems: maxPolicyItems }),
+  ) as Policy;
   for (const [field, needed] of dependentFields) {
     if (policy[field] !== undefined && policy[needed] === undefined)
       throw violation('record', key, `the policy of ${key} sets "${field}", which requires "${needed}"`, `/${field}`);
@@ -129,12 +132,13 @@ export function parsePolicyLazily(key: string, bytes: Uint8Array): Policy {
 }
 
 function schemaReader(bytes: Uint8Array): () => Policy['schema'] {
-  return () => (parseJson(bytes) as Policy).schema;
+  return () => (parseStrictJson(bytes, { allowsRepeats: true }) as Policy).schema;
 }
 
 /** Throws POLICY_VIOLATION unless `bytes` is a release record. */
 export function parseRelease(key: string, bytes: Uint8Array): ReleaseRecord {
-  return parseRecord('release', key, releaseShape, () => parseJson(bytes, maxReleaseItems)) as ReleaseRecord;
+  const rules = { maxItems: maxReleaseItems, allowsRepeats: true };
+  return parseRecord('release', key, releaseShape, () => parseStrictJson(bytes, rules)) as ReleaseRecord;
 }
 
 function parseRecord(kind: string, key: string, shape: z.ZodType, parse: () => unknown): unknown {

@@ -1,5 +1,6 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
-import { type Change, configKeys, isOpen, readChanges, supersededBy, toRelease } from '@conclave/config/internal';
+import { type Change, isOpen, readChanges, supersededBy, toRelease } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import type { Member, OpenRelease } from '@conclave/member';
 import { recordId } from './record-id.ts';
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import type { Client } from '@conclave/client';
 import { createToken, deleteRole, listLocks, setPrincipal, setQuota, setRole } from '@conclave/client/admin';
 import { perform, unwrap } from '@conclave/client/internal';
@@ -16,7 +17,6 @@ import {
   setConfigs,
 } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
-import { createNamespace } from '@conclave/operator';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 import type { Validate } from './review.ts';

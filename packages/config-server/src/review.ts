@@ -1,18 +1,11 @@
 // The rules for writes to managed documents, policies and releases. R1 to R8 are listed in
 // docs/internals/configuration.md.
+
 import type { Schema } from '@conclave/config';
 import { isOpen, policyKey, releaseKey, requiresRelease, whyNotApprovalRole } from '@conclave/config/internal';
+import { findPlaintext, marksOf, suggestName } from '@conclave/formats';
 import type { ReviewRequest } from '@conclave/member';
-import {
-  describeGrant,
-  findPlaintext,
-  limits,
-  marksOf,
-  type Permission,
-  Permissions,
-  ProtocolError,
-  suggestName,
-} from '@conclave/protocol';
+import { describeGrant, limits, type Permission, Permissions, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { openRelease, violation } from './violation.ts';

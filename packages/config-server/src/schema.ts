@@ -1,10 +1,9 @@
 // Reads a JSON Schema. The standard tells a validator to ignore what it does not understand, so a typo would leave a
 // document unprotected. Here a keyword is enforced, is an annotation, or makes the whole schema invalid.
 import type { SchemaObject as Schema } from '@cfworker/json-schema';
-import { parseJson, stringifyJson } from '@conclave/client/internal';
 import { pointer } from '@conclave/config/internal';
+import { isObject, parseJson, stringifyJson } from '@conclave/formats';
 import { formats } from './formats.ts';
-import { isObject } from './json.ts';
 
 /**
  * Every subschema by its JSON Pointer, without annotations. The root is `''`. The target of a `$ref` is also listed

@@ -1,15 +1,16 @@
 // R6: how a release may change, and who may change it.
+
 import type { Policy } from '@conclave/config';
 import {
   completionBytes,
   isOpen,
-  namespaceOfDocument,
   personOf,
   type ReleaseRecord,
   releaseSettings,
   whyNotApprover,
   whyNotAuthor,
 } from '@conclave/config/internal';
+import { namespaceOfDocument } from '@conclave/formats';
 import type { ReviewRequest } from '@conclave/member';
 import { limits, type ProtocolError } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';

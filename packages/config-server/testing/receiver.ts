@@ -1,8 +1,9 @@
 import type { Client } from '@conclave/client';
-import type { Alarm } from '@conclave/client/internal';
-import { configKeys, describeChanges, summarizeChanges } from '@conclave/config/internal';
+import { describeChanges, summarizeChanges } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import type { Member } from '@conclave/member';
 import { Random } from '@conclave/member/in-memory';
+import type { Alarm } from '@conclave/protocol';
 import { connectInMemory } from '../src/memory-socket.ts';
 import type { Subscription } from '../src/webhooks/backlog.ts';
 import type { Message, Reply, Webhook } from '../src/webhooks/delivery.ts';

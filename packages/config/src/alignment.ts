@@ -1,4 +1,6 @@
 // Finds what two sequences have in common, for the items of a list and for the lines of a text.
+
+import { partitionPoint } from '@conclave/formats';
 import { type ChangeObject, diffArrays } from 'diff';
 
 /** A stretch in which two sequences differ, as the ranges from `start` up to `end` in each. */
@@ -106,12 +108,7 @@ function matchUniqueItems<T>(
   for (const [item, at] of findUnique(after, current)) {
     const oldAt = oldPlaces.get(item)!;
     if (at === -1 || oldAt === -1) continue;
-    let [low, high] = [0, ends.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (ends[middle]!.oldAt < oldAt) low = middle + 1;
-      else high = middle;
-    }
+    const low = partitionPoint(0, ends.length, (index) => ends[index]!.oldAt < oldAt);
     ends[low] = { oldAt, at, previous: ends[low - 1] };
   }
   const run: Match[] = [];

@@ -2,7 +2,7 @@
 // same, and no value may pass for the structure around it. The dashboard, the command line and notifications therefore
 // show the same changes, as JSON that `reveal` has made safe.
 
-import { isEncrypted } from '@conclave/protocol';
+import { isEncrypted } from '@conclave/formats';
 import { Aligner } from './alignment.ts';
 import { type Difference, differences } from './difference.ts';
 import { revealTogether } from './reveal.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseJson } from '@conclave/client/internal';
+import { parseJson } from '@conclave/formats';
 import * as fc from 'fast-check';
 import { type Difference, differences, type Json } from './difference.ts';
 

@@ -1,4 +1,4 @@
-import { parseJson } from '@conclave/client/internal';
+import { parseJson } from '@conclave/formats';
 import { Aligner, type Gap } from './alignment.ts';
 import {
   childrenOf,

@@ -9,8 +9,8 @@ import {
   type WriteOptions,
 } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
+import { beginCall, pickCallOptions, unwrap, writeRules } from '@conclave/client/internal';
 import {
-  beginCall,
   boolean,
   callback,
   check,
@@ -21,20 +21,17 @@ import {
   createSizeCheck,
   documentKey,
   invalidArgument,
-  limits,
   mapList,
   needsValue,
   object,
   orNull,
-  pickCallOptions,
   type Rules,
   revisionNumber,
   stringifyJson,
   toExactText,
   toValue,
-  unwrap,
-  writeRules,
-} from '@conclave/client/internal';
+} from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { deleteReports } from './fleet.ts';

@@ -1,9 +1,15 @@
 // The instances of one document. Instances write these keys without a review, so nothing in them is trusted.
 
-import type { WriteOptions } from '@conclave/client';
-import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
-import { beginCall, callRules, checkArgumentCount, pickCallOptions, unwrap } from '@conclave/client/internal';
-import { TextMap } from '@conclave/protocol';
+import {
+  type CallOptions,
+  type Client,
+  ConclaveError,
+  type Entry,
+  type Revision,
+  type WriteOptions,
+} from '@conclave/client';
+import { beginCall, callRules, pickCallOptions, unwrap } from '@conclave/client/internal';
+import { checkArgumentCount, TextMap } from '@conclave/formats';
 import {
   configLimits,
   instancesPrefix,

@@ -1,15 +1,14 @@
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
 import { type HistoryOptions, type KeyHistory, listKeyHistory } from '@conclave/client/admin';
+import { beginCall, callRules } from '@conclave/client/internal';
 import {
-  beginCall,
-  callRules,
   checkArgumentCount,
   documentKey,
   needsValue,
   type Rules,
   revisionNumber,
   toExactText,
-} from '@conclave/client/internal';
+} from '@conclave/formats';
 import { type Difference, differences } from './difference.ts';
 
 /** Returns the history of a document's value, newest first. It leaves out the policy and failed releases. */

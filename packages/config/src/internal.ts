@@ -1,6 +1,5 @@
 // The parts that this project's other packages need. Not a stable API.
 
-export { configKeys, isEncrypted, namespaceOfDocument, secretPaths } from '@conclave/protocol';
 export * from './approval.ts';
 export * from './changes.ts';
 export { differences } from './difference.ts';
@@ -9,7 +8,6 @@ export { applyConfigs, deleteDocument, type PolicyResult, replaceDocument } from
 export * from './fleet.ts';
 export { readVersions } from './history.ts';
 export { workDefaults } from './instance/trial.ts';
-export { withJson } from './json-edit.ts';
 export {
   childrenOf,
   compactText,
@@ -19,10 +17,11 @@ export {
   mayBeRounded,
   pointer,
   stepsOf,
+  withJson,
 } from './json-text.ts';
 export { findLiveRelease, undoLiveRelease } from './live-release.ts';
 export { checkLoadable, isJson } from './loadable.ts';
-export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
+export { checkApprovers, checkLabels } from './policy-names.ts';
 export * from './records.ts';
 export { findRefusal, listRefused } from './refusals.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';

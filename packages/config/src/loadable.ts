@@ -1,7 +1,6 @@
 // Members check only managed documents. Every write of this package passes here, whether or not there is a policy.
 import { ConclaveError } from '@conclave/client';
-import { findShapeProblem, parseJson } from '@conclave/client/internal';
-import { findRepeatedField } from '@conclave/protocol';
+import { findRepeatedField, findShapeProblem, parseJson } from '@conclave/formats';
 import { findCopiedSecret, findSecretsProblem, secretsIn } from './secrets/secret-text.ts';
 
 /** Throws `POLICY_VIOLATION` if no application could load `text` from the document with this whole key. */

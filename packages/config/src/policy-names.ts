@@ -1,7 +1,8 @@
 // Finds the names in a policy that match nothing. A typo in one would make every release wait in vain.
 import type { CallOptions, Client } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { compileGrants, getAccessRules, suggestName, unwrap } from '@conclave/client/internal';
+import { compileGrants, getAccessRules, unwrap } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
 import { whyNotApprovalRole } from './approval.ts';
 import { listInstances } from './fleet.ts';
 import { livePrefix, type Policy, percentOf } from './records.ts';

@@ -1,5 +1,7 @@
 // The records that belong to a document. They are JSON in ordinary keys. See docs/internals/configuration.md.
-import { configKeys, type Revision, utf8Length } from '@conclave/protocol';
+
+import { configKeys, utf8Length } from '@conclave/formats';
+import type { Revision } from '@conclave/protocol';
 
 /** A JSON Schema of draft 2020-12 or draft 7. */
 export type Schema = Readonly<Record<string, unknown>> | boolean;
@@ -106,7 +108,6 @@ export interface Report {
 
 export const configLimits = {
   maxPolicyBytes: 65_536,
-  maxJsonDepth: 100,
   maxAllowedAuthors: 16,
   maxSteps: 10,
   maxStepBytes: 128,

@@ -1,7 +1,8 @@
 // The documents that applications refuse, as their readers report it.
 import type { CallOptions, Client } from '@conclave/client';
-import { type Refusal, readRefusal, refusalLifetimeMs, refusalSuffix, unwrap } from '@conclave/client/internal';
-import { configKeys, limits } from '@conclave/protocol';
+import { unwrap } from '@conclave/client/internal';
+import { configKeys, type Refusal, readRefusal, refusalLifetimeMs, refusalSuffix } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 
 export const refusalKey = (key: string): string => configKeys.instances + key + refusalSuffix;
 

@@ -1,17 +1,8 @@
 // Approving, rolling back and following releases.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import {
-  beginCall,
-  callRules,
-  check,
-  checkArgumentCount,
-  needsValue,
-  pickCallOptions,
-  revisionNumber,
-  unwrap,
-  writeRules,
-} from '@conclave/client/internal';
+import { beginCall, callRules, pickCallOptions, unwrap, writeRules } from '@conclave/client/internal';
+import { check, checkArgumentCount, needsValue, revisionNumber } from '@conclave/formats';
 import { awaitsApproval, describeApprover } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { type Fleet, lacksLabel, type Progress, progressOf, readFleet, vacanciesOf } from './fleet.ts';

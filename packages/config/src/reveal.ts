@@ -1,3 +1,5 @@
+import { toUnicodeEscapes } from '@conclave/formats';
+
 // Makes JSON text safe to show. Any script reads as it was written, and what can deceive becomes a JSON escape. The
 // rules follow Unicode Technical Standard #39, whose table of confusable characters comes from `unhomoglyph`.
 import confusables from 'unhomoglyph/data.json' with { type: 'json' };
@@ -50,12 +52,12 @@ const eastAsian = /[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{
 
 /** Returns the text with escapes for invisible characters, changes of direction and imitations. */
 export function reveal(text: string): string {
-  const spaced = text.replace(repeatedSpaces, (spaces) => (spaces === ' ' ? toEscape(spaces) : spaces));
+  const spaced = text.replace(repeatedSpaces, (spaces) => (spaces === ' ' ? toUnicodeEscapes(spaces) : spaces));
   if (!nonAscii.test(text)) return spaced;
   const alphabets = new Set([...new Set(text)].filter(isDistinct).map(blockOf));
   // Words repeat, and a text can have a hundred thousand.
   const known = new Map<string, string>();
-  return spaced.replace(excessMarks, toEscape).replace(tokens, (token) => {
+  return spaced.replace(excessMarks, toUnicodeEscapes).replace(tokens, (token) => {
     if (!nonAscii.test(token)) return token;
     if (!known.has(token)) known.set(token, revealToken(token, alphabets));
     return known.get(token)!;
@@ -86,7 +88,9 @@ function revealToken(token: string, alphabets: ReadonlySet<number>): string {
     });
   }
   if (marked.size === 0) return token;
-  return token.replace(/./gsu, (character, offset: number) => (marked.has(offset) ? toEscape(character) : character));
+  return token.replace(/./gsu, (character, offset: number) =>
+    marked.has(offset) ? toUnicodeEscapes(character) : character,
+  );
 }
 
 /** Unlike `matchAll`, this does not copy the pattern, which would take most of the time for a short text. */
@@ -179,12 +183,8 @@ function escapeDifference(text: string, twin: string): string {
   while (start + tail < Math.min(own.length, other.length) && own.at(-1 - tail) === other.at(-1 - tail)) tail++;
   const differs = (index: number): boolean => index >= start && index < own.length - tail;
   return own
-    .map((character, index) => (differs(index) && nonAscii.test(character) ? toEscape(character) : character))
+    .map((character, index) => (differs(index) && nonAscii.test(character) ? toUnicodeEscapes(character) : character))
     .join('');
-}
-
-function toEscape(character: string): string {
-  return character.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** Returns whether a text has letters that a display can reorder together with their neighbors. */

@@ -1,19 +1,16 @@
 import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
+import { beginCall, pickCallOptions, unwrap, writeRules } from '@conclave/client/internal';
 import {
-  beginCall,
   boolean,
   checkArgumentCount,
+  compareBytes,
   documentKey,
   needsValue,
-  pickCallOptions,
   type Rules,
   revisionNumber,
   toExactText,
-  unwrap,
-  writeRules,
-} from '@conclave/client/internal';
-import { compareBytes } from '@conclave/protocol';
+} from '@conclave/formats';
 import { readChanges } from './document-history.ts';
 import { replaceDocument, restoreDocument, type SetOptions } from './documents.ts';
 import { listConfigHistory } from './history.ts';

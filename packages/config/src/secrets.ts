@@ -6,15 +6,8 @@ import {
   type SchemaIssue,
   type StandardSchema,
 } from '@conclave/client';
-import {
-  check,
-  checkArgumentCount,
-  decrypts,
-  parseJson,
-  standardSchema,
-  stringifyJson,
-  unwrap,
-} from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
+import { check, checkArgumentCount, decrypts, parseJson, standardSchema, stringifyJson } from '@conclave/formats';
 import { createDecrypt } from './secrets/encryption.ts';
 import { secretHolders } from './secrets/holders.ts';
 import { decryptSecrets } from './secrets/secret-text.ts';

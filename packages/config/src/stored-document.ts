@@ -6,15 +6,8 @@ import {
   type Revision,
   type TxnCompare,
 } from '@conclave/client';
-import {
-  beginCall,
-  callRules,
-  checkArgumentCount,
-  documentKey,
-  listGroups,
-  toExactText,
-  unwrap,
-} from '@conclave/client/internal';
+import { beginCall, callRules, listGroups, unwrap } from '@conclave/client/internal';
+import { checkArgumentCount, documentKey, toExactText } from '@conclave/formats';
 import { type Policy, policyKey, type ReleaseRecord, releaseKey } from './records.ts';
 
 /** A document, its policy and its latest release, all at one revision. */

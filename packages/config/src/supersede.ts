@@ -1,7 +1,8 @@
 // A rollback ends the open releases in its way in the same transaction. With two, an editor could always propose
 // again in between.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
-import { pickCallOptions, withUnknownOutcome } from '@conclave/client/internal';
+import { pickCallOptions } from '@conclave/client/internal';
+import { withUnknownOutcome } from '@conclave/formats';
 import { untilCommitted } from './conflicts.ts';
 import { isOpen, releaseKey } from './records.ts';
 import { readReleased, type StoredDocument } from './stored-document.ts';

@@ -1,5 +1,6 @@
 import type { TxnCompare, TxnStep } from '@conclave/client';
-import { limits, truncateUtf8 } from '@conclave/protocol';
+import { truncateUtf8 } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { type Release, type ReleaseRecord, releaseKey, type Step } from './records.ts';
 import { recordsUnchanged, type StoredDocument } from './stored-document.ts';
 

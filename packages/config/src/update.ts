@@ -1,6 +1,6 @@
 import { type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
+import { beginCall, pickCallOptions, writeRules } from '@conclave/client/internal';
 import {
-  beginCall,
   callback,
   check,
   checkArgumentCount,
@@ -8,17 +8,15 @@ import {
   checkJsonSize,
   documentKey,
   invalidArgument,
-  limits,
   parseJson,
-  pickCallOptions,
+  sizeLimits,
   stringifyJson,
-  writeRules,
-} from '@conclave/client/internal';
+} from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { untilCommitted } from './conflicts.ts';
 import { differences } from './difference.ts';
 import { replaceDocument } from './documents.ts';
 import { mayBeRounded, pointer } from './json-text.ts';
-import { configLimits } from './records.ts';
 
 /** Options for `updateConfig`. */
 export interface UpdateOptions<T> extends WriteOptions {
@@ -88,7 +86,7 @@ export async function updateConfig<T extends object = Record<string, unknown>>(
 
 /** Throws for the values that `JSON.stringify` would silently change, such as NaN or a Map. */
 function stringify(label: string, document: unknown): string {
-  const { maxJsonDepth } = configLimits;
+  const { maxJsonDepth } = sizeLimits;
   const visit = (value: unknown, path: string, depth: number): void => {
     if (value === null || ['string', 'boolean', 'bigint'].includes(typeof value) || Number.isFinite(value)) return;
     const type = Object.prototype.toString.call(value).slice('[object '.length, -1);

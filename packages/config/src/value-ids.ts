@@ -1,4 +1,4 @@
-import { parseJson } from '@conclave/client/internal';
+import { parseJson } from '@conclave/formats';
 import { childrenOf, exactNumber, type JsonArray, type JsonNode, type JsonObject, textOf } from './json-text.ts';
 
 /**

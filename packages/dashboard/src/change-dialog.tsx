@@ -1,4 +1,4 @@
-import { compareBytes } from '@conclave/client/internal';
+import { compareBytes } from '@conclave/formats';
 import { Signal } from '@preact/signals';
 import type { JSX, RenderableProps } from 'preact';
 import { useMemo } from 'preact/hooks';

@@ -1,5 +1,5 @@
 // `cron`, `once` and leaders keep locks and keys of their own, which other pages explain. Lists hide them by default.
-import { isJobLock } from '@conclave/client/internal';
+import { isJobLock } from '@conclave/formats';
 import { computed, type ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { jobFolderOf } from './pages/keys/job-keys.ts';

@@ -1,5 +1,6 @@
 // Every write of the dashboard goes through `useChange`.
-import { CallGroup, ConclaveError } from '@conclave/client/internal';
+import { CallGroup } from '@conclave/client/internal';
+import { ConclaveError } from '@conclave/formats';
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';

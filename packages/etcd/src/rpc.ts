@@ -1,4 +1,5 @@
-import { type Account, type Task } from '@conclave/member';
+import { messageOf } from '@conclave/formats';
+import type { Account, Task } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import { type Encoded, type Requests, type Responses, sizeOfEncoded, type UnaryHandler } from './call.ts';
 import { CallContext, type CallOwner, responseHeader } from './call-context.ts';
@@ -311,7 +312,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     if (error instanceof ProtocolError && status === errors.requestTooLarge)
       this.#connection.host.log.warn({ method: this.#method.path, reason: error.message }, 'rejected an etcd call');
     if (status !== null) return status;
-    const fields = { method: this.#method.path, error: error instanceof Error ? error.message : String(error) };
+    const fields = { method: this.#method.path, error: messageOf(error) };
     this.#connection.host.log.error(fields, 'a call of the etcd API failed');
     return internalError;
   }

@@ -43,23 +43,19 @@ export {
   type TracedRequest,
   type VerifiedJwt,
 } from './environment.ts';
+export { QuarantineError } from './errors.ts';
 export type { ClientConnection } from './gateway/connection.ts';
 export { type HostEnvironment, Member } from './member.ts';
 export type { Histogram, OpenRelease } from './meters.ts';
 export { endorsementMessage } from './peers/endorsements.ts';
 export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';
-export type { TransferFailure } from './peers/messages.ts';
 export { EnrollmentPendingError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
-export { PeerProtocolError } from './peers/wire.ts';
-export { QuarantineError } from './quarantine-error.ts';
 export { DamagedMember, type DamagedMemberSettings } from './repair/damaged-member.ts';
 export { readLog, StateTooLargeError } from './replication/boot.ts';
 export { decodeDigest, encodeDigest } from './replication/checkpointer.ts';
 export { TransferError } from './replication/leader-transfers.ts';
 export {
   contentsOf,
-  type ReplayedState,
-  type RestoreOptions,
   replay,
   replayBefore,
   restoreState,
@@ -67,11 +63,17 @@ export {
   verifySnapshot,
   writeSweptState,
 } from './replication/restore.ts';
-export type { Call, CallOf, Envelope, Notice, Reply } from './service/calls.ts';
+export type { CallOf } from './service/calls.ts';
 export { AsyncClient, type WatchNotice } from './service/promises/async-client.ts';
-export { RequestScope, type ScopedWatch, type WatchOptions } from './service/promises/request-scope.ts';
-export { entryOverheadBytes, sizeOfEntries, sizeOfEntry, sizeOfResult } from './service/promises/result-size.ts';
-export type { RequestService } from './service/request-service.ts';
+export {
+  entryOverheadBytes,
+  RequestScope,
+  type ScopedWatch,
+  sizeOfEntries,
+  sizeOfEntry,
+  sizeOfResult,
+  type WatchOptions,
+} from './service/promises/request-scope.ts';
 export type { ClientTransport, ServiceClient } from './service/service-client.ts';
 export { expiredError } from './service/sessions/client-sessions.ts';
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';
@@ -82,5 +84,4 @@ export {
   type MemberSettings,
   minNetworkBytesPerSecond,
 } from './settings.ts';
-export type { Stats } from './stats/stats.ts';
 export { defaultTuning, type LeaseCheckpointSchedule, type Tuning } from './tuning.ts';

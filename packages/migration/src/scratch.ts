@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { MemberId } from '@conclave/core';
+import { temporaryPath } from '@conclave/files/output';
 import { supportedLevels } from '@conclave/protocol';
 import {
   type Checkpoint,
@@ -12,7 +13,6 @@ import {
   type Storage,
   StorageError,
 } from '@conclave/storage';
-import { temporaryPath } from '@conclave/trust/files';
 
 /** A store in the system's temporary directory. Disposing it deletes it. */
 export interface Scratch extends AsyncDisposable {

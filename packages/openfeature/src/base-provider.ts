@@ -1,16 +1,7 @@
 import { type Client, ConclaveError, type Config, type ConfigOptions, type ConfigSetOptions } from '@conclave/client';
-import {
-  asConclaveError,
-  checkArgumentCount,
-  checkedLater,
-  checkOptions,
-  configSetRules,
-  documentKey,
-  type Environment,
-  sleep,
-  unsupported,
-  unwrap,
-} from '@conclave/client/internal';
+import { configSetRules, type Environment, sleep, unwrap } from '@conclave/client/internal';
+import { checkArgumentCount, checkedLater, checkOptions, documentKey, unsupported } from '@conclave/formats';
+import { asConclaveError } from '@conclave/protocol';
 import {
   AllProviderEvents,
   type AnyProviderEvent,

@@ -1,6 +1,6 @@
 // OpenFeature has no type for a whole number that JavaScript would round. An evaluation that needs one fails, and
 // all others work.
-import { findBigInts } from '@conclave/client/internal';
+import { findBigInts } from '@conclave/formats';
 import {
   ErrorCode,
   type EvaluationContext,

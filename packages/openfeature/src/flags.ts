@@ -3,7 +3,6 @@ import { type FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
 import { ExactFlags } from './exact-flags.ts';
 import { expandFlags } from './limits.ts';
 import { correctOperators } from './operators.ts';
-import { spellOutVersions } from './versions.ts';
 
 const ignore = (): void => {};
 const silent = { debug: ignore, info: ignore, warn: ignore, error: ignore };
@@ -62,4 +61,14 @@ export const flagsSchema: StandardSchema<unknown, FlagdCore> = {
 export function changedFlags(before: FlagdCore | null, after: FlagdCore): string[] {
   const keys = new Set([...(before?.getFlags().keys() ?? []), ...after.getFlags().keys()]);
   return [...keys].filter((key) => before?.getFlag(key)?.hash !== after.getFlag(key)?.hash);
+}
+
+/** A replacer for `JSON.stringify`. flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. */
+export function spellOutVersions(name: string, value: unknown): unknown {
+  if (name !== 'sem_ver' || !Array.isArray(value)) return value;
+  return value.map((operand: unknown) => {
+    if (typeof operand !== 'string' && typeof operand !== 'number') return operand;
+    const version = String(operand).replace(/^v/i, '');
+    return version.replace(/^\d+$/, '$&.0').replace(/^\d+\.\d+$/, '$&.0');
+  });
 }

@@ -1,6 +1,6 @@
 // A small flags document can take unbounded time and memory: references multiply its size, and loops multiply its
 // steps.
-import { findShapeProblem } from '@conclave/client/internal';
+import { findShapeProblem } from '@conclave/formats';
 
 /** The parser builds a rule engine for each flag. */
 const maxFlags = 3_000;

@@ -2,8 +2,9 @@
 //
 // Decoded binary fields are views of the input. Copy a key or value to keep it without retaining the input.
 
+import type { ErrorCode } from '@conclave/formats';
 import { Command, EntryPayload } from './command.ts';
-import { type ErrorCode, ProtocolError } from './error.ts';
+import { ProtocolError } from './error.ts';
 import { supportedLevels } from './level.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';

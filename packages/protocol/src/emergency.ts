@@ -1,7 +1,7 @@
 // The way back from a bad configuration value must stay open when disks, quotas or tables are full. A write asks for
 // that with its `emergency`, which the history keeps. Any writer can ask, so each resource has only a bounded reserve.
 
-import { configKeys } from './config-keys.ts';
+import { configKeys } from '@conclave/formats';
 import type { Emergency } from './fields.ts';
 import { limits } from './limits.ts';
 import type { Operation } from './operations/operation.ts';

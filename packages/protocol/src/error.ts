@@ -1,39 +1,4 @@
-// Error codes are stable, and programs may rely on them. Error messages may change.
-
-import { brandClass } from './brand.ts';
-
-/** Whether a failed mutation took effect. Only `not-applied` is safe to retry under a new identity. */
-export type Outcome = 'not-applied' | 'unknown';
-
-/** The wire number of each code, which is never reused, and whether the same request may be retried unchanged. */
-export const errorCodes = {
-  INVALID_ARGUMENT: { number: 1, retryable: false },
-  TOO_LARGE: { number: 2, retryable: false },
-  NOT_FOUND: { number: 3, retryable: false },
-  COMPACTED: { number: 4, retryable: false },
-  FUTURE_REVISION: { number: 5, retryable: false },
-  SESSION_EXPIRED: { number: 6, retryable: false },
-  STALE_SEQUENCE: { number: 7, retryable: false },
-  RESPONSE_FORGOTTEN: { number: 8, retryable: false },
-  LIMIT_EXCEEDED: { number: 9, retryable: false },
-  NOT_LEADER: { number: 10, retryable: true },
-  UNAVAILABLE: { number: 11, retryable: true },
-  OVERLOADED: { number: 12, retryable: true },
-  NO_SPACE: { number: 13, retryable: true },
-  OUTCOME_UNKNOWN: { number: 14, retryable: false },
-  DEADLINE_EXCEEDED: { number: 15, retryable: false },
-  PROTOCOL: { number: 16, retryable: false },
-  UNSUPPORTED_VERSION: { number: 17, retryable: false },
-  FENCED: { number: 18, retryable: false },
-  INTERNAL: { number: 19, retryable: false },
-  DEADLOCK: { number: 20, retryable: false },
-  UNAUTHENTICATED: { number: 21, retryable: false },
-  PERMISSION_DENIED: { number: 22, retryable: false },
-  POLICY_VIOLATION: { number: 23, retryable: false },
-} as const;
-
-/** An error code that members can send. See docs/reference/errors.md. */
-export type ErrorCode = keyof typeof errorCodes;
+import { brandClass, ConclaveError, type ErrorCode, type Outcome } from '@conclave/formats';
 
 const v8Error = Error as { stackTraceLimit?: number | undefined };
 
@@ -89,3 +54,13 @@ export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   POLICY_VIOLATION: 'The write breaks the schema or the policy of a configuration document.',
   INTERNAL: 'A bug in Conclave, which you should report, or an error that is newer than this client.',
 };
+
+/** Converts any exception to a ConclaveError. Unexpected exceptions are bugs and become INTERNAL. */
+export function asConclaveError(cause: unknown): ConclaveError {
+  if (ConclaveError.is(cause)) return cause;
+  if (cause instanceof ProtocolError) {
+    return new ConclaveError(cause.code, cause.message, { outcome: cause.outcome, details: cause.details, cause });
+  }
+  const message = cause instanceof Error ? cause.message : 'unknown error';
+  return new ConclaveError('INTERNAL', message, { outcome: 'unknown', cause });
+}

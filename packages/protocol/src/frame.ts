@@ -19,7 +19,7 @@ const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
 const memberFrame = list(MemberMessage, wireLimits.maxFrameMessages);
 
 /** Size of the longest array header that `joinFrames` writes. */
-const maxFrameHeaderBytes = 3;
+export const maxFrameHeaderBytes = 3;
 /** The header of a frame with one message. */
 const singleHeader = 0x91;
 /** Memory of a decoded field or list element, with its share of the object that holds it. */

@@ -1,4 +1,5 @@
 // Each schema has the same name as its type. Only the types are public: other packages use the codec functions.
+export { type ErrorCode, errorCodes, type Outcome } from '@conclave/formats';
 export * from './access/audit.ts';
 export * from './access/namespace-roles.ts';
 export {
@@ -10,8 +11,6 @@ export {
   printable,
 } from './access/permissions.ts';
 export * from './access/required-permissions.ts';
-export * from './binary-search.ts';
-export { brandClass } from './brand.ts';
 export * from './cluster-quotas.ts';
 export {
   canShareEntry,
@@ -34,26 +33,13 @@ export {
 } from './codec.ts';
 export type * from './command.ts';
 export { maxEntryCommands, noConnection } from './command.ts';
-export {
-  canBeNamespace,
-  configKeys,
-  documentPrefixOf,
-  findNamespaceProblem,
-  namespaceOfDocument,
-} from './config-keys.ts';
 export { isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
-export { inFairOrder } from './fair-order.ts';
-export * from './fair-share.ts';
 export type { Emergency } from './fields.ts';
 export { type Fence, initialRevision, type LeaseId, type Revision } from './fields.ts';
 export * from './frame.ts';
-export * from './id-map.ts';
-export { isJobLock, jobFolders, jobPrefixOf } from './job-locks.ts';
 export * from './join-secret.ts';
 export * from './join-token.ts';
-export { scanJson } from './json-scan.ts';
-export * from './latin1.ts';
 export { assertMutationEnabled, isMutationEnabled, type LevelRange, supportedLevels } from './level.ts';
 export * from './limits.ts';
 export type * from './lock-stats.ts';
@@ -76,7 +62,7 @@ export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
 export type * from './operations/internal.ts';
 export type * from './operations/keys.ts';
-export { compareBytes, electionKey, endOfPrefix, isReservedKey, rangeQuery } from './operations/keys.ts';
+export { isEmptyRange, rangeQuery, selects } from './operations/keys.ts';
 export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/lost-holds.ts';
@@ -88,14 +74,8 @@ export type * from './operations/rule-changes.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './protocol-version.ts';
-export { findRepeatedField } from './repeated-field.ts';
 export type { Review } from './review.ts';
-export { toExactText, truncateUtf8, utf8Length } from './schema/utf8.ts';
-export { isBytes } from './schema/violation.ts';
-export * from './secret-fields.ts';
 export { maxMetadataFields, maxProcessCharacters, processName, type SessionMetadata } from './session-metadata.ts';
-export { isSimilar, suggestName } from './similar-name.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, alarmSeverities, describeAlarm, isAboutLocks, statsLimits, statsSpans } from './stats.ts';
 export * from './stats-codec.ts';
-export * from './text-map.ts';

@@ -1,6 +1,6 @@
+import { fromLatin1, toLatin1, toUnicodeEscapes } from '@conclave/formats';
 import { ProtocolError } from './error.ts';
 import { isPlainSecret, joinSecretBytes } from './join-secret.ts';
-import { fromLatin1, toLatin1 } from './latin1.ts';
 import { memberUrlProblem } from './member-url.ts';
 
 /** Everything a new member needs to join. Keep it secret: until it is used, anyone can join with it. */
@@ -89,7 +89,7 @@ function parseSecret(secret: unknown): Uint8Array {
 
 /** A token is decoded with one character for each byte. */
 function escapeNonAscii(json: string): string {
-  return json.replaceAll(/[\u007f-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return json.replaceAll(/[\u007f-\uffff]/g, toUnicodeEscapes);
 }
 
 function toBase64url(bytes: Uint8Array): string {

@@ -1,13 +1,15 @@
+import { sizeLimits } from '@conclave/formats';
+
 /**
  * Limits on operations and on the replicated state. Members with different limits would diverge, so changing one
  * requires a new version.
  */
 export const limits = {
-  maxKeyBytes: 4_096,
+  maxKeyBytes: sizeLimits.maxKeyBytes,
   /** A value that a client of this protocol writes. */
-  maxValueBytes: 1_572_864,
+  maxValueBytes: sizeLimits.maxValueBytes,
   /** Size of one encoded operation, including a whole transaction. It must fit into a client frame. */
-  maxOperationBytes: 2_031_616,
+  maxOperationBytes: sizeLimits.maxOperationBytes,
   /** Any value. The etcd API can write one of this size if an admin has raised the quota `requestBytes`. */
   maxRaisedValueBytes: 10_485_760,
   maxRaisedOperationBytes: 10_944_512,
@@ -39,7 +41,7 @@ export const limits = {
   maxTtlMs: 300_000,
   /** TTL of a plain lease: 285 years, as in etcd. It is too long for `setTimeout`. */
   maxLeaseTtlMs: 9_000_000_000_000,
-  maxLockNameBytes: 1_024,
+  maxLockNameBytes: sizeLimits.maxLockNameBytes,
   maxLockDelayMs: 60_000,
   /** Lock waiters in the whole cluster. One log entry may grant all of them. */
   maxWaitingRequests: 50_000,
@@ -64,7 +66,7 @@ export const limits = {
   maxLeases: 200_000,
   maxLeasesPerCheckpoint: 4_096,
   sessionSecretHashBytes: 32,
-  maxSessionMetadataBytes: 1_024,
+  maxSessionMetadataBytes: sizeLimits.maxSessionMetadataBytes,
   /** Enough to resume all sessions of a connection in one log entry. */
   maxSessionsPerAttach: 256,
   maxIdempotencyKeyBytes: 128,
@@ -95,7 +97,7 @@ export const limits = {
   /** `ISSUER/SUBJECT`. OpenID Connect allows subjects of 255 ASCII characters. */
   maxPrincipalBytes: 384,
   maxClientNameBytes: 385,
-  maxReasonBytes: 512,
+  maxReasonBytes: sizeLimits.maxReasonBytes,
   /** Changes in one `rulesSet`. */
   maxRuleChanges: 1_024,
   /** Roles that admins define. The built-in roles and those of namespaces do not count. */
@@ -143,7 +145,7 @@ export const wireLimits = {
   maxRequestOverheadBytes: 1_024,
   sessionSecretBytes: 16,
   /** Enough for a JWT that lists 500 groups by UUID. */
-  maxCredentialsBytes: 32_768,
+  maxCredentialsBytes: sizeLimits.maxCredentialsBytes,
   maxSessionsPerConnection: 256,
   maxLeasesPerKeepalive: 1_024,
   maxHoldsPerKeepalive: 1_024,

@@ -1,7 +1,8 @@
+import { isBytes } from '@conclave/formats';
 import { limits } from './limits.ts';
 import { record } from './schema/primitives.ts';
 import type { Schema } from './schema/schema.ts';
-import { isBytes, tooLarge, wrongType } from './schema/violation.ts';
+import { tooLarge, wrongType } from './schema/violation.ts';
 
 /** Labels that a client chooses for its session. The cluster does not verify them. */
 export type SessionMetadata = Readonly<Record<string, string>>;

@@ -35,6 +35,8 @@ export const statsLimits = {
   maxAlarmDetailBytes: 256,
   maxClientDetails: 256,
   maxLabelsBytes: 1_024,
+  /** How long the alarm about a repair lasts. */
+  repairAlarmMs: 86_400_000,
 } as const;
 
 /** Count and latency percentiles in microseconds. The percentiles are `null` if the count is 0. */

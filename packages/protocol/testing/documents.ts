@@ -1,7 +1,8 @@
 // Generates the reference sections of docs/internals/protocol.md and docs/reference/errors.md from the schemas and
 // their doc comments.
 import { join } from 'node:path';
-import { type ErrorCode, errorCodes, errorDescriptions } from '../src/error.ts';
+import { type ErrorCode, errorCodes } from '@conclave/formats';
+import { errorDescriptions } from '../src/error.ts';
 import { limits, wireLimits } from '../src/limits.ts';
 import type { Schema, StructShape } from '../src/schema/schema.ts';
 import { type Definition, definitions, findComment, findName, readSource } from './definitions.ts';

@@ -1,4 +1,5 @@
-import { ClientFrameReader, type ClientMessage } from '@conclave/protocol';
+import { ClientFrameReader } from '../src/frame.ts';
+import type { ClientMessage } from '../src/messages/message.ts';
 
 /** Collects all messages of a frame from the reader that members use. */
 export function decodeClientFrame(frame: Uint8Array): readonly ClientMessage[] {

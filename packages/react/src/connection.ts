@@ -1,5 +1,6 @@
 import { type CallOptions, type Client, ConclaveError, type Entry, type Mirror } from '@conclave/client';
-import { asConclaveError, type Environment, onAbort, realEnvironment, sleep, unwrap } from '@conclave/client/internal';
+import { type Environment, onAbort, realEnvironment, sleep, unwrap } from '@conclave/client/internal';
+import { asConclaveError } from '@conclave/protocol';
 import { type Producer, Store } from './store.ts';
 
 /** Keys that components can follow. Sources with the same `id` share one mirror. */

@@ -1,4 +1,5 @@
 import { ConclaveError, type Entry, type Fence, type Revision, type StandardSchema } from '@conclave/client';
+import { unwrap } from '@conclave/client/internal';
 import {
   check,
   checkArgumentCount,
@@ -6,13 +7,12 @@ import {
   electionKey,
   freezeValue,
   guardDocument,
-  limits,
   parseDocument,
   refusalError,
   shortText,
+  sizeLimits,
   standardSchema,
-  unwrap,
-} from '@conclave/client/internal';
+} from '@conclave/formats';
 import type { Source } from './connection.ts';
 import { type Live, type LiveOptions, useLive } from './live.ts';
 
@@ -56,7 +56,7 @@ export function useKeys<Initial extends readonly KeyText[] | undefined = undefin
   options?: LiveOptions<Initial>,
 ): Live<readonly KeyText[] | Initial> {
   checkArgumentCount('useKeys', arguments, 2);
-  check('prefix', prefix, shortText(limits.maxKeyBytes));
+  check('prefix', prefix, shortText(sizeLimits.maxKeyBytes));
   const open: Source['open'] = (client, callOptions) => client.mirror({ prefix }, callOptions);
   return useLive({ id: `keys ${prefix}`, open }, (entries) => entries.map(toKeyText), options);
 }
@@ -67,7 +67,7 @@ export function useLeader<Initial extends LeaderText | null | undefined = undefi
   options?: LiveOptions<Initial>,
 ): Live<LeaderText | null | Initial> {
   checkArgumentCount('useLeader', arguments, 2);
-  check('name', name, shortText(limits.maxLockNameBytes, 1));
+  check('name', name, shortText(sizeLimits.maxLockNameBytes, 1));
   // Mirrors the key that `election.observe` watches, because only a mirror knows how stale it is.
   const open: Source['open'] = (client, callOptions) => {
     const { root, storedKey } = unwrap(client);

@@ -1,5 +1,6 @@
 import type { ConclaveError, Entry } from '@conclave/client';
-import { asConclaveError, checkedLater, checkPart } from '@conclave/client/internal';
+import { checkedLater, checkPart } from '@conclave/formats';
+import { asConclaveError } from '@conclave/protocol';
 import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react';
 import { loading, type Source } from './connection.ts';
 import { useConnection } from './provider.ts';

@@ -1,5 +1,5 @@
 import { type Client, ConclaveError } from '@conclave/client';
-import { callback, check, checkArgumentCount, checkedLater, checkPart } from '@conclave/client/internal';
+import { callback, check, checkArgumentCount, checkedLater, checkPart } from '@conclave/formats';
 import {
   createContext,
   createElement,

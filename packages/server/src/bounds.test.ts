@@ -10,14 +10,14 @@ import {
   defaultTuning as tuning,
 } from '@conclave/member';
 import { connectionBytes, poolLimits } from '@conclave/member/src/admission/limits.ts';
-import { memoryLevels } from '@conclave/member/src/admission/memory-controller.ts';
+import { memoryStages } from '@conclave/member/src/admission/memory-controller.ts';
 import { heapShares } from '@conclave/member/src/replication/state-capacity.ts';
 import { limits, statsSpans, wireLimits } from '@conclave/protocol';
 import { bounds as server } from './bounds.ts';
 import { stateCapacity } from './config/memory-budget.ts';
 import { memberEnvironment } from './config/process-settings.ts';
 
-const levels = Object.values(memoryLevels);
+const levels = Object.values(memoryStages);
 const mib = 2 ** 20;
 
 /** Each list must be strictly ascending. */

@@ -6,18 +6,10 @@ export {
   type RestoredMember,
   type RestoreOptions,
   restoreMember,
-  type TestRestoreResult,
   testRestore,
 } from './backup/restore.ts';
-export {
-  type ExportedData,
-  exportData,
-  type LogExtent,
-  type VerifiedData,
-  verifyData,
-} from './backup/stopped-member.ts';
+export { exportData, type LogExtent, type VerifiedData, verifyData } from './backup/stopped-member.ts';
 export { adminSocketPath } from './clients/admin-socket.ts';
-export { checkStart } from './config/check-start.ts';
 export {
   type MemberConfiguration,
   mergeConfiguration,
@@ -25,9 +17,9 @@ export {
   readConfigurationFile,
   toMemberOptions,
 } from './config/configuration.ts';
-export { checkPlace, findDirectoryConflict } from './config/identity.ts';
-export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
-export { isLoopback, listenAddresses, OptionError, parseEndpoint } from './config/options.ts';
+export { checkPlace, checkStart, findDirectoryConflict } from './config/identity.ts';
+export type { FoundingOptions, JoiningOptions } from './config/options.ts';
+export { isLoopback, listenAddresses, parseEndpoint } from './config/options.ts';
 export { settingsSchema, settingUsage, type WebhookSettings } from './config/settings.ts';
 export { type RunningMember, startMember } from './start-member.ts';
 export { CertificateChain } from './tls/certificate-chain.ts';

@@ -1,4 +1,3 @@
-import { loadJoinKeys } from '@conclave/client/internal';
 import type { EtcdApi } from '@conclave/etcd';
 import {
   asError,
@@ -11,6 +10,7 @@ import {
   ValueCache,
 } from '@conclave/member';
 import type { JoinKeys } from '@conclave/protocol';
+import { loadJoinKeys } from '@conclave/protocol/join-keys';
 import { hasMemberFile, quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { explainStateError } from './backup/state-errors.ts';

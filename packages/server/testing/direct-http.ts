@@ -2,8 +2,7 @@
 import { ProtocolError } from '@conclave/protocol';
 import { serveApi } from '../src/http/api.ts';
 import type { ApiHost } from '../src/http/context.ts';
-import { errorResponse } from '../src/http/error-response.ts';
-import type { HttpExchange, HttpResponse } from '../src/http/exchange.ts';
+import { errorResponse, type HttpExchange, type HttpResponse } from '../src/http/exchange.ts';
 
 export interface DirectRequest {
   readonly method: string;

@@ -7,7 +7,7 @@ import { modeSettings } from './members/modes.ts';
 import { simulateMembers } from './members/simulate.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
-import { type Level, levelOf, type Outcome, type SeedRange } from './worker.ts';
+import { type Mode, modeOf, type Outcome, type SeedRange } from './worker.ts';
 import { bundleWorker } from './worker-program.ts';
 
 const usage = `usage: npm run sim -- [options]
@@ -28,7 +28,7 @@ const usage = `usage: npm run sim -- [options]
   --bug NAME    Plant only this bug (repeatable)
   --starts N    Independent searches per bug (default: until the result is clear, at most 20)`;
 
-const levelNames = {
+const modeNames = {
   core: 'core alone',
   whole: 'whole members',
   rules: 'changing rules',
@@ -36,7 +36,7 @@ const levelNames = {
   repair: 'repairs',
 };
 
-type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level'>;
+type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'mode'>;
 
 await main();
 
@@ -76,9 +76,9 @@ async function main(): Promise<void> {
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);
   const plain = values.whole === values.core ? 'mixed' : values.whole ? 'whole' : 'core';
-  const level: Level = (['rules', 'config', 'repair'] as const).find((mode) => values[mode]) ?? plain;
+  const mode: Mode = (['rules', 'config', 'repair'] as const).find((flag) => values[flag]) ?? plain;
   const faultPhaseMs = parseInteger('seconds', values.seconds ?? '60') * 1_000;
-  const options: RunOptions = { members, faultPhaseMs, level };
+  const options: RunOptions = { members, faultPhaseMs, mode };
   if (seed === null) await runAll(from ?? 1, parseInteger('seeds', values.seeds), options);
   else await replay(seed, options, values.trace);
 }
@@ -92,11 +92,11 @@ function parseInteger(name: string, text: string): number {
   return value;
 }
 
-async function replay(seed: number, { members, level, faultPhaseMs }: RunOptions, trace: boolean): Promise<void> {
+async function replay(seed: number, { members, mode, faultPhaseMs }: RunOptions, trace: boolean): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
-  const mode = levelOf(seed, level);
-  if (mode !== 'core') {
-    const settings = modeSettings[mode](seed, members, faultPhaseMs);
+  const seedMode = modeOf(seed, mode);
+  if (seedMode !== 'core') {
+    const settings = modeSettings[seedMode](seed, members, faultPhaseMs);
     console.log(JSON.stringify(settings, null, 2));
     console.log(JSON.stringify(await simulateMembers(seed, settings, print), null, 2));
     return;
@@ -128,16 +128,16 @@ async function runAll(first: number, count: number, options: RunOptions): Promis
 
 function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number, options: RunOptions): void {
   const failed = outcomes.filter((outcome) => 'error' in outcome);
-  for (const [level, name] of Object.entries(levelNames)) {
-    const levelOutcomes = outcomes.filter(({ seed }) => levelOf(seed, options.level) === level);
-    if (levelOutcomes.length > 0) summarizeLevel(name, levelOutcomes);
+  for (const [mode, name] of Object.entries(modeNames)) {
+    const modeOutcomes = outcomes.filter(({ seed }) => modeOf(seed, options.mode) === mode);
+    if (modeOutcomes.length > 0) summarizeMode(name, modeOutcomes);
   }
   console.log(`${outcomes.length - failed.length} seeds passed, ${failed.length} failed, in ${seconds.toFixed(1)} s`);
   process.exitCode = failed.length > 0 || outcomes.length < seeds ? 1 : 0;
 }
 
 /** Prints the counters summed over all runs, which shows whether each fault actually occurred. */
-function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
+function summarizeMode(name: string, outcomes: readonly Outcome[]): void {
   const totals = new Map<string, number>();
   const add = (label: string, value: unknown): void => {
     if (typeof value === 'number') totals.set(label, (totals.get(label) ?? 0) + value);
@@ -151,7 +151,7 @@ function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
   console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds per CPU second`);
 }
 
-function commandFor(seed: number, { members, level, faultPhaseMs }: RunOptions): string {
+function commandFor(seed: number, { members, mode, faultPhaseMs }: RunOptions): string {
   const size = members === null ? '' : ` --members ${members}`;
-  return `npm run sim -- --${levelOf(seed, level)} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
+  return `npm run sim -- --${modeOf(seed, mode)} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
 }

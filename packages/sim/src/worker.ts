@@ -5,14 +5,14 @@ import { simulateMembers } from './members/simulate.ts';
 import { type RunReport, simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
-export type Level = 'core' | MemberMode | 'mixed';
+export type Mode = 'core' | MemberMode | 'mixed';
 
 /** Every `step`-th seed from `first` to `last`. */
 export interface SeedRange {
   readonly first: number;
   readonly last: number;
   readonly step: number;
-  readonly level: Level;
+  readonly mode: Mode;
   readonly members: number | null;
   readonly faultPhaseMs: number;
 }
@@ -22,13 +22,13 @@ export type Outcome = { readonly seed: number; readonly cpuMs: number } & (
   | { readonly error: string }
 );
 
-/** Every fifth seed runs whole members, which gives both levels about the same CPU time. */
+/** Every fifth seed runs whole members, which gives both modes about the same CPU time. */
 const wholeEvery = 5;
 /** A quarter of those change the access rules, a quarter have managed configuration, and a quarter damage disks. */
 const modeEvery = 20;
 
-export function levelOf(seed: number, level: Level): Exclude<Level, 'mixed'> {
-  if (level !== 'mixed') return level;
+export function modeOf(seed: number, mode: Mode): Exclude<Mode, 'mixed'> {
+  if (mode !== 'mixed') return mode;
   if (seed % modeEvery === 0) return 'rules';
   if (seed % modeEvery === modeEvery / 2) return 'config';
   if (seed % modeEvery === modeEvery - wholeEvery) return 'repair';
@@ -53,8 +53,8 @@ async function attempt(seed: number, range: SeedRange): Promise<Outcome> {
   return { seed, cpuMs: (user + system) / 1_000, ...result };
 }
 
-async function run(seed: number, { members, level, faultPhaseMs }: SeedRange): Promise<RunReport | MemberRunReport> {
-  const mode = levelOf(seed, level);
-  if (mode !== 'core') return simulateMembers(seed, modeSettings[mode](seed, members, faultPhaseMs));
+async function run(seed: number, { members, mode, faultPhaseMs }: SeedRange): Promise<RunReport | MemberRunReport> {
+  const seedMode = modeOf(seed, mode);
+  if (seedMode !== 'core') return simulateMembers(seed, modeSettings[seedMode](seed, members, faultPhaseMs));
   return simulate(seed, settingsFor(seed, members, faultPhaseMs));
 }

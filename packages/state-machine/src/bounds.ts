@@ -1,6 +1,8 @@
 // Limits and per-client quotas of the replicated state, in addition to the protocol's `limits`. They affect the result
 // of applying an entry, so changing one requires a new command version.
-import { FairShare, type Flow, FlowShare, limits, ProtocolError } from '@conclave/protocol';
+
+import { FairShare, FlowShare } from '@conclave/formats';
+import { type Flow, limits, ProtocolError } from '@conclave/protocol';
 
 /** Upper bound on the encoded size of an entry, event or result, excluding keys and values. */
 export const overheadBytes = 64;

@@ -1,6 +1,6 @@
+import { struct, uint } from '@conclave/formats/fields';
 import { initialRevision, type LeaseId, type Revision } from '@conclave/protocol';
 import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
-import { struct, uint } from './encoding/fields.ts';
 import type { Hash64 } from './encoding/hash.ts';
 
 export class Counters implements StoredRecord {

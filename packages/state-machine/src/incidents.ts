@@ -1,11 +1,11 @@
 // The outages, elections, repairs, alarms and administrative actions that the timeline shows. Each kind has its own
 // bound, so an alarm that keeps returning pushes out only its own past.
 
-import { type Incident, type IncidentSet, inFairOrder, limits } from '@conclave/protocol';
+import { inFairOrder, toLatin1 } from '@conclave/formats';
+import { bytes, list, nullable, oneOf, struct, text, uint } from '@conclave/formats/fields';
+import { type Incident, type IncidentSet, limits } from '@conclave/protocol';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
-import { bytes, list, nullable, oneOf, struct, text, uint } from './encoding/fields.ts';
-import { toLatin1 } from './encoding/key-bytes.ts';
 import type { PrefixQuotas } from './quotas/prefix-quotas.ts';
 
 /** The incidents of one kind, in the order in which they were first recorded. */

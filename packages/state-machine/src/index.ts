@@ -1,16 +1,14 @@
 export type { AccessRules } from './access/rules.ts';
 export { validateIssuer } from './access/validation.ts';
 export type { Applied } from './apply.ts';
-export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
+export type { DeadlineChange, Notification } from './apply-context.ts';
 export { leaseAdvice, maxCachedResponseBytes, maxComparedBytes, maxTxnResponseBytes } from './bounds.ts';
-export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
-export type { Deadlines, LeaseDeadline } from './deadlines.ts';
+export { StateLoader, type StateRecord } from './checkpoint/load.ts';
+export type { LeaseDeadline } from './deadlines.ts';
 export type { Digest } from './encoding/digest.ts';
-export { fromLatin1, toLatin1 } from './encoding/key-bytes.ts';
 export type { Change } from './encoding/record.ts';
 export {
   DamagedStateError,
-  type ErrorResponse,
   FailedCommandError,
   isDiskFault,
   type Response,
@@ -23,7 +21,6 @@ export type { HistoryDemand, HistoryPage, Need } from './keys/history.ts';
 export type { RestrictedNamespacesInUse } from './keys/namespaces-in-use.ts';
 export type { FirstByRevision } from './keys/range.ts';
 export { mayBeManaged, type ReviewSubject } from './keys/review.ts';
-export type { Sweep } from './keys/sweeper.ts';
 export { assertLevelSupported } from './level.ts';
 export { isElection, isStandby, lockKey, parseLockKey, processIn } from './locks/lock.ts';
 export type { Backlog } from './locks/lock-view.ts';
@@ -36,7 +33,6 @@ export {
   estimateMemory,
   estimateResponseMemory,
   findPayer,
-  type MemoryCounts,
   type MemoryUse,
   maxInflatedResponseBytes,
   putsOf,
@@ -51,8 +47,4 @@ export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export type { Repair } from './repair.ts';
 export { reincarnation } from './restore.ts';
-export {
-  type AppliedPosition,
-  type Checkpoint,
-  StateMachine,
-} from './state-machine.ts';
+export { type Checkpoint, StateMachine } from './state-machine.ts';

@@ -1,10 +1,10 @@
 // The cluster level. A command that behaves differently from some level on reads it from the state.
 
+import { struct, uint } from '@conclave/formats/fields';
 import type { ClusterLevel, ClusterLevelResult } from '@conclave/protocol';
 import type { ApplyContext } from './apply-context.ts';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
-import { struct, uint } from './encoding/fields.ts';
 import type { Hash64 } from './encoding/hash.ts';
 import { UnsupportedLevelError } from './errors.ts';
 

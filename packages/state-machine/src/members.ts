@@ -1,6 +1,7 @@
 // The replicated member table and cluster settings. The table holds the desired membership, and the leader changes the
 // Raft configuration to match it.
 
+import { boolean, bytes, list, nullable, oneOf, struct, text, uint } from '@conclave/formats/fields';
 import {
   type ClusterSet,
   type ClusterSetResult,
@@ -21,7 +22,6 @@ import {
 import type { ApplyContext } from './apply-context.ts';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
-import { boolean, bytes, list, nullable, oneOf, struct, text, uint } from './encoding/fields.ts';
 import type { Hash64 } from './encoding/hash.ts';
 import { checkIntact, limitExceeded } from './errors.ts';
 import type { LevelRecord } from './level.ts';

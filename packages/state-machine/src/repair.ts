@@ -1,9 +1,9 @@
 // The replacement of a damaged member at its own request (docs/decisions/repair.md). At most one repair is open.
 
+import { boolean, struct, text, uint } from '@conclave/formats/fields';
 import type { MemberRepair, MemberRepairClose } from '@conclave/protocol';
 import type { ApplyContext } from './apply-context.ts';
 import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
-import { boolean, struct, text, uint } from './encoding/fields.ts';
 import type { Hash64 } from './encoding/hash.ts';
 import { type MemberState, replaceMember } from './members.ts';
 

@@ -1,25 +1,26 @@
-import {
-  type ClusterResource,
-  type HoldRef,
-  type Incident,
-  type KeyRange,
-  type LeaseDescription,
-  type LeaseId,
-  type LockName,
-  type LockRequestId,
-  type Operation,
-  type Query,
-  type Result,
-  type Revision,
-  type RevisionEvents,
-  type Txn,
+import { fromLatin1, toLatin1 } from '@conclave/formats';
+import type {
+  ClusterResource,
+  HoldRef,
+  Incident,
+  KeyRange,
+  LeaseDescription,
+  LeaseId,
+  LockName,
+  LockRequestId,
+  Operation,
+  Query,
+  Result,
+  Revision,
+  RevisionEvents,
+  Txn,
 } from '@conclave/protocol';
 import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
 import { flush } from './checkpoint/flush.ts';
 import { type Deadlines, listDeadlines } from './deadlines.ts';
 import type { Digest } from './encoding/digest.ts';
-import { allUserKeys, fromLatin1, prefixEnd, spanOf, toLatin1 } from './encoding/key-bytes.ts';
+import { allUserKeys, prefixEnd, spanOf } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { catchProtocolError, type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault } from './errors.ts';
 import { giveUp, readInSteps } from './incremental-read.ts';

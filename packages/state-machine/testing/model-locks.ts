@@ -1,6 +1,7 @@
 // Lock operations of the reference model. After each change, the model scans all waiters for one that can be granted.
+
+import { electionKey } from '@conclave/formats';
 import {
-  electionKey,
   type LockAcquire,
   type LockClaim,
   type LockConvert,

@@ -1,12 +1,7 @@
 // Generates random logs with all modeled operations, including malformed entries, duplicates and unknown IDs.
-import {
-  type Compare,
-  electionKey,
-  type Operation,
-  type Range,
-  type Relation,
-  type TxnOperation,
-} from '@conclave/protocol';
+
+import { electionKey } from '@conclave/formats';
+import type { Compare, Operation, Range, Relation, TxnOperation } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import type { Model } from './model.ts';
 import { between, compact, everything, one, put, range, remove, sessionOpen } from './operations.ts';

@@ -1,20 +1,12 @@
-export {
-  maxEntryBytes,
-  maxKeyBytes,
-  maxPersistBytes,
-  maxSnapshotChunkBytes,
-  maxSnapshotExports,
-  maxValueBytes,
-} from './bounds.ts';
 export { exists } from './directory/file-system.ts';
 export { isStateName, keyFileName } from './directory/layout.ts';
 export { listMovedAside, moveAside } from './directory/move-aside.ts';
 export { quarantineDirectory } from './directory/quarantine.ts';
-export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
+export { createReadOnlyCopy } from './directory/read-only-copy.ts';
 export { RepairFiles } from './directory/repair.ts';
 export { findUnreadableFile, type UnreadableFile } from './directory/unreadable.ts';
-export { type InitOptions, initStorage, type RestoredState } from './init.ts';
-export { discardUnusedStorage, hasMemberFile, type OpenOptions, openStorage, readIdentity } from './open.ts';
+export { initStorage } from './init.ts';
+export { discardUnusedStorage, hasMemberFile, openStorage, readIdentity } from './open.ts';
 export type { SnapshotHead } from './snapshot/chunk.ts';
 export {
   openSnapshotFile,
@@ -28,9 +20,7 @@ export {
   type Damage,
   type Identity,
   type LogStore,
-  type Quarantine,
   type QuarantineCause,
-  type RecoveredLog,
   type RepairMarker,
   type RepairStore,
   type RewriteRecord,

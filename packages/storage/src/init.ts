@@ -2,20 +2,20 @@ import { randomUUID } from 'node:crypto';
 import { chmod, mkdir, realpath, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Configuration, Index, LogPosition, Term } from '@conclave/core';
-import { makeDirectory, renameDurably, syncDirectory } from '@conclave/trust/files';
+import { makeDirectory, renameDurably, syncDirectory } from '@conclave/files/output';
 import { defaultReserveBytes } from './bounds.ts';
 import { assertOwnDirectory, directoryMode, fileMode, lockDirectory } from './directory/file-system.ts';
 import { classifyDirectory, encodeMemberFile, type Layout, layoutOf, stateDatabase } from './directory/layout.ts';
 import { fillReserve } from './directory/reserve.ts';
 import { assertIdentity } from './identity.ts';
-import { assertUnlocked, createLevel, type Level, type LevelOptions } from './leveldb/open-level.ts';
+import { assertUnlocked, createDatabase, type Database, type DatabaseOptions } from './leveldb/database.ts';
 import { createAnchor } from './log/anchor.ts';
 import { chainAfterSnapshot, encodeMeta, initialChain } from './log/meta.ts';
 import { metaKey } from './log/record.ts';
 import { initialVotingState } from './log/voting-state.ts';
 import { encodeCheckpoint } from './state/checkpoint-record.ts';
+import { DiskState } from './state/disk-state.ts';
 import { checkpointKey } from './state/keys.ts';
-import { LevelState } from './state/level-state.ts';
 import type { Identity, StateStore, StoreIdentity } from './storage.ts';
 import { asStorageError, assertUse, StorageError } from './storage-error.ts';
 
@@ -120,14 +120,14 @@ function summarizeNames(names: readonly string[]): string {
 
 /** Deletes an unfinished initialization. Rejects with `locked` if another process is still working on it. */
 async function discard(layout: Layout): Promise<void> {
-  for (const level of [layout.log, stateDatabase(layout, 0)]) {
+  for (const db of [layout.log, stateDatabase(layout, 0)]) {
     try {
-      await assertUnlocked(level);
+      await assertUnlocked(db);
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== 'corrupt') throw error;
       // This database had not been created yet.
     }
-    await rm(level.directory, { recursive: true, force: true });
+    await rm(db.directory, { recursive: true, force: true });
   }
   // Delete the markers last, so that the leftovers are still recognized after another crash.
   for (const file of [layout.anchor, layout.reserve, layout.initializing, layout.restoring]) {
@@ -158,9 +158,9 @@ async function createStores(
   });
   await createStore(layout.log, metaKey, meta);
   const record = { storeUuid: member.storeUuid, generation: 0, checkpoint: null };
-  await createStore(stateDatabase(layout, 0), checkpointKey, encodeCheckpoint(record), async (level) => {
+  await createStore(stateDatabase(layout, 0), checkpointKey, encodeCheckpoint(record), async (db) => {
     if (restored === undefined) return;
-    const state = new LevelState(level, record);
+    const state = new DiskState(db, record);
     try {
       await restored.writeInto(state);
     } finally {
@@ -177,18 +177,18 @@ async function createStores(
 
 /** Creates a database that survives a power loss. That takes one synced write and a sync of its directory. */
 async function createStore(
-  options: LevelOptions,
+  options: DatabaseOptions,
   key: Buffer,
   value: Buffer,
-  fill?: (level: Level) => Promise<void>,
+  fill?: (db: Database) => Promise<void>,
 ): Promise<void> {
   await mkdir(options.directory, { mode: directoryMode });
-  const level = await createLevel(options);
+  const db = await createDatabase(options);
   try {
-    await level.put(key, value, { sync: true });
-    await fill?.(level);
+    await db.put(key, value, { sync: true });
+    await fill?.(db);
   } finally {
-    await level.close();
+    await db.close();
   }
   await syncDirectory(options.directory);
 }

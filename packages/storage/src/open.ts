@@ -1,6 +1,6 @@
 import { chmod, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { replaceDataFile } from '@conclave/trust/files';
+import { replaceDataFile } from '@conclave/files/output';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
 import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
 import {
@@ -17,28 +17,28 @@ import { readQuarantine } from './directory/quarantine.ts';
 import { dropReserve, fillReserve, freeBytes, reserveIntact } from './directory/reserve.ts';
 import { uuidBytes } from './encoding.ts';
 import { assertIdentity, describeIdentity, sameIdentity } from './identity.ts';
-import type { Inspection } from './leveldb/inspect.ts';
 import {
   assertUnlocked,
-  type Level,
-  type LevelOptions,
-  openLevel,
+  type Database,
+  type DatabaseOptions,
+  openDatabase,
+  openTrial,
   staggerWriteBuffer,
-  verifyLevel,
-} from './leveldb/open-level.ts';
-import { openTrial } from './leveldb/trial.ts';
+  verifyDatabase,
+} from './leveldb/database.ts';
+import type { Inspection } from './leveldb/inspect.ts';
 import { AnchorFile } from './log/anchor.ts';
-import { LevelLog } from './log/level-log.ts';
+import { DiskLog } from './log/disk-log.ts';
 import type { LogMeta } from './log/meta.ts';
 import { readMeta, type VerifiedLog, verifyLog } from './log/read.ts';
 import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
 import { assertPresent, scrubDirectory } from './scrub.ts';
 import { SerialQueue } from './serial-queue.ts';
-import { levelBackend } from './snapshot/level-snapshots.ts';
+import { diskBackend } from './snapshot/disk-snapshots.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
+import { DiskState } from './state/disk-state.ts';
 import { checkpointKey } from './state/keys.ts';
-import { LevelState } from './state/level-state.ts';
 import type { Identity, Pace, RecoveredLog, Space, StateStore, Storage, StoreIdentity } from './storage.ts';
 import { asStorageError, isErrno, StorageError } from './storage-error.ts';
 
@@ -106,13 +106,13 @@ async function open(
   noteTornBatch(notes, inspectedState);
 
   // A failed call can make LevelDB read the originals differently, so they are checked too.
-  const logLevel = await openLevel(staggerWriteBuffer(layout.log, member.memberId), inspection);
-  opened.push(logLevel);
-  const log = await checkLog(logLevel, anchor, member);
+  const logDb = await openDatabase(staggerWriteBuffer(layout.log, member.memberId), inspection);
+  opened.push(logDb);
+  const log = await checkLog(logDb, anchor, member);
   const { firstIndexes, meta } = log;
-  const stateLevel = await openLevel(staggerWriteBuffer(state, member.memberId), inspectedState);
-  opened.push(stateLevel);
-  const { levelState, recovered } = await checkState(stateLevel, log, member);
+  const stateDb = await openDatabase(staggerWriteBuffer(state, member.memberId), inspectedState);
+  opened.push(stateDb);
+  const { diskState, recovered } = await checkState(stateDb, log, member);
 
   // A crash may have left the anchor behind the log. Update it now, because Raft can repeat a vote or an
   // acknowledgement from the log without writing again.
@@ -123,12 +123,12 @@ async function open(
   notes.push(...(await removeUnusedStates(layout, basename(state.directory))));
 
   const lowSpaceBytes = options.lowSpaceBytes ?? defaultLowSpaceBytes;
-  const snapshots = new Snapshots(levelBackend({ layout, member, lowSpaceBytes }), levelState);
-  const storage = new LevelStorage({
+  const snapshots = new Snapshots(diskBackend({ layout, member, lowSpaceBytes }), diskState);
+  const storage = new DiskStorage({
     layout,
     member,
     level,
-    log: new LevelLog({ level: logLevel, anchor, meta, recovered, firstIndexes, stateSwitch: snapshots }),
+    log: new DiskLog({ db: logDb, anchor, meta, recovered, firstIndexes, stateSwitch: snapshots }),
     snapshots,
     notes,
     reserveBytes,
@@ -227,7 +227,7 @@ async function inspectLog(
   await chmod(layout.directory, directoryMode);
   // Check the lock first, so that a directory in use is never reported as corrupt. The log is always opened first.
   await assertUnlocked(layout.log);
-  const inspection = await verifyLevel(layout.log, uuidBytes(member.storeUuid));
+  const inspection = await verifyDatabase(layout.log, uuidBytes(member.storeUuid));
   noteTornBatch(notes, inspection);
   const needed = openSlackBytes + inspection.logBytes + stateWriteBufferBytes;
   if ((await freeBytes(layout.directory)) < needed && (await reserveIntact(layout.reserve, reserveBytes))) {
@@ -247,7 +247,7 @@ async function checkCopies(
   anchor: AnchorFile,
   member: StoreIdentity,
   { checkFormat }: OpenOptions,
-): Promise<{ readonly state: LevelOptions; readonly inspectedState: Inspection }> {
+): Promise<{ readonly state: DatabaseOptions; readonly inspectedState: Inspection }> {
   await rm(layout.trial, { recursive: true, force: true });
   try {
     await using logCopy = await openTrial(layout.trial, layout.log, inspectedLog);
@@ -255,12 +255,12 @@ async function checkCopies(
     // The log's meta record selects the state generation.
     const state = stateDatabase(layout, log.meta.stateGeneration);
     await assertUnlocked(state);
-    const inspectedState = await verifyLevel(state, uuidBytes(member.storeUuid));
+    const inspectedState = await verifyDatabase(state, uuidBytes(member.storeUuid));
     await using stateCopy = await openTrial(layout.trial, state, inspectedState);
-    const { levelState } = await checkState(stateCopy, log, member);
-    const damage = await levelState.scrubBlobs(async () => {});
+    const { diskState } = await checkState(stateCopy, log, member);
+    const damage = await diskState.scrubBlobs(async () => {});
     if (damage !== null) throw new StorageError('corrupt', damage);
-    checkFormat?.(levelState);
+    checkFormat?.(diskState);
     return { state, inspectedState };
   } finally {
     await rm(layout.trial, { recursive: true, force: true });
@@ -271,21 +271,21 @@ interface CheckedLog extends VerifiedLog {
   readonly meta: LogMeta;
 }
 
-async function checkLog(level: Level, anchor: AnchorFile, member: StoreIdentity): Promise<CheckedLog> {
-  const meta = await readMeta(level);
+async function checkLog(db: Database, anchor: AnchorFile, member: StoreIdentity): Promise<CheckedLog> {
+  const meta = await readMeta(db);
   assertSameOwner('log', meta, member);
   checkAgainstAnchor(meta, anchor.newest.votingState);
-  return { meta, ...(await verifyLog(level, meta)) };
+  return { meta, ...(await verifyLog(db, meta)) };
 }
 
 async function checkState(
-  level: Level,
+  db: Database,
   { meta, terms }: CheckedLog,
   member: StoreIdentity,
-): Promise<{ readonly recovered: RecoveredLog; readonly levelState: LevelState }> {
-  const record = await readCheckpoint(level);
+): Promise<{ readonly recovered: RecoveredLog; readonly diskState: DiskState }> {
+  const record = await readCheckpoint(db);
   const recovered = reconcile(meta, terms, record, member);
-  return { recovered, levelState: await LevelState.open(level, record) };
+  return { recovered, diskState: await DiskState.open(db, record) };
 }
 
 function noteTornBatch(notes: string[], { torn }: Inspection): void {
@@ -299,18 +299,18 @@ async function removeUnusedStates(layout: Layout, current: string): Promise<stri
   return unused.map((name) => `removed unused ${name}/, left over from a snapshot transfer`);
 }
 
-async function readCheckpoint(level: Level): Promise<CheckpointRecord> {
-  const value = await level.get(checkpointKey);
+async function readCheckpoint(db: Database): Promise<CheckpointRecord> {
+  const value = await db.get(checkpointKey);
   if (value === undefined) throw new StorageError('corrupt', 'The state is damaged: it has no checkpoint record');
   return decodeCheckpoint(value);
 }
 
-interface LevelStorageParts {
+interface DiskStorageParts {
   readonly layout: Layout;
   readonly member: StoreIdentity;
   readonly level: number;
-  readonly log: LevelLog;
-  readonly snapshots: Snapshots<LevelState>;
+  readonly log: DiskLog;
+  readonly snapshots: Snapshots<DiskState>;
   readonly notes: readonly string[];
   readonly reserveBytes: number;
   readonly lowSpaceBytes: number;
@@ -319,19 +319,19 @@ interface LevelStorageParts {
   readonly release: () => void;
 }
 
-class LevelStorage implements Storage {
+class DiskStorage implements Storage {
   readonly identity: Identity;
   readonly storeUuid: string;
-  readonly log: LevelLog;
-  readonly snapshots: Snapshots<LevelState>;
+  readonly log: DiskLog;
+  readonly snapshots: Snapshots<DiskState>;
   readonly notes: readonly string[];
-  readonly #parts: LevelStorageParts;
+  readonly #parts: DiskStorageParts;
   readonly #levelChanges = new SerialQueue();
   #level: number;
   #reserveIntact: boolean;
   #closing: Promise<void> | null = null;
 
-  constructor(parts: LevelStorageParts) {
+  constructor(parts: DiskStorageParts) {
     const { member, log, snapshots, notes } = parts;
     this.identity = { clusterId: member.clusterId, memberId: member.memberId };
     this.storeUuid = member.storeUuid;
@@ -343,7 +343,7 @@ class LevelStorage implements Storage {
     this.#reserveIntact = parts.reserveIntact;
   }
 
-  get state(): LevelState {
+  get state(): DiskState {
     return this.snapshots.state;
   }
 

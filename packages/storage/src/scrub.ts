@@ -2,10 +2,10 @@ import { readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { type Layout, readMemberFile, stateDatabase } from './directory/layout.ts';
 import { uuidBytes } from './encoding.ts';
-import { scrubLevel } from './leveldb/inspect.ts';
+import { scrubDatabase } from './leveldb/inspect.ts';
 import { AnchorFile } from './log/anchor.ts';
 import { assertSameOwner } from './recovery.ts';
-import type { LevelState } from './state/level-state.ts';
+import type { DiskState } from './state/disk-state.ts';
 import type { Pace, StoreIdentity } from './storage.ts';
 import { isErrno, StorageError } from './storage-error.ts';
 
@@ -17,21 +17,22 @@ import { isErrno, StorageError } from './storage-error.ts';
 export async function scrubDirectory(
   layout: Layout,
   member: StoreIdentity,
-  state: () => LevelState,
+  state: () => DiskState,
   pace: Pace,
 ): Promise<string | null> {
   const marker = uuidBytes(member.storeUuid);
-  const damage = (await scrubLevel(layout.log, marker, pace)) ?? (await scrubSmallFiles(layout, member));
+  const damage = (await scrubDatabase(layout.log, marker, pace)) ?? (await scrubSmallFiles(layout, member));
   if (damage !== null) return damage;
   const scrubbed = state();
   const stateDamage =
-    (await scrubLevel(stateDatabase(layout, scrubbed.generation), marker, pace)) ?? (await scrubbed.scrubBlobs(pace));
+    (await scrubDatabase(stateDatabase(layout, scrubbed.generation), marker, pace)) ??
+    (await scrubbed.scrubBlobs(pace));
   // Installing a snapshot deletes the previous generation.
   return state() === scrubbed ? stateDamage : null;
 }
 
 /** Rejects with `corrupt` if a part of an open directory is gone. Writes to its deleted files would still succeed. */
-export async function assertPresent(layout: Layout, state: () => LevelState): Promise<void> {
+export async function assertPresent(layout: Layout, state: () => DiskState): Promise<void> {
   const { generation } = state();
   const found = await readdir(layout.directory).catch((error: unknown) => {
     if (isErrno(error, 'ENOENT')) throw new StorageError('corrupt', 'The data directory has been deleted');

@@ -275,12 +275,3 @@ export interface Storage {
 export function compareAcknowledged(a: Acknowledged, b: Acknowledged): number {
   return a.term - b.term || a.index - b.index;
 }
-
-/** Portable `Buffer.compare`. For short keys it is also faster than the native call. */
-export function compareBytes(a: Uint8Array, b: Uint8Array): number {
-  const length = Math.min(a.length, b.length);
-  for (let i = 0; i < length; i++) {
-    if (a[i] !== b[i]) return a[i]! - b[i]!;
-  }
-  return a.length - b.length;
-}

@@ -6,7 +6,7 @@ import {
   milliseconds,
   oneOf,
   type Rules,
-} from '@conclave/client/internal';
+} from '@conclave/formats';
 import type { TestCluster, TestClusterOptions } from './test-cluster.ts';
 import { TestClusterHandle } from './test-cluster-handle.ts';
 

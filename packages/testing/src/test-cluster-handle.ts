@@ -1,16 +1,8 @@
 import type { Client, ConnectOptions } from '@conclave/client';
-import {
-  array,
-  bindMethods,
-  callback,
-  check,
-  checkArgumentCount,
-  integer,
-  milliseconds,
-  realEnvironment,
-} from '@conclave/client/internal';
+import { realEnvironment } from '@conclave/client/internal';
 import { Controller, review } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
+import { array, bindMethods, callback, check, checkArgumentCount, integer, milliseconds } from '@conclave/formats';
 import type { Environment } from '@conclave/member';
 import { clientUrls, MemberCluster, VirtualTime } from '@conclave/member/in-memory';
 import { sha256 } from '@noble/hashes/sha2.js';

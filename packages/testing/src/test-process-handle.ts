@@ -1,16 +1,6 @@
 import type { Client, ConnectOptions } from '@conclave/client';
-import {
-  bindMethods,
-  callRules,
-  check,
-  checkArgumentCount,
-  checkOptions,
-  createClient,
-  type Environment,
-  milliseconds,
-  onAbort,
-  realEnvironment,
-} from '@conclave/client/internal';
+import { callRules, createClient, type Environment, onAbort, realEnvironment } from '@conclave/client/internal';
+import { bindMethods, check, checkArgumentCount, checkOptions, milliseconds } from '@conclave/formats';
 import { type MemberCluster, VirtualProcess, type VirtualTime } from '@conclave/member/in-memory';
 import { MemorySocket } from './connection.ts';
 import type { SleepOptions, TestProcess } from './test-process.ts';

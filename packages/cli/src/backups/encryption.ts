@@ -3,10 +3,10 @@ import { createReadStream } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { createDecrypter } from '@conclave/config/internal';
+import { messageOf } from '@conclave/formats';
 import { StorageError } from '@conclave/storage';
 import { UsageError } from '../exit.ts';
 import { readIdentityFile } from '../identity-file.ts';
-import { formatError } from '../output.ts';
 
 const ageMagic = Buffer.from('age-encryption.org/');
 /** Matches a header that is followed by at least a nonce and an authentication tag. */
@@ -39,7 +39,7 @@ export async function decryptWith(identityFile: string, label: string): Promise<
     try {
       yield* await decrypter.decrypt(readStream(path));
     } catch (cause) {
-      const reason = formatError(cause);
+      const reason = messageOf(cause);
       if (reason.startsWith('no identity matched')) throw new UsageError(`no key in ${identityFile} decrypts ${label}`);
       throw new StorageError('bad-snapshot', `${label} is damaged and cannot be decrypted: ${reason}`, { cause });
     }

@@ -1,7 +1,6 @@
 import { UsageError } from '../exit.ts';
-import { openDirectory } from './directory-store.ts';
 import type { BucketOptions } from './s3-store.ts';
-import type { BackupStore } from './store.ts';
+import { type BackupStore, openDirectory } from './store.ts';
 
 /** A file or folder. `path` is local if `bucket` is `null`, and otherwise a key with no slash at either end. */
 export interface Location {

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { writeOutputFile } from '@conclave/trust/files';
+import { writeOutputFile } from '@conclave/files/output';
 
 export const metricsName = 'conclave_backup.prom';
 const namePattern = /^conclave_backup(?:-[\w.-]+)?\.prom$/;

@@ -1,6 +1,6 @@
 // The name of a scheduled backup says whose it is, because an encrypted file says that only to the holder of the key.
 import { createHash } from 'node:crypto';
-import { originalClusterId } from '@conclave/client/internal';
+import { originalClusterId } from '@conclave/protocol';
 import { type InspectedSnapshot, inspectSnapshot } from '@conclave/server';
 import type { BackupStore } from './store.ts';
 

@@ -1,7 +1,9 @@
 // Decides which of a cluster's backups may go. A file counts toward --keep only after it has been read.
+
+import { messageOf } from '@conclave/formats';
 import { inspectSnapshot } from '@conclave/server';
 import { openSnapshotFile, StorageError } from '@conclave/storage';
-import { formatError, printError } from '../output.ts';
+import { printError } from '../output.ts';
 import { readHeaderMac } from './encryption.ts';
 import { listBackups, ownerOf } from './names.ts';
 import { TransientError } from './retry.ts';
@@ -37,7 +39,7 @@ export async function findExpired(store: BackupStore, newest: Newest, keep: numb
       reliesOnHeaders ||= isEncrypted;
     } catch (error) {
       if (error instanceof TransientError) throw error;
-      const reason = error instanceof StorageError ? error.found : formatError(error);
+      const reason = error instanceof StorageError ? error.found : messageOf(error);
       printError(`conclave snapshot: ${name} does not count toward --keep: ${reason}`);
     }
   }

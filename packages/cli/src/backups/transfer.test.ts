@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { StorageError } from '@conclave/storage';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { openDirectory } from './directory-store.ts';
 import { encryptTo } from './encryption.ts';
+import { openDirectory } from './store.ts';
 import { storeBackup, withBackup } from './transfer.ts';
 
 test('an encrypted backup opens only with its key, and a damaged or forged copy is refused', async () => {

@@ -4,12 +4,12 @@ import { createReadStream, statSync } from 'node:fs';
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { openOutputFile, type TemporaryPath, temporaryPath } from '@conclave/files/output';
+import { messageOf } from '@conclave/formats';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
-import { openOutputFile, type TemporaryPath, temporaryPath } from '@conclave/trust/files';
 import { type FlagTable, parsed, text } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
-import { formatError } from '../output.ts';
 import { decryptWith, isEncrypted } from './encryption.ts';
 import { type Location, openStore, parseLocation, storeTimeoutMs } from './location.ts';
 import { retry } from './retry.ts';
@@ -53,7 +53,7 @@ export async function storeBackup(
   const actual = await hashTransfer(timeoutMs, async (hash) => {
     for await (const chunk of store.read(name)) hash.update(chunk);
   }).catch((cause: unknown) => {
-    throw new Error(`${formatError(cause)}. It stays there unverified, and its SHA-256 should be ${expected}`, {
+    throw new Error(`${messageOf(cause)}. It stays there unverified, and its SHA-256 should be ${expected}`, {
       cause,
     });
   });
@@ -61,7 +61,7 @@ export async function storeBackup(
   const problem = `${store.locate(name)} was written with the SHA-256 ${expected}, but reading it gave ${actual}`;
   // A damaged file would look like the newest backup, and pruning would keep it instead of a verified one.
   await retry(timeoutMs, async () => store.delete(name)).catch((cause: unknown) => {
-    throw new Error(`${problem}. Do not use that backup: ${formatError(cause)}`, { cause });
+    throw new Error(`${problem}. Do not use that backup: ${messageOf(cause)}`, { cause });
   });
   throw new Error(problem);
 }

@@ -1,5 +1,5 @@
 // The kinds of flags. A declaration gives a flag its help, its completions, its checks and its TypeScript type.
-import { durationProblem, formatDuration, parseBytes, parseDuration } from '@conclave/server/units';
+import { durationProblem, formatDuration, parseBytes, parseDuration } from '@conclave/formats';
 import { UsageError } from '../exit.ts';
 
 export interface Flag<Value> {

@@ -1,10 +1,10 @@
+import { dayMs } from '@conclave/formats';
 import { authorityDays, defaultCertificateDays, parseHost, writeCertificate } from '../certificate-directory.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, toggle, withDefault } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { json, printError, report } from '../output.ts';
 
-const dayMs = 86_400_000;
 const defaultTtlMs = defaultCertificateDays * dayMs;
 
 const create = command({

@@ -1,16 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { assessUpgrade, findProblems, type Problem } from '@conclave/admin-tasks';
 import { ConclaveError } from '@conclave/client';
-import {
-  assessUpgrade,
-  clusterHealth,
-  countVoters,
-  describeAlarm,
-  findProblems,
-  inspectMember,
-  type MemberDetails,
-  type Problem,
-} from '@conclave/client/internal';
-import { formatDuration } from '@conclave/server/units';
+import { clusterHealth, inspectMember } from '@conclave/client/internal';
+import { formatDuration } from '@conclave/formats';
+import { countVoters, describeAlarm, type MemberDetails } from '@conclave/protocol';
 import { type Connection, clientFlags, defaultTimeoutMs, parseTarget, suggestLocalCluster } from '../client.ts';
 import {
   agree,
@@ -27,10 +20,7 @@ import { toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-import { checkDocuments } from './check-documents.ts';
-import { checkElections } from './check-elections.ts';
-import type { Finding } from './check-finding.ts';
-import { checkLocks } from './check-locks.ts';
+import { checkDocuments, checkElections, checkLocks, type Finding } from './check-findings.ts';
 
 const slowWatchLagRevisions = 1_000;
 const pollMs = 1_000;

@@ -1,5 +1,5 @@
 import { inspectCluster, setCluster } from '@conclave/client/admin';
-import { formatDuration } from '@conclave/server/units';
+import { formatDuration } from '@conclave/formats';
 import { base64, clientFlags, defaultTimeoutMs, parseKey, parseTarget, reason, withClient } from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';

@@ -1,7 +1,8 @@
 import { ConclaveError, type Revision } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { perform } from '@conclave/client/internal';
-import { configKeys, isAt, isOpen, toRelease } from '@conclave/config/internal';
+import { isAt, isOpen, toRelease } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, parseInteger } from '../command-line/flag.ts';

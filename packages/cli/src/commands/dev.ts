@@ -4,13 +4,14 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/files/output';
+import { messageOf } from '@conclave/formats';
 import { mergeConfiguration } from '@conclave/server';
 import { memberEnvironment } from '@conclave/server/process-settings';
-import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { type Command, command } from '../command-line/command.ts';
 import { type Flag, flagName, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { formatError, quoteForShell } from '../output.ts';
+import { quoteForShell } from '../output.ts';
 import { isWindows } from '../platform.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { DevSecurity } from './dev-security.ts';
@@ -195,9 +196,7 @@ class DevCluster {
     const leader = this.#plans.find(isLeader);
     if (leader === undefined || this.#leaders.size < this.#plans.length) return;
     this.#announced = true;
-    this.#announce(leader).catch((error: unknown) =>
-      this.#fail(`cannot create the admin token: ${formatError(error)}`),
-    );
+    this.#announce(leader).catch((error: unknown) => this.#fail(`cannot create the admin token: ${messageOf(error)}`));
   }
 
   #fail(message: string): void {

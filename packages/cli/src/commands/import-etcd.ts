@@ -1,5 +1,5 @@
 import { withoutLineEnd } from '@conclave/config/internal';
-import { credentialFile, pemFile } from '@conclave/trust/input';
+import { credentialFile, pemFile } from '@conclave/files/input';
 import { type Connection, clientFlags, parseCaFile, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given, parsed, text } from '../command-line/flag.ts';

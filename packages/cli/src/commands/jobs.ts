@@ -1,23 +1,21 @@
+import { controlJob, deleteJob, type JobActionResult, requestRun, stopRun } from '@conclave/admin-tasks';
 import { whoami } from '@conclave/client/admin';
+import { listGroups, readJobs, unwrap, wholeJobKey } from '@conclave/client/internal';
 import {
   assessJob,
   describeSkipped,
   findFailure,
+  formatElapsed,
   type Job,
   type JobName,
   type JobStatus,
   jobFolders,
   lastOutcome,
-  listGroups,
   parseJobName,
-  readJobs,
   runsForStatus,
   skipsNext,
   suggestName,
-  unwrap,
-  wholeJobKey,
-} from '@conclave/client/internal';
-import { controlJob, deleteJob, formatDuration, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
+} from '@conclave/formats';
 import { type Connection, clientFlags, reason, type WriteConnection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult, UsageError } from '../exit.ts';
@@ -268,10 +266,10 @@ function detailRows(job: Inspection): Cell[][] {
   ];
 }
 
-/** Returns a text such as "2027-01-03T03:00:00.212Z for 12 s on web-1, attempt 2". */
+/** Returns a text such as "2027-01-03T03:00:00.212Z for 12s on web-1, attempt 2". */
 function describeRun(run: NonNullable<Job['running']>, until: Date): string {
   const { attempt, by, startedAt } = run;
-  const duration = formatDuration(until.getTime() - startedAt.getTime());
+  const duration = formatElapsed(until.getTime() - startedAt.getTime());
   const notes = [
     ...('isManual' in run && run.isManual ? ['manual'] : []),
     ...(attempt > 1 ? [`attempt ${attempt}`] : []),

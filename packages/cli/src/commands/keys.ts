@@ -6,7 +6,7 @@ import {
   type ListOptions,
   type Selector,
 } from '@conclave/client';
-import { readBytes } from '@conclave/trust/input';
+import { readBytes } from '@conclave/files/input';
 import {
   base64,
   type Connection,

@@ -1,7 +1,8 @@
 import { grantLease, renewLease } from '@conclave/client';
 import { type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
-import { leaseTimesLeft, limits } from '@conclave/client/internal';
-import { formatDuration } from '@conclave/server/units';
+import { leaseTimesLeft } from '@conclave/client/internal';
+import { formatDuration } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, parseInteger, required } from '../command-line/flag.ts';

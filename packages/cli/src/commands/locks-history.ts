@@ -1,8 +1,8 @@
 import type { LockInfo } from '@conclave/client/admin';
 import { inspectLockActivity, type LockActivity, type LostLock, listLostLocks } from '@conclave/client/internal';
+import { formatElapsed } from '@conclave/formats';
 import type { Connection } from '../client.ts';
 import { type Cell, printLine, printTable } from '../output.ts';
-import { formatMs } from './locks-top.ts';
 
 const maxLosses = 10;
 const maxPrintedRequests = 10;
@@ -43,5 +43,5 @@ export function printHistory({ lost, requests }: LockHistory): void {
 }
 
 function between(start: Date, end: Date): string {
-  return formatMs(Math.max(0, end.getTime() - start.getTime()));
+  return formatElapsed(Math.max(0, end.getTime() - start.getTime()));
 }

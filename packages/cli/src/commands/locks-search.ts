@@ -1,6 +1,7 @@
 // For a lock name that is not in use, finds shards of that name, the name in other namespaces, or a similar name.
 import { type LockListing, listLocks, whoami } from '@conclave/client/admin';
-import { isJobLock, listNamespaces, suggestName, unwrap } from '@conclave/client/internal';
+import { listNamespaces, unwrap } from '@conclave/client/internal';
+import { isJobLock, suggestName } from '@conclave/formats';
 import type { Connection } from '../client.ts';
 import type { NamespaceFlags } from '../namespace.ts';
 import { pointToNamespaces } from '../other-namespaces.ts';

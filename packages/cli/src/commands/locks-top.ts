@@ -1,5 +1,7 @@
 import { whoami } from '@conclave/client/admin';
-import { type LockFigures, lockStatsLimits, type TopLocks, topLocks } from '@conclave/client/internal';
+import { type TopLocks, topLocks } from '@conclave/client/internal';
+import { formatElapsed } from '@conclave/formats';
+import { type LockFigures, lockStatsLimits } from '@conclave/protocol';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, integer, withDefault } from '../command-line/flag.ts';
@@ -71,15 +73,9 @@ function formatFigures(figures: LockFigures): Cell[] {
   const { grants, holdMs, holders, holds, losses, maxHoldMs, maxWaitMs, timeouts, waitMs, waits } = figures;
   const { owner = null, process = null } = holders[0] ?? {};
   const times = [formatTimes(waitMs, waits, maxWaitMs), formatTimes(holdMs, holds, maxHoldMs)];
-  return [formatMs(waitMs), grants, waits, timeouts, losses, ...times, owner, process];
+  return [formatElapsed(waitMs), grants, waits, timeouts, losses, ...times, owner, process];
 }
 
 function formatTimes(totalMs: number, count: number, maxMs: number): Cell {
-  return count === 0 ? null : `${formatMs(totalMs / count)}/${formatMs(maxMs)}`;
-}
-
-export function formatMs(ms: number): string {
-  if (ms < 1_000) return `${Math.round(ms)}ms`;
-  if (ms < 60_000) return `${(ms / 1_000).toFixed(1)}s`;
-  return ms < 3_600_000 ? `${(ms / 60_000).toFixed(1)}m` : `${(ms / 3_600_000).toFixed(1)}h`;
+  return count === 0 ? null : `${formatElapsed(totalMs / count)}/${formatElapsed(maxMs)}`;
 }

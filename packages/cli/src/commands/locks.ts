@@ -1,3 +1,4 @@
+import { type FailedElection, groupFailures, listFailingElections } from '@conclave/admin-tasks';
 import {
   inspectLock,
   type LockInfo,
@@ -7,8 +8,8 @@ import {
   revokeLock,
   whoami,
 } from '@conclave/client/admin';
-import { isJobLock, unwrap } from '@conclave/client/internal';
-import { type FailedElection, groupFailures, listFailingElections } from '@conclave/operator';
+import { unwrap } from '@conclave/client/internal';
+import { formatDuration, isJobLock } from '@conclave/formats';
 import {
   base64,
   type Connection,
@@ -280,7 +281,7 @@ const revoke = command({
         result = await revokeLock(unwrap(client).root, fullName, { kind, fence, now: flags.now, ...write });
       }
       const { delayMs, revoked } = result;
-      const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
+      const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${formatDuration(delayMs)}`}`;
       if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
       if (revoked) return;
       const given = Buffer.from(parseKey(flags, name)).toString();

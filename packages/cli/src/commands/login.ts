@@ -1,13 +1,13 @@
+import type { Provider } from '@conclave/admin-tasks/sign-in';
 import { ConclaveError, connect } from '@conclave/client';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { defaultEndpoints, isConfidential } from '@conclave/client/internal';
-import type { Provider } from '@conclave/operator/sign-in';
+import { defaultEndpoints, isConfidential, messageOf } from '@conclave/formats';
 import { endpointFlags, parseCaFile, parseEndpoints, type Target } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, toggle, withDefault } from '../command-line/flag.ts';
 import { confirm, yes } from '../confirm.ts';
 import { AccessDenied, NegativeResult, UsageError } from '../exit.ts';
-import { formatError, json, printError, quoteForShell, report, warnOnce } from '../output.ts';
+import { json, printError, quoteForShell, report, warnOnce } from '../output.ts';
 import { covers, readLogins, type SavedLogin, updateLogins } from '../saved-logins.ts';
 import { signInWithBrowser } from './login/browser.ts';
 import { chooseProvider } from './login/providers.ts';
@@ -78,7 +78,7 @@ async function identify(target: Target): Promise<AccessInfo> {
   await using client = await connect({ ...target, namespace: '', identity: 'idempotency-key' }).catch(
     (error: unknown) => {
       if (!ConclaveError.is(error, 'UNAUTHENTICATED')) throw error;
-      throw new AccessDenied(`you have signed in, but the cluster refused you: ${formatError(error.cause ?? error)}`);
+      throw new AccessDenied(`you have signed in, but the cluster refused you: ${messageOf(error.cause ?? error)}`);
     },
   );
   return await whoami(client);

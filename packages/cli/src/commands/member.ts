@@ -9,8 +9,8 @@ import {
   updateMember,
 } from '@conclave/client/admin';
 import { clusterHealth } from '@conclave/client/internal';
+import { formatDuration } from '@conclave/formats';
 import type { Progress } from '@conclave/server';
-import { formatDuration } from '@conclave/server/units';
 import {
   type ClientFlags,
   type Connection,

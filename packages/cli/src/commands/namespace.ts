@@ -1,6 +1,8 @@
+import { createNamespace } from '@conclave/admin-tasks';
 import { listRoles } from '@conclave/client/admin';
-import { configKeys, listNamespaces, type NamespaceInfo, setNamespace, suggestName } from '@conclave/client/internal';
-import { createNamespace, namespaceRoles } from '@conclave/operator';
+import { listNamespaces, type NamespaceInfo, setNamespace } from '@conclave/client/internal';
+import { configKeys, suggestName } from '@conclave/formats';
+import { namespaceRoles } from '@conclave/protocol';
 import { type Connection, clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { text, toggle } from '../command-line/flag.ts';

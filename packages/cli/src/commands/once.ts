@@ -1,6 +1,6 @@
 import { ConclaveError } from '@conclave/client';
-import { jobFolders } from '@conclave/client/internal';
 import { inspectOnce, type JobContext, once as runOnce } from '@conclave/client/jobs';
+import { jobFolders } from '@conclave/formats';
 import { type Connection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given } from '../command-line/flag.ts';

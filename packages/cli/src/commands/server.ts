@@ -5,12 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { formatDuration, messageOf } from '@conclave/formats';
 import { type MemberConfiguration, type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import { standardError } from '@conclave/server/standard-error';
 import { type Command, command } from '../command-line/command.ts';
 import { given, toggle } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
-import { formatError, warnOnce } from '../output.ts';
+import { warnOnce } from '../output.ts';
 import { describeMemberLimits } from '../platform.ts';
 import { exitPromptly, onReloadSignal, onTerminationSignal } from '../signals.ts';
 import { configFlag, loadConfiguration, settingFlags } from './server-configuration.ts';
@@ -61,7 +62,7 @@ async function serve(configuration: MemberConfiguration): Promise<never> {
   try {
     await running.stopped;
   } catch (error) {
-    standardError.write(`conclave server: ${formatError(error)}\n`);
+    standardError.write(`conclave server: ${messageOf(error)}\n`);
     return exitPromptly(exitCode.unavailable);
   }
   return exitPromptly(exitCode.ok);
@@ -100,7 +101,7 @@ async function notifySystemd(): Promise<void> {
       await promisify(execFile)('systemd-notify', ['--ready'], { timeout: notification.timeoutMs });
       return;
     } catch (error) {
-      standardError.write(`conclave server: cannot notify systemd: ${formatError(error)}\n`);
+      standardError.write(`conclave server: cannot notify systemd: ${messageOf(error)}\n`);
       await sleep(notification.intervalMs);
     }
   }
@@ -118,13 +119,13 @@ export function guardShutdown(
   timeoutMs: number = shutdownTimeoutMs,
 ): void {
   const timer = setTimeout(() => {
-    standardError.write(`conclave server: shutdown timed out after ${timeoutMs} ms, exiting\n`);
+    standardError.write(`conclave server: shutdown timed out after ${formatDuration(timeoutMs)}, exiting\n`);
     exit(exitCode.unavailable);
   }, timeoutMs).unref();
   stopping.then(
     () => clearTimeout(timer),
     (error: unknown) => {
-      standardError.write(`conclave server: shutdown failed: ${formatError(error)}\n`);
+      standardError.write(`conclave server: shutdown failed: ${messageOf(error)}\n`);
       exit(exitCode.negative);
     },
   );

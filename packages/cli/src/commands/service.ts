@@ -1,4 +1,4 @@
-import { credentialFile, readText } from '@conclave/trust/input';
+import { credentialFile, readText } from '@conclave/files/input';
 import { parseHost } from '../certificate-directory.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parsed, text, toggle, type ValuesOf } from '../command-line/flag.ts';

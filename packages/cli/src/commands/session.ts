@@ -1,5 +1,6 @@
 import { revokeLease } from '@conclave/client';
 import { inspectLease, type LeaseDetails, type LeaseInfo, listSessions } from '@conclave/client/admin';
+import { formatDuration } from '@conclave/formats';
 import { type Connection, clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parseInteger } from '../command-line/flag.ts';
@@ -34,7 +35,7 @@ const inspect = command({
     if (info === null) throw new NegativeResult(`session ${id} not found`);
     report(flags, jsonSession(info), [
       ['session', id],
-      ['ttl', `${info.ttlMs} ms`],
+      ['ttl', formatDuration(info.ttlMs)],
       ['keys', info.keys],
       ['holds', info.holds],
       ['principal', info.owner],

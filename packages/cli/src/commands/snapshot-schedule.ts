@@ -3,10 +3,10 @@ import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveSnapshot } from '@conclave/client/admin';
+import { makeDirectory } from '@conclave/files/output';
+import { formatDuration, messageOf } from '@conclave/formats';
 import { testRestore } from '@conclave/server';
-import { formatDuration } from '@conclave/server/units';
 import { writeSnapshotFile } from '@conclave/storage';
-import { makeDirectory } from '@conclave/trust/files';
 import { type Cipher, encryptTo } from '../backups/encryption.ts';
 import { type Location, openStore, parseLocation } from '../backups/location.ts';
 import { metricsName, writeMetrics, writeMetricsInto } from '../backups/metrics.ts';
@@ -27,7 +27,7 @@ import {
   withDefault,
 } from '../command-line/flag.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { formatError, printError, printOrSkip } from '../output.ts';
+import { printError, printOrSkip } from '../output.ts';
 
 /** Generous, because the first chunk waits for a leader and a checkpoint. */
 export const chunkTimeoutMs = 30_000;
@@ -108,7 +108,7 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
     const outcome = await tryBackup(flags, location, encrypt);
     const { backup, failure } = outcome;
     // A full disk fails both the backup and its metrics, and must not end the schedule.
-    const metricsFailure = await recordMetrics(flags, location, outcome).catch(formatError);
+    const metricsFailure = await recordMetrics(flags, location, outcome).catch(messageOf);
     if (backup !== null) printOrSkip(flags.json ? JSON.stringify(backup) : formatBackup(backup));
     if (metricsFailure)
       printError(
@@ -151,7 +151,7 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
     return { backup, failure: null };
   } catch (error) {
     const summary = backup === null ? 'backup failed' : 'the backup is saved, but older ones remain';
-    return { backup, failure: `${summary}: ${formatError(error)}` };
+    return { backup, failure: `${summary}: ${messageOf(error)}` };
   }
 }
 

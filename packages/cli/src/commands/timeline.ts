@@ -1,5 +1,6 @@
+import { readTimeline, type TimelineEntry } from '@conclave/admin-tasks';
 import { type AccessInfo, whoami } from '@conclave/client/admin';
-import { formatDuration, readTimeline, type TimelineEntry } from '@conclave/operator';
+import { formatElapsed, hourMs } from '@conclave/formats';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, withDefault } from '../command-line/flag.ts';
@@ -8,7 +9,6 @@ import { namespace } from '../namespace.ts';
 import { type Cell, report, warnOnce } from '../output.ts';
 
 const maxEntries = 1_000;
-const hourMs = 3_600_000;
 
 export const timeline: Command = command({
   summary: 'List outages, elections, alarms, admin actions, contention, lost locks, job problems and releases.',
@@ -44,6 +44,6 @@ function checkAccess(access: AccessInfo): void {
 
 function toRow(entry: TimelineEntry): Cell[] {
   const { at, detail, isOngoing, title, until } = entry;
-  const lasted = until && formatDuration(until.getTime() - at.getTime());
+  const lasted = until && formatElapsed(until.getTime() - at.getTime());
   return [at, isOngoing ? 'ongoing' : lasted, entry.namespace || null, `${title}. ${detail}`];
 }

@@ -1,5 +1,5 @@
+import { assessUpgrade } from '@conclave/admin-tasks';
 import { finalizeUpgrade } from '@conclave/client/admin';
-import { assessUpgrade } from '@conclave/client/internal';
 import { clientFlags, defaultTimeoutMs, parseTarget, reason, withClient } from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';

@@ -1,7 +1,8 @@
 // Turns YAML 1.2 into JSON text. The library's own conversion would round numbers, and its errors name no line.
-import { limits } from '@conclave/client/internal';
-import { configLimits } from '@conclave/config/internal';
-import { InputError } from '@conclave/trust/input';
+
+import { InputError } from '@conclave/files/input';
+import { sizeLimits } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import {
   type Alias,
   isAlias,
@@ -31,7 +32,7 @@ const explanations: Partial<Record<YAMLError['code'], string>> = {
   NON_STRING_KEY: `has a key that is not text, as in a {{ template }}. ${quoteIt}`,
   BLOCK_AS_IMPLICIT_KEY: `has a second colon, or the next line is indented too far. ${quoteIt}`,
   BAD_DQ_ESCAPE: 'has a backslash that starts no escape. Put a Windows path in single quotes',
-  RESOURCE_EXHAUSTION: `has more than ${configLimits.maxJsonDepth} levels of nesting`,
+  RESOURCE_EXHAUSTION: `has more than ${sizeLimits.maxJsonDepth} levels of nesting`,
 };
 
 /** The usual causes of a syntax error that the library reports elsewhere, or in other words. */
@@ -98,7 +99,7 @@ class Converter {
   convert(node: ParsedNode | null, level: number): Part {
     if (node === null) return scalar(null);
     const part = isAlias(node) ? this.#resolve(node) : this.#define(node, level);
-    if (level - 1 + part.depth > configLimits.maxJsonDepth)
+    if (level - 1 + part.depth > sizeLimits.maxJsonDepth)
       this.refuse(node.range[0], explanations.RESOURCE_EXHAUSTION!, 'limit');
     return part;
   }

@@ -1,6 +1,6 @@
 // Changes the value of a YAML file, and keeps the comments and anchors of all that stays the same.
 import { childrenOf, compactText, differences, type JsonNode, locateJson } from '@conclave/config/internal';
-import { InputError } from '@conclave/trust/input';
+import { InputError } from '@conclave/files/input';
 import { isAlias, isMap, isNode, isSeq, type Node, Pair, parseDocument, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import { withLineFeeds, yamlToJson } from './read.ts';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { inspectLease, inspectLock, listLeaseKeys, listLeases, listLocks, revokeLock } from '../admin.ts';
 import { leaseTimesLeft } from '../internal.ts';
-import { grantLease, renewLease, revokeLease } from '../keys/lease.ts';
+import { grantLease, renewLease, revokeLease } from '../leases.ts';
 
 test('inspectLock shows the holders and waiters', async (context) => {
   const harness = await Harness.start(context);

@@ -1,3 +1,4 @@
+import { checkArgumentCount, integer, needsValue, oneOf, type Rules, revisionNumber, toText } from '@conclave/formats';
 import {
   type AuditRecord,
   type AuditSubject,
@@ -7,9 +8,7 @@ import {
   type Revision,
 } from '@conclave/protocol';
 import { listKeyHistory } from '../admin/key-history.ts';
-import { checkArgumentCount, integer, needsValue, oneOf, type Rules, revisionNumber } from '../call/argument.ts';
 import { type CallOptions, callRules } from '../call/call.ts';
-import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { beginCall, unwrap } from '../client-handle.ts';
 

@@ -1,6 +1,5 @@
 // Cluster-wide settings and compaction.
 
-import { limits, type Revision } from '@conclave/protocol';
 import {
   array,
   boolean,
@@ -10,13 +9,14 @@ import {
   integer,
   mapList,
   type Rules,
-} from '../call/argument.ts';
+  toBytes,
+} from '@conclave/formats';
+import { limits, type Revision } from '@conclave/protocol';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
 import { failAfterWrite } from '../call/error.ts';
-import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getInternals } from '../client-handle.ts';
-import type { Key } from '../keys/key-space.ts';
+import type { Key } from '../entries/key-space.ts';
 import { perform } from './perform.ts';
 
 /** History is compacted soon after it exceeds any of the `history` limits. 0 disables a limit. */
@@ -108,4 +108,16 @@ export async function compact(client: Client, revision: Revision, options: Write
   check('revision', revision, integer(1));
   getInternals(client).space.checkIsRoot('compact()');
   await perform(client, { type: 'compact', revision, keepExtended: false }, options);
+}
+
+/**
+ * Raises the cluster to `level`, which is the `maxLevel` of its members in `client.status()`. Releases that do not
+ * support that level can never run in this cluster again. Returns `false` if the cluster had already reached it.
+ *
+ * Rejects with `UNSUPPORTED_VERSION` unless every member is reachable and supports the level.
+ */
+export async function finalizeUpgrade(client: Client, level: number, options: WriteOptions = {}): Promise<boolean> {
+  checkArgumentCount('finalizeUpgrade', arguments, 3);
+  check('level', level, integer(1, limits.maxLevelNumber));
+  return (await perform(client, { type: 'clusterLevel', level }, options)).changed;
 }

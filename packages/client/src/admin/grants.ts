@@ -1,10 +1,8 @@
 // The text form of grants, such as `keys read,write payments/`.
 
-import { compareBytes, endOfPrefix, type Grant, type KeyRange, type Permission, toLatin1 } from '@conclave/protocol';
-import { invalidArgument } from '../call/argument.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toBytes } from '../call/text.ts';
-import { KeySpace } from '../keys/key-space.ts';
+import { ConclaveError, compareBytes, endOfPrefix, invalidArgument, toBytes, toLatin1 } from '@conclave/formats';
+import type { Grant, KeyRange, Permission } from '@conclave/protocol';
+import { KeySpace } from '../entries/key-space.ts';
 
 const lockActions = ['read', 'hold', 'revoke'];
 const areas: ReadonlyMap<string, { readonly actions: readonly string[]; readonly hasScope: boolean }> = new Map([

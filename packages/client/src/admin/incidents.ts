@@ -1,10 +1,10 @@
 // The replicated records of what went wrong. Names are whole names: these functions ignore the client's namespace.
 
+import { toBytes } from '@conclave/formats';
 import type { Incident, LockKind, LostHold } from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
-import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
-import { type Key, KeySpace } from '../keys/key-space.ts';
+import { type Key, KeySpace } from '../entries/key-space.ts';
 import type { ReadOptions } from '../keys/read.ts';
 import { type LockInfo, toNameFields } from './locks.ts';
 import { perform } from './perform.ts';

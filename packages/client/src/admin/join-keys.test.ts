@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createECDH } from 'node:crypto';
 import { test } from 'node:test';
 import { decodeJoinToken } from '@conclave/protocol';
+import { joinKeys } from '@conclave/protocol/src/join-keys.ts';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { Harness } from '../../testing/harness.ts';
-import { joinKeys } from './join-keys.ts';
 import { addMember, listMembers } from './members.ts';
 
 const secret = new Uint8Array(32).fill(4);

@@ -1,10 +1,10 @@
+import { checkArgumentCount, checkOptions, integer, needsValue, type Rules, revisionNumber } from '@conclave/formats';
 import { type Emergency, type KeyChange, limits, type Revision } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, integer, needsValue, type Rules, revisionNumber } from '../call/argument.ts';
 import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
-import { type Entry, toEntryOrNull } from '../keys/entry.ts';
-import { formatKey, type Key, type KeySpace } from '../keys/key-space.ts';
+import { type Entry, toEntryOrNull } from '../entries/entry.ts';
+import { formatKey, type Key, type KeySpace } from '../entries/key-space.ts';
 
 /** One write or deletion of a key. */
 export interface KeyRevision {

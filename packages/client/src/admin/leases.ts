@@ -1,3 +1,4 @@
+import { check, checkArgumentCount, checkOptions, integer, needsValue, type Rules } from '@conclave/formats';
 import {
   decodeMetadata,
   type LeaseDescription,
@@ -5,11 +6,10 @@ import {
   type LeaseListResult,
   wireLimits,
 } from '@conclave/protocol';
-import { check, checkArgumentCount, checkOptions, integer, needsValue, type Rules } from '../call/argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore, getInternals } from '../client-handle.ts';
-import { leaseId, revokeLease } from '../keys/lease.ts';
+import { leaseId, revokeLease } from '../leases.ts';
 import { perform } from './perform.ts';
 
 /** A lease or a session. */

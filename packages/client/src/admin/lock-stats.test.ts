@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness } from '../../testing/harness.ts';
-import { ConclaveError } from '../call/error.ts';
 import { inspectLockActivity, topLocks } from './lock-stats.ts';
 
 test("every member's figures agree with the application's own counts, also without a quorum", async (context) => {

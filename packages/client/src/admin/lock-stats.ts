@@ -1,5 +1,7 @@
 // Every member keeps the lock statistics of the whole cluster in its memory, so these calls need no quorum. They take
 // whole names, and return only what the caller's grants cover.
+
+import { ConclaveError, toBytes, toText } from '@conclave/formats';
 import type {
   ContentionEpisode,
   LockFigures,
@@ -9,10 +11,8 @@ import type {
   RankedLock,
 } from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toBytes, toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
-import type { Key } from '../keys/key-space.ts';
+import type { Key } from '../entries/key-space.ts';
 import { listNamespaces } from './namespaces.ts';
 import { queryStats } from './stats.ts';
 

@@ -1,12 +1,3 @@
-import type {
-  LockDescription,
-  LockHolder,
-  LockKind,
-  LockListResult,
-  LockName,
-  LockSummary,
-  LockWaiter,
-} from '@conclave/protocol';
 import {
   boolean,
   check,
@@ -19,12 +10,21 @@ import {
   oneOf,
   type Rules,
   textOrBytes,
-} from '../call/argument.ts';
+  toText,
+} from '@conclave/formats';
+import type {
+  LockDescription,
+  LockHolder,
+  LockKind,
+  LockListResult,
+  LockName,
+  LockSummary,
+  LockWaiter,
+} from '@conclave/protocol';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
-import { toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
-import type { Key, KeySpace } from '../keys/key-space.ts';
+import type { Key, KeySpace } from '../entries/key-space.ts';
 import { perform } from './perform.ts';
 
 /** Identifies a lock request, and the hold that results from it. */

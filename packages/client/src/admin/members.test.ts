@@ -17,7 +17,8 @@ async function strand(harness: Harness, removed: readonly number[]): Promise<Cli
   await client.put('a', 'there is a leader');
   await harness.sleep(5_000);
   const { writes } = cluster.member(cluster.leader!)!.service;
-  for (const member of removed) writes.proposeInternal(() => ({ type: 'memberRole', member, role: 'removed' }));
+  for (const member of removed)
+    writes.proposer.proposeInternal(() => ({ type: 'memberRole', member, role: 'removed' }));
   await harness.sleep(15_000);
   return client;
 }
@@ -100,7 +101,7 @@ test('a repair ends even if its successor is the only member left', async (conte
   const resumeDisk = cluster.stallDisk(4);
   await until(async () => (await listMembers(client)).some(({ id, key }) => id === 4 && key !== null));
   const { writes } = cluster.member(cluster.leader!)!.service;
-  for (const member of [1, 2]) writes.proposeInternal(() => ({ type: 'memberRole', member, role: 'removed' }));
+  for (const member of [1, 2]) writes.proposer.proposeInternal(() => ({ type: 'memberRole', member, role: 'removed' }));
   resumeDisk();
   await until(() => cluster.leader === 4);
   await harness.sleep(5_000);

@@ -1,16 +1,4 @@
 import {
-  encodeJoinToken,
-  hashJoinSecret,
-  joinSecretBytes,
-  limits,
-  listSponsors,
-  type MemberDescription,
-  type MemberState,
-  memberState,
-  memberUrlProblem,
-} from '@conclave/protocol';
-import { sha256 } from '@noble/hashes/sha2.js';
-import {
   check,
   checkArgumentCount,
   checkOptions,
@@ -21,12 +9,24 @@ import {
   type Rule,
   type Rules,
   shortText,
-} from '../call/argument.ts';
+} from '@conclave/formats';
+import {
+  encodeJoinToken,
+  hashJoinSecret,
+  joinSecretBytes,
+  limits,
+  listSponsors,
+  type MemberDescription,
+  type MemberState,
+  memberState,
+  memberUrlProblem,
+} from '@conclave/protocol';
+import { loadJoinKeys } from '@conclave/protocol/join-keys';
+import { sha256 } from '@noble/hashes/sha2.js';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
 import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore } from '../client-handle.ts';
-import { loadJoinKeys } from './load-join-keys.ts';
 import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */

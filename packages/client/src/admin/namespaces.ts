@@ -1,9 +1,8 @@
 // The records of namespaces. Every function ignores the client's own namespace.
 
+import { ConclaveError, toBytes, toText } from '@conclave/formats';
 import type { NamespaceContent, NamespacesInUseResult, NamespaceUsage } from '@conclave/protocol';
 import type { WriteOptions } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toBytes, toText } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import type { ReadOptions } from '../keys/read.ts';

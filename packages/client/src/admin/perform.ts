@@ -1,5 +1,5 @@
+import { check, checkOptions, object } from '@conclave/formats';
 import { type ClientMutation, isQuery, type Query, type Result } from '@conclave/protocol';
-import { check, checkOptions, object } from '../call/argument.ts';
 import { type WriteOptions, writeRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';

@@ -1,4 +1,3 @@
-import { limits, type QuotaSet } from '@conclave/protocol';
 import {
   check,
   checkArgumentCount,
@@ -14,7 +13,8 @@ import {
   type Rules,
   shortText,
   unsupported,
-} from '../call/argument.ts';
+} from '@conclave/formats';
+import { limits, type QuotaSet } from '@conclave/protocol';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call/call.ts';
 import { failAfterWrite } from '../call/error.ts';
 import type { Client } from '../client.ts';

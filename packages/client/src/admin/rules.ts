@@ -1,9 +1,28 @@
 // Administration of the access rules. Every function requires `admin`.
 
 import {
+  array,
+  ConclaveError,
+  check,
+  checkArgumentCount,
+  checkedLater,
+  checkOptions,
+  checkPart,
+  configKeys,
+  dayMs,
+  integer,
+  invalidArgument,
+  mapList,
+  oneOf,
+  orNull,
+  type Rules,
+  shortText,
+  textRecord,
+  toBytes,
+} from '@conclave/formats';
+import {
   type AccessMode,
   builtInRoles,
-  configKeys,
   deriveRoles,
   type Issuer,
   limits,
@@ -13,29 +32,11 @@ import {
   type RuleChange,
 } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
-import {
-  array,
-  check,
-  checkArgumentCount,
-  checkedLater,
-  checkOptions,
-  checkPart,
-  integer,
-  invalidArgument,
-  mapList,
-  oneOf,
-  orNull,
-  type Rules,
-  shortText,
-  textRecord,
-} from '../call/argument.ts';
 import { type CallOptions, callRules, pickCallOptions, type WriteOptions, writeRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore, getInternals, unwrap } from '../client-handle.ts';
-import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
+import { toExpiry } from './whoami.ts';
 
 /** A named list of grants. */
 export interface RoleInfo {
@@ -139,7 +140,6 @@ export interface RuleChangeOptions extends WriteOptions {
 }
 
 const maxNamedPolicies = 10;
-const dayMs = 86_400_000;
 const tokenIdBytes = 6;
 const tokenSecretBytes = 32;
 

@@ -1,4 +1,4 @@
-import { checkArgumentCount, checkOptions } from '../call/argument.ts';
+import { checkArgumentCount, checkOptions } from '@conclave/formats';
 import { type CallOptions, callRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';

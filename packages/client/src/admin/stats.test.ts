@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MemberSample } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { clusterHealth, inspectMember, type MemberSample, memberStats, watchStats } from '../internal.ts';
+import { clusterHealth, inspectMember, memberStats, watchStats } from '../internal.ts';
 
 test('the samples and clients of every member are available through any member', async (context) => {
   const harness = await Harness.start(context);

@@ -1,4 +1,6 @@
+import { ConclaveError } from '@conclave/formats';
 import {
+  asConclaveError,
   type ClusterHealth,
   decodeStatsResult,
   decodeStatsUpdate,
@@ -13,7 +15,7 @@ import {
 } from '@conclave/protocol';
 import { statsBounds } from '../bounds.ts';
 import { type CallOptions, Condition, toDeadline } from '../call/call.ts';
-import { asConclaveError, ConclaveError, clientClosedError } from '../call/error.ts';
+import { clientClosedError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import type { LinkListener } from '../link/link.ts';

@@ -1,10 +1,9 @@
-import { type AccessMode, type Permission, Permissions } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, limitArguments } from '../call/argument.ts';
+import { checkArgumentCount, checkOptions, limitArguments } from '@conclave/formats';
+import { type AccessMode, limits, type Permission, Permissions } from '@conclave/protocol';
 import { type CallOptions, callRules } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
-import { KeySpace, type Selector } from '../keys/key-space.ts';
-import { toExpiry } from './expiry.ts';
+import { KeySpace, type Selector } from '../entries/key-space.ts';
 import { formatGrants, parseGrant } from './grants.ts';
 
 interface Range {
@@ -71,4 +70,9 @@ function toPredicate(permissions: Permissions, space: KeySpace): AccessInfo['all
   return limitArguments('allows', 2, (permission: Permission, selector?: Selector) =>
     permissions.allows(permission, selector === undefined ? null : space.range(selector)),
   );
+}
+
+/** Converts the expiry of a credential. A JWT may expire later than a `Date` can express, so this clamps the time. */
+export function toExpiry(expiresAtMs: number | null): Date | null {
+  return expiresAtMs === null ? null : new Date(Math.min(expiresAtMs, limits.maxWallTimeMs));
 }

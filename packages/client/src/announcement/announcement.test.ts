@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { decodeResult } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { inspectLease } from '../admin.ts';
-import { revokeLease } from '../keys/lease.ts';
+import { revokeLease } from '../leases.ts';
 
 async function start(context: TestContext) {
   const harness = await Harness.start(context);

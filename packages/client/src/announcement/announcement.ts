@@ -1,6 +1,14 @@
-import type { Relation, Revision, Txn, TxnResult } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, type Rules } from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+import {
+  bindMethods,
+  ConclaveError,
+  checkArgumentCount,
+  checkOptions,
+  type Rules,
+  toText,
+  toValue,
+  withUnknownOutcome,
+} from '@conclave/formats';
+import { asConclaveError, type Relation, type Revision, type Txn, type TxnResult } from '@conclave/protocol';
 import {
   type CallOptions,
   Condition,
@@ -14,10 +22,9 @@ import {
   waitFor,
   waitUntilSent,
 } from '../call/call.ts';
-import { asConclaveError, ConclaveError, clientClosedError, timeoutError, withUnknownOutcome } from '../call/error.ts';
-import { toText, toValue } from '../call/text.ts';
+import { clientClosedError, timeoutError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import { KeySpace } from '../keys/key-space.ts';
+import { KeySpace } from '../entries/key-space.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { ttlRule } from '../session/session.ts';

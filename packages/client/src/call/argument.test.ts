@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
+import { checkOptions, integer, needsValue, toBytes } from '@conclave/formats';
 import { limitsSchema as anySchema } from '../../testing/documents.ts';
 import { Harness } from '../../testing/harness.ts';
 import {
@@ -16,9 +17,7 @@ import type { Client } from '../client.ts';
 import { fileCache } from '../file-cache.ts';
 import { perform } from '../internal.ts';
 import { cron, deleteOnce, once } from '../jobs.ts';
-import { grantLease, revokeLease } from '../keys/lease.ts';
-import { checkOptions, integer, needsValue } from './argument.ts';
-import { toBytes } from './text.ts';
+import { grantLease, revokeLease } from '../leases.ts';
 
 /** The client without type checks, as plain JavaScript sees it. */
 type Untyped = { readonly [Method in Exclude<keyof Client, 'state' | symbol>]: (...args: unknown[]) => UntypedResult };

@@ -1,10 +1,10 @@
 // The options that every call accepts, and helpers for waiting with a deadline and an abort signal.
 
+import { abortSignal, type ConclaveError, check, milliseconds, oneOf, type Rules, shortText } from '@conclave/formats';
 import { type Emergency, limits, type Outcome } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-import { abortSignal, check, milliseconds, oneOf, type Rules, shortText } from './argument.ts';
-import { type ConclaveError, canceledError, timeoutError } from './error.ts';
+import { canceledError, timeoutError } from './error.ts';
 
 /** Options that every call accepts as its last argument. */
 export interface CallOptions {

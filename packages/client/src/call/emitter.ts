@@ -1,4 +1,4 @@
-import { callback, check, oneOf } from './argument.ts';
+import { callback, check, oneOf } from '@conclave/formats';
 import { callSafely } from './callback.ts';
 
 /** Removes an event listener. */

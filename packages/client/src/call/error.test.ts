@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import type { ConclaveErrorCode } from '@conclave/formats';
 import type { ErrorCode } from '@conclave/protocol';
-import type { ConclaveErrorCode } from './error.ts';
 
 /** The type makes the compiler check that this list is complete. */
 const clientOnlyCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, true>> = {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
+import { ConclaveError } from '@conclave/formats';
 import { Harness } from '../../testing/harness.ts';
-import { ConclaveError } from './error.ts';
 
 test('console.log and JSON loggers show entries, events, leaders, locks and errors as text', async (context) => {
   const harness = await Harness.start(context, 1);

@@ -1,5 +1,4 @@
-import { isBytes } from '@conclave/protocol';
-import { toText } from './text.ts';
+import { isBytes, toText } from '@conclave/formats';
 
 /**
  * Makes `console.log` and JSON loggers show the result of `describe` instead of an object's fields. By default, that

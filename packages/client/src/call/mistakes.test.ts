@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import type { ConclaveErrorCode } from '@conclave/formats';
 import { Harness } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { connect, createClient } from '../connect.ts';
 import { cron, runAsLeader } from '../jobs.ts';
 import type { OpenSocket } from '../platform/environment.ts';
-import type { ConclaveErrorCode } from './error.ts';
 
 const anySchema = { '~standard': { version: 1, vendor: 'test', validate: (value: unknown) => ({ value }) } } as const;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { limitsSchema, MemoryCache, numberSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
-import { ConclaveError } from '../call/error.ts';
 import { createClient } from '../connect.ts';
 import { encodeCache } from './cache.ts';
 

@@ -1,8 +1,7 @@
+import { ConclaveError, type DocumentSpec, formatIssues, readDocument } from '@conclave/formats';
 import type { ProtocolError, Revision } from '@conclave/protocol';
-import { ConclaveError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
 import { type ClusterIdentity, checkCluster } from '../link/cluster-check.ts';
-import { type DocumentSpec, formatIssues, readDocument } from './document.ts';
 
 /**
  * Stores the last valid documents as one string, so that an application can start without the cluster. Use

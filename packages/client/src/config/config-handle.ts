@@ -1,14 +1,23 @@
+import {
+  bindMethods,
+  ConclaveError,
+  checkArgumentCount,
+  checkOptions,
+  formatIssues,
+  freezeValue,
+  readDocument,
+  refusalError,
+  type SchemaIssue,
+  type Shape,
+  toText,
+} from '@conclave/formats';
 import type { Revision } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { checkArgumentCount, checkOptions } from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
 import { Condition, type Deadline, noDeadline, signalRules, toCallOptions, waitFor } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
-import { ConclaveError, timeoutError } from '../call/error.ts';
-import { toText } from '../call/text.ts';
-import type { Client } from '../client.ts';
+import { timeoutError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import type { KeySpace } from '../keys/key-space.ts';
+import type { KeySpace } from '../entries/key-space.ts';
 import { list } from '../keys/list.ts';
 import type { MirrorChange } from '../mirror/change.ts';
 import { MirrorHandle } from '../mirror/mirror.ts';
@@ -23,11 +32,8 @@ import {
   type Versions,
 } from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents } from './config.ts';
-import { formatIssues, readDocument, refusalError, type Shape } from './document.ts';
-import { freezeValue } from './freeze.ts';
 import { RefusalReporter } from './refusal.ts';
-import type { Cause, Rollout, RolloutGuest } from './rollout.ts';
-import type { SchemaIssue } from './standard-schema.ts';
+import type { Cause, Rollout, RolloutGuest, RolloutHost } from './rollout.ts';
 import { TrackedDocument } from './tracked-document.ts';
 
 /** Validates documents on top of a mirror of their keys. The mirror waits for each validation before it advances. */
@@ -120,7 +126,7 @@ export class ConfigHandle<T> implements Config<T> {
     });
   }
 
-  attach(rollout: Rollout, client: Client): void {
+  attach(rollout: Rollout, client: RolloutHost['client']): void {
     this.#rollout = rollout.attach({
       client,
       documents: this.#documents,

@@ -1,9 +1,9 @@
+import type { SchemaIssue, Validates } from '@conclave/formats';
 import type { Revision } from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
 import type { Unsubscribe } from '../call/emitter.ts';
 import type { ConfigCache } from './cache.ts';
 import type { Rollout } from './rollout.ts';
-import type { SchemaIssue, Validates } from './standard-schema.ts';
 
 /** One of several documents that are loaded together. */
 export interface ConfigDocument<T> {

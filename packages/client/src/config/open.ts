@@ -1,28 +1,30 @@
 import {
+  ConclaveError,
   check,
   checkedLater,
   checkOptions,
   checkPart,
+  type DocumentSpec,
+  documentKey,
   milliseconds,
   object,
   type Rule,
   type Rules,
-} from '../call/argument.ts';
+  type Shape,
+  standardSchema,
+  type Validates,
+} from '@conclave/formats';
 import { callRules, toDeadline } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
-import type { KeySpace } from '../keys/key-space.ts';
+import type { KeySpace } from '../entries/key-space.ts';
 import type { ConfigCache } from './cache.ts';
 import type { Config, ConfigDocument, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config.ts';
 import { ConfigHandle } from './config-handle.ts';
-import { type DocumentSpec, documentKey, type Shape, standardSchema } from './document.ts';
-import type { Rollout } from './rollout.ts';
-import type { Validates } from './standard-schema.ts';
+import type { Rollout, RolloutHost } from './rollout.ts';
 
 /** The client that opens a configuration, and its internals. */
 interface Owner {
-  readonly client: Client;
+  readonly client: RolloutHost['client'];
   readonly core: ClientCore;
   readonly space: KeySpace;
 }

@@ -1,25 +1,21 @@
 // Tells operators that an application refuses a document. A reader that cannot start leaves no other trace.
-import { configKeys, limits, Permissions, type Revision, truncateUtf8 } from '@conclave/protocol';
+
+import {
+  concatBytes,
+  configKeys,
+  type Refusal,
+  readRefusal,
+  refusalLifetimeMs,
+  refusalSuffix,
+  truncateUtf8,
+} from '@conclave/formats';
+import { limits, Permissions, type Revision } from '@conclave/protocol';
 import { sleep, toDeadline } from '../call/call.ts';
-import { concatBytes } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
+import { KeySpace } from '../entries/key-space.ts';
 import { encode } from '../exchange/exchange.ts';
-import { KeySpace } from '../keys/key-space.ts';
 import { list } from '../keys/list.ts';
 
-/** The record that all readers of a document share. */
-export interface Refusal {
-  /** The `modRevision` of the document. The record says nothing about another one. */
-  readonly revision: Revision;
-  readonly reason: string;
-  /** When a reader last refused it, by that reader's clock. */
-  readonly atMs: number;
-}
-
-/** Follows the document's whole key. It lies among the keys of instances, which an application may write. */
-export const refusalSuffix = '@refused';
-/** An older record does not count, because the application may have been changed to accept the document. */
-export const refusalLifetimeMs = 300_000;
 const repeatMs = refusalLifetimeMs / 5;
 /** A start that fails waits this long for its report. */
 const timeoutMs = 2_000;
@@ -79,16 +75,5 @@ export class RefusalReporter {
     });
     // A reader needs no session otherwise.
     await core.exchange.mutate(operation, { label: 'refusal', deadline });
-  }
-}
-
-/** Returns `null` for a record that is missing or malformed. Applications write it without a review. */
-export function readRefusal(value: Uint8Array | undefined): Refusal | null {
-  try {
-    const { atMs, reason, revision } = JSON.parse(new TextDecoder().decode(value)) as Refusal;
-    if (!Number.isFinite(atMs) || typeof reason !== 'string' || !Number.isSafeInteger(revision)) return null;
-    return { revision, reason: truncateUtf8(reason, limits.maxReasonBytes), atMs };
-  } catch {
-    return null;
   }
 }

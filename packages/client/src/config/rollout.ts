@@ -1,9 +1,9 @@
 // The SDK knows rollouts only as an interface, so that applications without them do not carry their code.
+
+import type { DocumentSpec, SchemaIssue } from '@conclave/formats';
 import type { Revision } from '@conclave/protocol';
 import type { CallOptions } from '../call/call.ts';
 import type { Versions } from './cache.ts';
-import type { DocumentSpec } from './document.ts';
-import type { SchemaIssue } from './standard-schema.ts';
 
 /** Lets a `Config` try the candidates of releases. Create one with `instance` from `@conclave/config`. */
 export interface Rollout {

@@ -1,8 +1,7 @@
+import { type DocumentSpec, readDocument, type SchemaIssue } from '@conclave/formats';
 import type { Revision } from '@conclave/protocol';
-import type { Entry } from '../keys/entry.ts';
+import type { Entry } from '../entries/entry.ts';
 import type { ValidDocument } from './cache.ts';
-import { type DocumentSpec, readDocument } from './document.ts';
-import type { SchemaIssue } from './standard-schema.ts';
 
 /**
  * The validation state of one document. The default stands for a missing document and for nothing else, so running and

@@ -1,10 +1,10 @@
 // Type-level tests. The assertions are checked by the compiler in `npm run check`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { StandardSchema } from '@conclave/formats';
 import { type Limits, limitsSchema, numberSchema } from '../../testing/documents.ts';
 import type { Client } from '../client.ts';
 import type { Config, ConfigChange } from './config.ts';
-import type { StandardSchema } from './standard-schema.ts';
 
 type IsAny<T> = 0 extends 1 & T ? true : false;
 type Both<A, B> = [IsAny<A>, [A] extends [B] ? true : false, [B] extends [A] ? true : false];

@@ -1,13 +1,20 @@
-import { electionKey, type Fence, type LockName, rangeQuery } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions, checkRequestId, limitArguments } from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+import {
+  bindMethods,
+  ConclaveError,
+  checkArgumentCount,
+  checkOptions,
+  checkRequestId,
+  electionKey,
+  limitArguments,
+  toText,
+  toValue,
+} from '@conclave/formats';
+import { type Fence, type LockName, rangeQuery } from '@conclave/protocol';
 import { type CallOptions, callRules, toDeadline, type WriteOptions, waitFor, writeRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import { makeLoggable } from '../call/loggable.ts';
-import { toText, toValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { type Entry, toEntryOrNull } from '../keys/entry.ts';
-import { type Key, KeySpace } from '../keys/key-space.ts';
+import { type Entry, toEntryOrNull } from '../entries/entry.ts';
+import { type Key, KeySpace } from '../entries/key-space.ts';
 import { type ReadOptions, readRules } from '../keys/read.ts';
 import { type Held, LockHandle } from '../lock/handle.ts';
 import { acquireHold, type HoldOptions, holdRules } from '../lock/lock.ts';

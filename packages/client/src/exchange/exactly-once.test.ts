@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { decodeOperation, limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { ConclaveError } from '../call/error.ts';
 import { perform } from '../internal.ts';
 
 test('a put in flight when its member dies is applied exactly once', async (context) => {

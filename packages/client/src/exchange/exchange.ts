@@ -1,4 +1,6 @@
+import { ConclaveError } from '@conclave/formats';
 import {
+  asConclaveError,
   type ClientMessage,
   type ClientMutation,
   type Consistency,
@@ -19,7 +21,7 @@ import {
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Deadline } from '../call/call.ts';
-import { asConclaveError, ConclaveError, canceledError, clientClosedError } from '../call/error.ts';
+import { canceledError, clientClosedError } from '../call/error.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import type { Environment } from '../platform/environment.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
-import { ConclaveError } from '../call/error.ts';
 
 /** Shorter than `responseMarginMs`, so a rejected write is not retried. */
 const onceMs = 400;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import type { ErrorBody } from '@conclave/protocol';
-import { ConclaveError } from '../call/error.ts';
 import { realEnvironment } from '../platform/real-environment.ts';
 import { DeadlineTimer, OutgoingRequest, RequestQueue, type RequestSpec } from './request.ts';
 

@@ -1,5 +1,6 @@
 // The state of a pending request, and the queue and timer that it waits in.
 
+import type { ConclaveError } from '@conclave/formats';
 import {
   type ClientMessage,
   type ErrorBody,
@@ -10,7 +11,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { type Deadline, onAbort, startTimeout } from '../call/call.ts';
-import { type ConclaveError, canceledError, fromBody, timeoutError } from '../call/error.ts';
+import { canceledError, fromBody, timeoutError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import type { RequestSpan } from './trace.ts';
 

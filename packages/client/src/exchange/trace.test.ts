@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { trace } from '@opentelemetry/api';
 import { Harness } from '../../testing/harness.ts';
-import type { Span, Tracer } from '../platform/tracer.ts';
+import type { Span, Tracer } from '../platform/environment.ts';
 
 interface RecordedSpan {
   readonly name: string;

@@ -1,5 +1,5 @@
 import type { ClientMessage } from '@conclave/protocol';
-import type { Span, Tracer } from '../platform/tracer.ts';
+import type { Span, Tracer } from '../platform/environment.ts';
 
 /** OpenTelemetry's SpanKind.CLIENT and SpanStatusCode.ERROR. */
 const clientKind = 2;

@@ -1,51 +1,23 @@
 // The recent runs of a scheduled job, with one key for each.
-import { checkArgumentCount, checkOptions, integer } from '../call/argument.ts';
+import {
+  ConclaveError,
+  type CronRun,
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  parseRun,
+  runsPrefix,
+} from '@conclave/formats';
 import { type CallOptions, callRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { checkClient } from '../client-handle.ts';
-import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
-import { runsPrefix } from './names.ts';
-import { type FinishedRun, RecordFields, type RunEnd } from './records.ts';
 
 export const defaultKeep = 100;
 /** Without these, a job that runs every minute would have forgotten the night's failure by morning. */
 const maxOlderFailures = 20;
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
-
-/** Consecutive firings that did not run. The fields of a run describe the instance that noticed. */
-export interface SkippedFirings extends RunEnd {
-  readonly state: 'skipped';
-  readonly firstFiring: Date;
-  /** The last of the firings. */
-  readonly firing: Date;
-  readonly cause: 'previous-run' | 'paused' | 'new-schedule' | 'no-instance';
-}
-
-/** An item in the history of a scheduled job. */
-export type CronRun = FinishedRun | SkippedFirings;
-
-/** Each completes a sentence that ends with "because". */
-export const skipCauses: Readonly<Record<SkippedFirings['cause'], string>> = {
-  'previous-run': 'the previous run was still in progress or being stopped',
-  paused: 'the job was paused',
-  'new-schedule': 'the schedule has changed',
-  'no-instance': 'no instance could start in time',
-};
-
-/** Whether the firings were lost, as opposed to dropped by a pause or a deployment that somebody intended. */
-export function isUnintended({ cause }: SkippedFirings): boolean {
-  return cause === 'previous-run' || cause === 'no-instance';
-}
-
-/** Returns a text such as "the firing of 2027-01-02T03:00:00.000Z, because the job was paused". */
-export function describeSkipped({ cause, firing, firstFiring }: SkippedFirings): string {
-  const [first, last] = [firstFiring.toISOString(), firing.toISOString()];
-  const firings = first === last ? `the firing of ${last}` : `the firings from ${first} to ${last}`;
-  return `${firings}, because ${skipCauses[cause]}`;
-}
 
 export function describeInterruptions(attempts: number): string {
   return `the job was interrupted ${attempts === 1 ? 'once' : `${attempts} times`}`;
@@ -79,24 +51,6 @@ export async function listCronRuns(
   const { limit = defaultKeep, ...call } = options;
   const { entries } = await client.list({ prefix: runsPrefix(name) }, { ...call, reverse: true, limit });
   return entries.flatMap((entry) => parseRun(entry) ?? []);
-}
-
-/** Returns `null` for an invalid record. */
-export function parseRun(entry: Entry): CronRun | null {
-  try {
-    const fields = RecordFields.of(entry);
-    const state = fields.oneOf('state', ['done', 'failed', 'skipped']);
-    const firing = fields.date('firing');
-    if (state === 'skipped') {
-      const cause = fields.oneOf('cause', Object.keys(skipCauses) as SkippedFirings['cause'][]);
-      return { state, ...fields.runEnd(), firstFiring: fields.date('firstFiring'), firing, cause };
-    }
-    const outcome = state === 'done' ? { state, ...fields.runEnd() } : fields.failure();
-    return { ...outcome, firing, isManual: fields.get('isManual') === true, heldUp: fields.optionalDate('heldUp') };
-  } catch (error) {
-    if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return null;
-    throw error;
-  }
 }
 
 /** Returns the steps that delete the oldest runs in excess of `keep`, except the last failures among them. */

@@ -1,7 +1,6 @@
 // Decides from a job's record and the time what an instance must do next. It makes no requests.
-import { type CronInfo, startedUntil } from './cron-state.ts';
+import { type CronInfo, type Firing, type RunStart, startedUntil } from '@conclave/formats';
 import type { Missed, Obstacle } from './missed-firings.ts';
-import type { Firing, RunStart } from './records.ts';
 import { findFiring, parseSchedule, type Schedule } from './schedule.ts';
 import { handledUntil, offsetToRecord } from './zone-rules.ts';
 

@@ -1,17 +1,18 @@
-import type { Client } from '../client.ts';
 import {
+  type CronInfo,
   type CronRun,
-  describeInterruptions,
-  isHistoryRefusal,
-  listCronRuns,
-  planTrim,
-  runStep,
+  endRun,
+  type FinishedRun,
+  type Firing,
+  type JobOutcome,
   type SkippedFirings,
-} from './cron-history.ts';
+  serializeCron,
+} from '@conclave/formats';
+import type { Client } from '../client.ts';
+import { describeInterruptions, isHistoryRefusal, listCronRuns, planTrim, runStep } from './cron-history.ts';
 import type { CronPlanner } from './cron-planner.ts';
-import { type CronInfo, endRun, readCron, type StoredCron, serializeCron } from './cron-state.ts';
+import { readCron, type StoredCron } from './cron-state.ts';
 import { type Missed, type Obstacle, splitByCause } from './missed-firings.ts';
-import type { FinishedRun, Firing, JobOutcome } from './records.ts';
 import { retryMs, type Turn } from './turn.ts';
 
 /** Writes the record and the history of a scheduled job during one turn. */

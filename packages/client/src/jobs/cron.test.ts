@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { assessJob } from '@conclave/formats';
 import { startWallMs } from '@conclave/member/testing/cluster.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
@@ -12,8 +13,7 @@ import {
   inspectCron,
   listCronRuns,
 } from '../jobs.ts';
-import { readJob } from './job-reader.ts';
-import { assessJob } from './job-status.ts';
+import { readJob } from './many-jobs.ts';
 import { parseSchedule } from './schedule.ts';
 import { now } from './turn.ts';
 

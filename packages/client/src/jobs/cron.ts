@@ -1,40 +1,43 @@
-import { limits } from '@conclave/protocol';
 import {
+  bindMethods,
+  ConclaveError,
+  type CronInfo,
   callback,
   check,
   checkArgumentCount,
   checkOptions,
+  describeSkipped,
+  endRun,
+  type FinishedRun,
+  type Firing,
   integer,
+  isUnintended,
+  type JobName,
+  jobKey,
+  maxScheduleBytes,
   milliseconds,
   oneOf,
   type Rules,
+  type RunStart,
+  serializeCron,
   shortText,
-} from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+  startedUntil,
+  toText,
+} from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { onAbort, sleep, waitBriefly } from '../call/call.ts';
 import { callSafely, reportTo } from '../call/callback.ts';
-import { ConclaveError, clientClosedError } from '../call/error.ts';
-import { toText } from '../call/text.ts';
+import { clientClosedError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore, getInternals } from '../client-handle.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { WorkOptions } from '../lock/work.ts';
 import type { Environment } from '../platform/environment.ts';
-import { defaultKeep, describeInterruptions, describeSkipped, isUnintended } from './cron-history.ts';
+import { defaultKeep, describeInterruptions } from './cron-history.ts';
 import { type Change, CronPlanner, type Step } from './cron-planner.ts';
 import { CronRecorder } from './cron-recorder.ts';
-import {
-  type CronInfo,
-  endRun,
-  maxScheduleBytes,
-  readCron,
-  type StoredCron,
-  serializeCron,
-  startedUntil,
-} from './cron-state.ts';
+import { readCron, type StoredCron } from './cron-state.ts';
 import { registerLoop } from './duplicate-loops.ts';
-import { type JobName, jobKey } from './names.ts';
-import type { FinishedRun, Firing, RunStart } from './records.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { type Registration, Scheduler } from './scheduler.ts';
 import { isStillHeld, type JobContext, now, retryMs, runRules, Turn } from './turn.ts';

@@ -1,6 +1,5 @@
-import { limitArguments } from '../call/argument.ts';
+import { type ConclaveError, limitArguments } from '@conclave/formats';
 import { onAbort } from '../call/call.ts';
-import type { ConclaveError } from '../call/error.ts';
 import { type Held, markAsLost } from '../lock/handle.ts';
 import type { Limited } from '../lock/work.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assessJob, findFailure, type Job } from './job-status.ts';
+import { assessJob, findFailure, type Job } from '@conclave/formats';
 
 const hour = (hours: number): Date => new Date(hours * 3_600_000);
 

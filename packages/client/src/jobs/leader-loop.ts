@@ -1,12 +1,13 @@
 // Campaigns again and again, and calls a function in each term. `runAsLeader` is one such loop, and so is each shard.
+
+import { ConclaveError, type ConclaveErrorCode, withUnknownOutcome } from '@conclave/formats';
 import { onAbort, sleep, type WriteOptions } from '../call/call.ts';
 import { reportTo } from '../call/callback.ts';
-import { ConclaveError, type ConclaveErrorCode, withUnknownOutcome } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
 import type { Election, Leadership } from '../election/election.ts';
-import { formatKey, type Key } from '../keys/key-space.ts';
+import { formatKey, type Key } from '../entries/key-space.ts';
 import type { ProofOptions } from '../lock/handle.ts';
 import type { HoldOptions } from '../lock/lock.ts';
 import { isAbortError } from '../lock/work.ts';

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { getEventListeners, once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout as realSleep } from 'node:timers/promises';
+import type { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { blockPrincipal, inspectLock, revokeLock, setRole, unblockPrincipal } from '../admin.ts';
-import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { type LeaderContext, type LeaderOptions, runAsLeader } from '../jobs.ts';
-import { revokeLease } from '../keys/lease.ts';
+import { revokeLease } from '../leases.ts';
 
 const ttlMs = 3_000;
 

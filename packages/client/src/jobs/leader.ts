@@ -1,8 +1,8 @@
-import { callback, check, checkArgumentCount, checkOptions, type Rules, textOrBytes } from '../call/argument.ts';
+import { callback, check, checkArgumentCount, checkOptions, type Rules, textOrBytes } from '@conclave/formats';
 import { clientClosedError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import type { Key } from '../keys/key-space.ts';
+import type { Key } from '../entries/key-space.ts';
 import { type HoldOptions, holdRules } from '../lock/lock.ts';
 import { registerLoop } from './duplicate-loops.ts';
 import { type LeaderContext, LeaderLoop } from './leader-loop.ts';

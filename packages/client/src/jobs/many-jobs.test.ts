@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
-import { CallGroup } from '../exchange/call-group.ts';
+import { CallGroup } from '../bulk/call-group.ts';
 import { readJobs } from './many-jobs.ts';
 
 const options = { maxRuns: 1, mayReadLock: () => true };

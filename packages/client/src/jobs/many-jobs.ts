@@ -1,15 +1,13 @@
 // Reads any number of jobs, in any namespaces, with a few requests. The client must have no namespace.
+
+import { ConclaveError, type Job, type JobName, jobKey, parseJob, runsPrefix, toBytes } from '@conclave/formats';
 import { limits } from '@conclave/protocol';
+import { listEach, type RangePage } from '../bulk/list-each.ts';
 import type { CallOptions } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toBytes } from '../call/text.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import type { Entry } from '../keys/entry.ts';
-import { listEach, type RangePage } from '../keys/list-each.ts';
-import { parseJob } from './job-reader.ts';
-import type { Job } from './job-status.ts';
-import { type JobName, jobKey, runsPrefix } from './names.ts';
+import type { Entry } from '../entries/entry.ts';
+import { isStillHeld } from './turn.ts';
 
 /** Identifies a job. `namespace` is the prefix that the application passed to `client.namespace()`, if any. */
 export interface JobId extends JobName {
@@ -91,4 +89,24 @@ async function findUnheld(root: Client, jobs: readonly StoredJob[], call: CallOp
   }
   const halves = [jobs.slice(0, jobs.length >> 1), jobs.slice(jobs.length >> 1)];
   return (await Promise.all(halves.map(async (half) => findUnheld(root, half, call)))).flat();
+}
+
+interface ReadJobOptions extends CallOptions {
+  readonly maxRuns: number;
+  /** A refused request would appear in the audit log, so the caller says whether it has `locks read`. */
+  readonly mayReadLock: boolean;
+}
+
+/** Returns `null` if the job has no record. Throws INVALID_ARGUMENT if the record is invalid. */
+export async function readJob(client: Client, name: JobName, options: ReadJobOptions): Promise<Job | null> {
+  const { maxRuns, mayReadLock, ...call } = options;
+  const key = jobKey(name);
+  const [record, history] = await Promise.all([
+    client.get(key, call),
+    name.kind === 'cron' ? client.list(runsPrefix(name.name), { ...call, reverse: true, limit: maxRuns }) : null,
+  ]);
+  const job = record && parseJob(name.kind, record, history?.entries ?? []);
+  if (!job?.running || !mayReadLock || (await isStillHeld(client, name, job.running, call))) return job;
+  // The run may have ended since its record was read.
+  return { ...job, isInterrupted: (await client.get(key, call))?.modRevision === record?.modRevision };
 }

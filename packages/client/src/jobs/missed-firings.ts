@@ -1,5 +1,5 @@
 // Finds out why firings did not run. One stretch of them can have several causes.
-import type { SkippedFirings } from './cron-history.ts';
+import type { SkippedFirings } from '@conclave/formats';
 import type { Schedule } from './schedule.ts';
 
 /** A period whose firings were kept from running. It includes both of its ends. */

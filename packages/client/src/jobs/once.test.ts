@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness } from '../../testing/harness.ts';
-import { ConclaveError } from '../call/error.ts';
 import { deleteOnce, inspectOnce, type JobContext, once } from '../jobs.ts';
 
 const ttlMs = 1_000;

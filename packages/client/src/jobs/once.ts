@@ -1,4 +1,19 @@
-import { callback, check, checkArgumentCount, checkOptions, type Rules } from '../call/argument.ts';
+import {
+  ConclaveError,
+  callback,
+  check,
+  checkArgumentCount,
+  checkJsonSize,
+  checkOptions,
+  findShapeProblem,
+  jobKey,
+  maxResultBytes,
+  type OnceInfo,
+  parseOnceInfo,
+  type Rules,
+  toBytes,
+  withUnknownOutcome,
+} from '@conclave/formats';
 import {
   type CallOptions,
   callRules,
@@ -10,20 +25,14 @@ import {
   waitFor,
   waitUntilSent,
 } from '../call/call.ts';
-import { ConclaveError, canceledError, withUnknownOutcome } from '../call/error.ts';
-import { checkJsonSize } from '../call/json-size.ts';
-import { toBytes } from '../call/text.ts';
+import { canceledError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
-import { findShapeProblem } from '../config/document-shape.ts';
-import type { Entry } from '../keys/entry.ts';
 import { planWait } from '../lock/wait.ts';
 import type { WorkOptions } from '../lock/work.ts';
 import type { Environment } from '../platform/environment.ts';
 import { type Session, sessionRule } from '../session/session.ts';
 import { describeError } from './describe-error.ts';
-import { jobKey } from './names.ts';
-import { type FailedRun, maxResultBytes, RecordFields, type RunEnd, type RunStart } from './records.ts';
 import { type JobContext, runRules, Turn } from './turn.ts';
 
 /** A running job's record is padded by this much, so that a short outcome can replace it even at a full quota. */
@@ -47,12 +56,6 @@ export interface OnceOptions extends CallOptions, WorkOptions {
 }
 
 const onceRules: Rules<OnceOptions> = { ...callRules, ...runRules, session: sessionRule };
-
-/** The result of `inspectOnce`: a job's latest attempt. An interrupted one stays `running` until the next call. */
-export type OnceInfo =
-  | (RunStart & { readonly state: 'running'; readonly lastFailure: FailedRun | null })
-  | (RunEnd & { readonly state: 'done'; readonly result: unknown; readonly lastFailure: FailedRun | null })
-  | FailedRun;
 
 interface StoredOnce {
   readonly info: OnceInfo | null;
@@ -220,23 +223,6 @@ export async function inspectOnce(client: Client, name: string, options: CallOpt
   checkOptions(options, callRules);
   const entry = await client.get(jobKey({ kind: 'once', name }), options);
   return entry && parseOnceInfo(entry);
-}
-
-export function parseOnceInfo(entry: Entry): OnceInfo {
-  const fields = RecordFields.of(entry);
-  const state = fields.oneOf('state', ['running', 'done', 'failed', 'stopped']);
-  if (state === 'failed' || state === 'stopped') return fields.failure();
-  const lastFailure = fields.optional('lastFailure')?.failure() ?? null;
-  if (state === 'running') return { state, ...fields.runStart(), lastFailure };
-  return { state, ...fields.runEnd(), result: withNumbers(fields.get('result')), lastFailure };
-}
-
-/** `JSON.stringify` wrote the result, so digits that it prints for a number stand for that number, however large. */
-function withNumbers(result: unknown): unknown {
-  if (typeof result === 'bigint') return String(Number(result)) === String(result) ? Number(result) : result;
-  if (typeof result !== 'object' || result === null) return result;
-  if (Array.isArray(result)) return result.map(withNumbers);
-  return Object.fromEntries(Object.entries(result).map(([name, part]) => [name, withNumbers(part)]));
 }
 
 /**

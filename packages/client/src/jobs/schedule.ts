@@ -1,6 +1,7 @@
 // Cron expressions. docs/decisions/cron-library.md explains the choice of library and dialect.
+
+import { ConclaveError, messageOf } from '@conclave/formats';
 import { Cron, CronDate } from 'croner';
-import { ConclaveError } from '../call/error.ts';
 
 /** The firing times of a job. They do not depend on the instance's time zone. */
 export interface Schedule {
@@ -44,7 +45,7 @@ export function parseSchedule(expression: string, timezone: string): Schedule {
       utcOffsetMs: (time) => utcOffsetMs(time, timezone),
     };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new ConclaveError('INVALID_ARGUMENT', `schedule ${JSON.stringify(expression)}, ${timezone}: ${reason}`);
   }
 }

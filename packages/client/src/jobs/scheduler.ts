@@ -1,5 +1,5 @@
 // The scheduled jobs of a client share one watch for each namespace, so an idle job sends no requests.
-import { jobFolders, toLatin1 } from '@conclave/protocol';
+import { jobFolders, toLatin1 } from '@conclave/formats';
 import { sleep } from '../call/call.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';

@@ -3,19 +3,19 @@
 //   the key jobs/shards/NAME/ID      exists while an instance takes shards, and lists those that it cannot take
 //   the key jobs/shards/NAME         is the plan: the ID of each shard's owner
 // The plan only says who campaigns. A shard's election keeps it from running twice, however outdated a plan is.
+
+import { ConclaveError, shardsKey } from '@conclave/formats';
 import { limits } from '@conclave/protocol';
 import { inspectLock } from '../admin/locks.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, sleep } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
-import type { Entry } from '../keys/entry.ts';
+import type { Entry } from '../entries/entry.ts';
 import { type TxnRequest, type TxnStep, txn } from '../keys/txn.ts';
 import { type Lock, sessionOf } from '../lock/handle.ts';
 import type { Mirror } from '../mirror/mirror.ts';
 import type { Session } from '../session/session.ts';
-import { shardsKey } from './names.ts';
 import { type Instances, planShards } from './shard-plan.ts';
 import { retryMs } from './turn.ts';
 

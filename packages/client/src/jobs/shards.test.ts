@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
+import type { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { listLocks, revokeLock, setRole } from '../admin.ts';
-import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { runShards, type ShardContext, type ShardOptions } from '../jobs.ts';
-import { revokeLease } from '../keys/lease.ts';
+import { revokeLease } from '../leases.ts';
 
 const ttlMs = 3_000;
 

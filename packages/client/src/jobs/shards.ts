@@ -1,7 +1,17 @@
+import {
+  ConclaveError,
+  callback,
+  check,
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  type Rules,
+  shortText,
+  withUnknownOutcome,
+} from '@conclave/formats';
 import { limits } from '@conclave/protocol';
-import { callback, check, checkArgumentCount, checkOptions, integer, type Rules, shortText } from '../call/argument.ts';
 import { Condition, onAbort, waitFor } from '../call/call.ts';
-import { ConclaveError, clientClosedError, withUnknownOutcome } from '../call/error.ts';
+import { clientClosedError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';

@@ -1,18 +1,27 @@
 // An operator ends a run in two steps. Recording its outcome keeps every instance from starting it again. Revoking its
 // lock then aborts its signal, and gives the function one TTL to end before the next run can start.
+
+import {
+  ConclaveError,
+  endRun,
+  type FailedRun,
+  type Job,
+  type JobName,
+  jobKey,
+  lastOutcome,
+  parseValidJob,
+  runsForStatus,
+  serializeCron,
+} from '@conclave/formats';
 import { revokeLock } from '../admin/locks.ts';
 import { whoami } from '../admin/whoami.ts';
 import { pickCallOptions, type WriteOptions, writeRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { beginCall, getCore } from '../client-handle.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import { describeInterruptions, isHistoryRefusal, runStep } from './cron-history.ts';
-import { endRun, type JobCheck, planDeletion, serializeCron } from './cron-state.ts';
-import { parseValidJob, readJob, runsForStatus } from './job-reader.ts';
-import { type Job, lastOutcome } from './job-status.ts';
-import { type JobName, jobKey } from './names.ts';
-import type { FailedRun } from './records.ts';
+import { type JobCheck, planDeletion } from './cron-state.ts';
+import { readJob } from './many-jobs.ts';
 import { now } from './turn.ts';
 
 /** Ends a job's current or interrupted run, and records it as failed. Returns `false` if there was none. */

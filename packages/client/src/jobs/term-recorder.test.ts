@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
+import { type FailedTerms, isFailing, parseFailedTerms, seriesGapMs } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { listAuditEntries, listLocks, setRole } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { type LeaderContext, runAsLeader } from '../jobs.ts';
-import { type FailedTerms, isFailing, parseFailedTerms, seriesGapMs } from './failed-terms.ts';
 
 const key = 'jobs/terms/outbox';
 

@@ -1,15 +1,20 @@
+import {
+  ConclaveError,
+  type FailedTerms,
+  isFailing,
+  parseFailedTerms,
+  type RunStart,
+  seriesGapMs,
+  termsKey,
+} from '@conclave/formats';
 import { whoami } from '../admin/whoami.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, shareDeadline, sleep } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
 import { txn } from '../keys/txn.ts';
 import { type Held, sessionOf } from '../lock/handle.ts';
 import { describeError } from './describe-error.ts';
-import { type FailedTerms, isFailing, parseFailedTerms, seriesGapMs } from './failed-terms.ts';
-import { termsKey } from './names.ts';
-import type { RunStart } from './records.ts';
 import { now } from './turn.ts';
 
 /** A term that lasts this long ends a series of failures, unless those took as long to show. */

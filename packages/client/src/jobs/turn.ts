@@ -1,11 +1,22 @@
 // Calls a job and writes its records under its lock, for both `once` and `cron`.
+
+import {
+  abortSignal,
+  ConclaveError,
+  type JobName,
+  type JobOutcome,
+  jobKey,
+  maxByBytes,
+  type Rules,
+  type RunStart,
+  shortText,
+} from '@conclave/formats';
 import { processName } from '@conclave/protocol';
-import { abortSignal, type Rules, shortText } from '../call/argument.ts';
 import { type CallOptions, onAbort, sleep } from '../call/call.ts';
-import { ConclaveError, canceledError } from '../call/error.ts';
+import { canceledError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { getCore, getInternals } from '../client-handle.ts';
-import type { KeyEntry } from '../keys/entry.ts';
+import type { KeyEntry } from '../entries/entry.ts';
 import { type TxnStep, txn } from '../keys/txn.ts';
 import { type Held, type Lock, sessionOf } from '../lock/handle.ts';
 import { isAbortError, runWithinLimit, type WorkOptions } from '../lock/work.ts';
@@ -15,8 +26,6 @@ import { ttlRule } from '../session/session.ts';
 import { maxHoldRule } from '../session/time-limit.ts';
 import { describeError } from './describe-error.ts';
 import { type HoldContext, HoldScope } from './hold-context.ts';
-import { type JobName, jobKey } from './names.ts';
-import { type JobOutcome, maxByBytes, type RunStart } from './records.ts';
 
 /** The pause after a failed request. */
 export const retryMs = 1_000;

@@ -1,8 +1,8 @@
 // Instances that disagree on the rules of a time zone. Each has another real zone under the same name.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type CronInfo, startedUntil } from '@conclave/formats';
 import { CronPlanner } from './cron-planner.ts';
-import { type CronInfo, startedUntil } from './cron-state.ts';
 import { parseSchedule } from './schedule.ts';
 
 const stepMs = 300_000;

@@ -1,6 +1,6 @@
 // When a country changes its time zone, instances disagree on the offset until all have the new rules. The instance
 // whose local time is ahead reaches a firing first, and records its offset. The others must not repeat that firing.
-import { type CronInfo, startedUntil } from './cron-state.ts';
+import { type CronInfo, startedUntil } from '@conclave/formats';
 import type { Schedule } from './schedule.ts';
 
 /** Returns the time up to which this instance must regard the firings of `schedule` as started or skipped. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import type { Entry } from './entry.ts';
+import type { Entry } from '../entries/entry.ts';
 
 for (const bytes of [10, 300_000]) {
   test(`each receiver of a value of ${bytes} bytes gets a buffer of its own`, async (context) => {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { compact } from '../admin.ts';
+import { KeySpace } from '../entries/key-space.ts';
 import type { CompareFailed, Entry, KeyEntry, PutDone } from '../index.ts';
-import { KeySpace } from './key-space.ts';
 
 /** Evaluates to `true` only if the two types are the same. */
 type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : false) : false;

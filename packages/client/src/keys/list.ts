@@ -1,11 +1,17 @@
+import {
+  boolean,
+  ConclaveError,
+  checkArgumentCount,
+  checkOptions,
+  concatBytes,
+  integer,
+  type Rules,
+} from '@conclave/formats';
 import { type Revision, rangeQuery } from '@conclave/protocol';
-import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
 import { toCallOptions, toDeadline } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { concatBytes } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
-import { type Entry, type KeyEntry, toEntry } from './entry.ts';
-import { type KeySpace, type Selector, toListSelector } from './key-space.ts';
+import { type Entry, type KeyEntry, toEntry } from '../entries/entry.ts';
+import { type KeySpace, type Selector, toListSelector } from '../entries/key-space.ts';
 import { type ReadOptions, readRules } from './read.ts';
 
 /**

@@ -1,9 +1,9 @@
+import { checkOptions, needsValue, oneOf, type Rules, revisionNumber } from '@conclave/formats';
 import { type Consistency, type Revision, rangeQuery } from '@conclave/protocol';
-import { checkOptions, needsValue, oneOf, type Rules, revisionNumber } from '../call/argument.ts';
 import { type CallOptions, callRules } from '../call/call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { type Entry, toEntryOrNull } from './entry.ts';
-import { formatKey, type Key, type KeySpace } from './key-space.ts';
+import { type Entry, toEntryOrNull } from '../entries/entry.ts';
+import { formatKey, type Key, type KeySpace } from '../entries/key-space.ts';
 
 /** Options that every read accepts. */
 export interface ReadOptions extends CallOptions {

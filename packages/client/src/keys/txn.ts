@@ -1,6 +1,24 @@
 import {
-  type Compare,
+  array,
+  boolean,
+  ConclaveError,
+  check,
+  checkedLater,
+  checkOptions,
+  checkPart,
+  createSizeCheck,
+  integer,
   isBytes,
+  mapList,
+  needsValue,
+  object,
+  oneOf,
+  type Rule,
+  type Rules,
+  toValue,
+} from '@conclave/formats';
+import {
+  type Compare,
   isReadOnlyTxn,
   limits,
   type Relation,
@@ -10,31 +28,13 @@ import {
   type TxnOperation,
   type TxnResult as WireResult,
 } from '@conclave/protocol';
-import {
-  array,
-  boolean,
-  check,
-  checkedLater,
-  checkOptions,
-  checkPart,
-  createSizeCheck,
-  integer,
-  mapList,
-  needsValue,
-  object,
-  oneOf,
-  type Rule,
-  type Rules,
-} from '../call/argument.ts';
 import { type WriteOptions, writeRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
+import { type Entry, toEntry, toEntryOrNull } from '../entries/entry.ts';
+import { type Key, type KeySpace, type Selector, toListSelector } from '../entries/key-space.ts';
 import { emptyGuard, type Guard } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
-import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
-import { type Key, type KeySpace, type Selector, toListSelector } from './key-space.ts';
 
 /**
  * A condition of a transaction. For a missing key, `version`, `create`, `mod` and `lease` are 0, and every `value`

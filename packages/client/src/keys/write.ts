@@ -1,14 +1,21 @@
+import {
+  boolean,
+  borrowValue,
+  ConclaveError,
+  checkOptions,
+  needsValue,
+  type Rules,
+  revisionNumber,
+  unsupported,
+} from '@conclave/formats';
 import { type Delete, type Put, type Revision, rangeQuery } from '@conclave/protocol';
-import { boolean, checkOptions, needsValue, type Rules, revisionNumber, unsupported } from '../call/argument.ts';
 import { type WriteOptions, writeRules } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
-import { borrowValue } from '../call/text.ts';
 import type { ClientCore } from '../client-core.ts';
+import { type Entry, toEntry, toEntryOrNull } from '../entries/entry.ts';
+import { formatKey, type Key, type KeySpace, type Selector } from '../entries/key-space.ts';
 import type { ResultOf } from '../exchange/exchange.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { getIdentity, leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
-import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
-import { formatKey, type Key, type KeySpace, type Selector } from './key-space.ts';
 
 /** Options for `Client.put`. */
 export interface PutOptions extends WriteOptions {

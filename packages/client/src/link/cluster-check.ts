@@ -1,5 +1,5 @@
+import { ConclaveError } from '@conclave/formats';
 import { originalClusterId, ProtocolError, type Welcome } from '@conclave/protocol';
-import { ConclaveError } from '../call/error.ts';
 
 /** The history that a client has seen. Founders that reuse a secret derive the same ID, but found at another time. */
 export type ClusterIdentity = Pick<Welcome, 'clusterId' | 'foundedAtMs' | 'incarnation'>;

@@ -1,3 +1,4 @@
+import { ConclaveError } from '@conclave/formats';
 import {
   decodeMemberFrame,
   encodeClientMessage,
@@ -5,13 +6,13 @@ import {
   type Hello,
   joinFrames,
   type MemberMessage,
+  maxFrameHeaderBytes,
   ProtocolError,
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment, Socket, Timers } from '../platform/environment.ts';
 
 /** Why a connection ended, or never opened. */
@@ -219,15 +220,12 @@ export class Connection {
   }
 }
 
-/** Size of the array header that starts a frame. */
-const frameHeaderBytes = 3;
-
 /** Batches the messages of one event loop turn into frames. Sending 16 messages in one frame is five times cheaper. */
 class FrameWriter {
   readonly #send: (frame: Uint8Array) => void;
   readonly #timers: Timers;
   #messages: Uint8Array[] = [];
-  #bytes = frameHeaderBytes;
+  #bytes = maxFrameHeaderBytes;
   maxFrameBytes: number = wireLimits.maxClientFrameBytes;
 
   constructor(timers: Timers, send: (frame: Uint8Array) => void) {
@@ -247,7 +245,7 @@ class FrameWriter {
     const messages = this.#messages;
     if (messages.length === 0) return;
     this.#messages = [];
-    this.#bytes = frameHeaderBytes;
+    this.#bytes = maxFrameHeaderBytes;
     this.#send(joinFrames(messages));
   }
 }

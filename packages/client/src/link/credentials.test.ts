@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
+import type { ConclaveError } from '@conclave/formats';
 import { ProtocolError, toErrorBody } from '@conclave/protocol';
 import { until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { createToken, revokeToken, setRole, whoami } from '../admin.ts';
-import type { ConclaveError } from '../call/error.ts';
 import { createClient } from '../connect.ts';
 import type { Environment, Socket } from '../platform/environment.ts';
 

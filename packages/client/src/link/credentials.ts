@@ -1,28 +1,8 @@
-import { type Access, type Welcome, wireLimits } from '@conclave/protocol';
+import { ConclaveError, type Credentials, invalidArgument, isConfidential, toToken } from '@conclave/formats';
+import { type Access, asConclaveError, type Welcome } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { invalidArgument } from '../call/argument.ts';
-import { toDeadline, waitFor } from '../call/call.ts';
-import { asConclaveError, ConclaveError } from '../call/error.ts';
+import { startTimeout, toDeadline, waitFor } from '../call/call.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-
-/** An access token or JWT, or a function that returns the current one. Surrounding whitespace is ignored. */
-export type Credentials = string | (() => string | Promise<string>);
-
-/** Whether a URL uses TLS, or its traffic stays on this machine. */
-export function isConfidential(url: string): boolean {
-  return /^wss:|^unix:|^ws:\/\/(?:localhost|127(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[::1\])(?::\d+)?(?:\/|$)/.test(
-    url,
-  );
-}
-
-/** Unlike other argument errors, this one must not show the value. `name` says where the token came from. */
-export function toToken(value: unknown, name: string): string {
-  const token = typeof value === 'string' ? value.trim() : '';
-  const limit = wireLimits.maxCredentialsBytes;
-  if (token.length <= limit && /^[!-~]+$/.test(token)) return token;
-  const message = `${name} must be a token of 1 to ${limit} ASCII characters without spaces`;
-  throw new ConclaveError('INVALID_ARGUMENT', message);
-}
 
 /**
  * Holds the token that a client presents. If the application supplied a function, calls it at the start, after a
@@ -166,5 +146,47 @@ export class CredentialSource {
 
   #report(error: unknown): void {
     if (error !== null && !this.#closed.signal.aborted) this.#environment.report(error, 'renewing credentials');
+  }
+}
+
+/** The grace period is counted in this many timeouts, so that a blocked event loop uses up only one of them. */
+const graceSteps = 8;
+
+/**
+ * Tracks which addresses may still accept the latest credentials. One member's refusal is not final: its clock may be
+ * wrong, or it alone may require credentials.
+ */
+export class Acceptance {
+  readonly #environment: Environment;
+  /** The addresses tried since the last welcome. One that is still within its grace period has a timer. */
+  readonly #tried = new Map<string, Cancel | null>();
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+  }
+
+  isPossible(addressCount: number): boolean {
+    return this.#tried.size < addressCount || this.#tried.values().some((timer) => timer !== null);
+  }
+
+  tried(url: string): void {
+    if (!this.#tried.has(url)) this.#countDown(url, graceSteps);
+  }
+
+  /** Ends the grace period of a member that is unreachable or has refused. */
+  settled(url: string): void {
+    this.#tried.get(url)?.();
+    if (this.#tried.has(url)) this.#tried.set(url, null);
+  }
+
+  reset(): void {
+    for (const cancel of this.#tried.values()) cancel?.();
+    this.#tried.clear();
+  }
+
+  #countDown(url: string, steps: number): void {
+    const stepMs = bounds.credentialsGraceMs / graceSteps;
+    const next = (): void => this.#countDown(url, steps - 1);
+    this.#tried.set(url, steps === 0 ? null : startTimeout(this.#environment, stepMs, next));
   }
 }

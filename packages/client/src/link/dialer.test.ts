@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ConclaveError } from '@conclave/formats';
 import {
   encodeMemberMessage,
   joinFrames,
@@ -8,7 +9,6 @@ import {
   toErrorBody,
   type Welcome,
 } from '@conclave/protocol';
-import type { ConclaveError } from '../call/error.ts';
 import type { Environment, SocketEvents } from '../platform/environment.ts';
 import { realEnvironment } from '../platform/real-environment.ts';
 import { CredentialSource } from './credentials.ts';

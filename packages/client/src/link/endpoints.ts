@@ -1,5 +1,5 @@
+import { ConclaveError } from '@conclave/formats';
 import { bounds } from '../bounds.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Random } from '../platform/environment.ts';
 import type { ConnectionEnd } from './connection.ts';
 

@@ -1,5 +1,5 @@
+import type { ConclaveError } from '@conclave/formats';
 import type { Welcome } from '@conclave/protocol';
-import type { ConclaveError } from '../call/error.ts';
 import type { Connection } from './connection.ts';
 import type { CredentialSource } from './credentials.ts';
 import type { ClientState } from './status.ts';

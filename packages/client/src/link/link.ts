@@ -1,3 +1,4 @@
+import { ConclaveError } from '@conclave/formats';
 import {
   type ClientMessage,
   encodeClientMessage,
@@ -10,11 +11,10 @@ import {
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-import { Acceptance } from './acceptance.ts';
 import { checkCluster, mixedError } from './cluster-check.ts';
 import { Connection, type ConnectionEnd, endByClient, endError } from './connection.ts';
+import { Acceptance } from './credentials.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
 import type { LinkOptions } from './link-options.ts';

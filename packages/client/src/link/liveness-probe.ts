@@ -1,7 +1,7 @@
+import { ConclaveError } from '@conclave/formats';
 import type { MemberMessage, Welcome } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { startTimeout } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import type { Connection } from './connection.ts';
 import { type Link, type LinkListener, type Need, noQuorum } from './link.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { removeMember } from '../admin.ts';
-import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { createClient } from '../connect.ts';
 

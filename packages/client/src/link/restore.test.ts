@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 
 for (const identity of ['session', 'idempotency-key'] as const) {

@@ -1,9 +1,7 @@
+import { bindMethods, ConclaveError, checkArgumentCount, checkOptions } from '@conclave/formats';
 import { limits } from '@conclave/protocol';
-import { checkArgumentCount, checkOptions } from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
 import { type CallOptions, callRules } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Cancel } from '../platform/environment.ts';
 import { emptyGuard, type Guard, type HoldEvents } from '../session/hold.ts';

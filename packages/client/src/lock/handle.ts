@@ -1,23 +1,23 @@
 // The objects that the application receives for a granted lock.
 
-import { type Fence, type LockName, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
-import { bounds } from '../bounds.ts';
 import {
+  bindMethods,
+  ConclaveError,
   check,
   checkArgumentCount,
   checkOptions,
   needsValue,
   type Rule,
   type Rules,
+  sharedWeakMap,
   shortText,
-} from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+} from '@conclave/formats';
+import { type Fence, type LockName, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor, waitUntilSent } from '../call/call.ts';
 import type { Unsubscribe } from '../call/emitter.ts';
-import { ConclaveError } from '../call/error.ts';
 import { makeLoggable } from '../call/loggable.ts';
 import type { ClientCore } from '../client-core.ts';
-import { sharedWeakMap } from '../platform/copies.ts';
 import type { Cancel } from '../platform/environment.ts';
 import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';

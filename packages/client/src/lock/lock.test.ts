@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError, type ConclaveErrorCode } from '@conclave/formats';
 import { limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { ConclaveError, type ConclaveErrorCode } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { perform } from '../internal.ts';
 

@@ -1,8 +1,8 @@
 // The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
 
-import { type LockAcquire, type LockName, limits, toLatin1 } from '@conclave/protocol';
-import { bounds } from '../bounds.ts';
 import {
+  bindMethods,
+  ConclaveError,
   callback,
   check,
   checkArgumentCount,
@@ -12,14 +12,16 @@ import {
   type Rule,
   type Rules,
   textOrBytes,
-} from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+  toLatin1,
+  toText,
+} from '@conclave/formats';
+import { type LockAcquire, type LockName, limits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, waitUntilSent } from '../call/call.ts';
-import { ConclaveError, canceledError, clientClosedError } from '../call/error.ts';
-import { toText } from '../call/text.ts';
+import { canceledError, clientClosedError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
+import type { Key, KeySpace } from '../entries/key-space.ts';
 import { encode } from '../exchange/exchange.ts';
-import type { Key, KeySpace } from '../keys/key-space.ts';
 import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
 import { roundTtl } from '../session/sessions.ts';
 import { maxHoldRule } from '../session/time-limit.ts';

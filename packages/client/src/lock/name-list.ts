@@ -1,9 +1,21 @@
 // Turns the list of names of `lockAll`, `tryLockAll` or `withLock` into the claims of one request.
-import { isBytes, type LockClaim, limits, toLatin1 } from '@conclave/protocol';
-import { array, check, checkedLater, checkPart, object, oneOf, type Rule, type Rules } from '../call/argument.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toText } from '../call/text.ts';
-import type { Key, KeySpace } from '../keys/key-space.ts';
+
+import {
+  array,
+  ConclaveError,
+  check,
+  checkedLater,
+  checkPart,
+  isBytes,
+  object,
+  oneOf,
+  type Rule,
+  type Rules,
+  toLatin1,
+  toText,
+} from '@conclave/formats';
+import { type LockClaim, limits } from '@conclave/protocol';
+import type { Key, KeySpace } from '../entries/key-space.ts';
 import type { LockMode } from './handle.ts';
 
 /** One lock in a list: a name, or a name and a mode. The default mode is `exclusive`. */

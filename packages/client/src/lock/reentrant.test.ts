@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import { bounds } from '../bounds.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { perform } from '../internal.ts';
 

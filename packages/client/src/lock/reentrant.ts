@@ -1,9 +1,8 @@
+import { ConclaveError, checkArgumentCount, sharedWeakMap } from '@conclave/formats';
 import { bounds } from '../bounds.ts';
-import { checkArgumentCount } from '../call/argument.ts';
 import { type CallOptions, Condition, onAbort } from '../call/call.ts';
-import { ConclaveError, canceledError } from '../call/error.ts';
+import { canceledError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import { sharedWeakMap } from '../platform/copies.ts';
 import { lostError } from '../session/hold.ts';
 import { released } from '../session/loss.ts';
 import { type LockMode, SingleLockHandle } from './handle.ts';

@@ -3,7 +3,9 @@
 // A request that fails or is abandoned must not leave a grant behind. The client undoes it, and retries the undo until
 // it commits or the session ends.
 
+import { ConclaveError, withUnknownOutcome } from '@conclave/formats';
 import {
+  asConclaveError,
   type ClientMutation,
   type Fence,
   type LockAcquire,
@@ -14,11 +16,10 @@ import {
   unnumbered,
 } from '@conclave/protocol';
 import { Condition, type Deadline, noDeadline, waitUntilSent } from '../call/call.ts';
-import { asConclaveError, ConclaveError, withUnknownOutcome } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
+import type { KeySpace } from '../entries/key-space.ts';
 import { encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
-import { type KeySpace } from '../keys/key-space.ts';
 import type { Environment } from '../platform/environment.ts';
 import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.ts';
 import type { GrantListener, SessionIdentity } from '../session/identity.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ConclaveError } from '@conclave/formats';
 import { Harness } from '../../testing/harness.ts';
 import type { CallOptions } from '../call/call.ts';
-import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import { once } from '../jobs.ts';
 

@@ -1,7 +1,8 @@
 // How long a call waits behind other holders, and how it says that it has given up.
+
+import { ConclaveError } from '@conclave/formats';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, type Deadline, toDeadline } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Environment } from '../platform/environment.ts';
 
 export interface WaitPlan {

@@ -1,5 +1,5 @@
 // Runs the application's function under a lock, within its `maxHoldMs`.
-import { ConclaveError, withUnknownOutcome } from '../call/error.ts';
+import { ConclaveError, withUnknownOutcome } from '@conclave/formats';
 import type { Environment } from '../platform/environment.ts';
 import type { TimeLimit } from '../session/time-limit.ts';
 import type { Lock } from './handle.ts';

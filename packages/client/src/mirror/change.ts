@@ -1,5 +1,6 @@
-import { type Revision, toLatin1 } from '@conclave/protocol';
-import type { Entry } from '../keys/entry.ts';
+import { toLatin1 } from '@conclave/formats';
+import type { Revision } from '@conclave/protocol';
+import type { Entry } from '../entries/entry.ts';
 import type { EventsBatch } from '../watch/batch.ts';
 import type { Draft, SortedEntries } from './sorted-entries.ts';
 

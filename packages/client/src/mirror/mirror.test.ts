@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { limitsSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import { connectedMember } from '../admin/members.ts';
 import { compact } from '../admin.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { MirrorChange } from './change.ts';
 
 test('a mirror resolves with all selected keys in byte order, even if there are none', async (context) => {

@@ -1,7 +1,16 @@
-import { type Revision, toLatin1 } from '@conclave/protocol';
+import {
+  bindMethods,
+  ConclaveError,
+  check,
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  type Rules,
+  revisionNumber,
+  toLatin1,
+} from '@conclave/formats';
+import { asConclaveError, type Revision } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { check, checkArgumentCount, checkOptions, integer, type Rules, revisionNumber } from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
 import {
   type CallOptions,
   Condition,
@@ -12,10 +21,9 @@ import {
   toDeadline,
 } from '../call/call.ts';
 import { Emitter, type Unsubscribe } from '../call/emitter.ts';
-import { asConclaveError, ConclaveError } from '../call/error.ts';
 import type { ClientCore } from '../client-core.ts';
-import type { Entry } from '../keys/entry.ts';
-import type { Key, KeySpace, Selector } from '../keys/key-space.ts';
+import type { Entry } from '../entries/entry.ts';
+import type { Key, KeySpace, Selector } from '../entries/key-space.ts';
 import type { SnapshotBatch, WatchBatch } from '../watch/batch.ts';
 import { openWatch, type WatchHandle } from '../watch/watcher.ts';
 import { applyEvents, diffEntries, type MirrorChange } from './change.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toLatin1 } from '@conclave/protocol';
+import { toLatin1 } from '@conclave/formats';
 import * as fc from 'fast-check';
-import { type Entry, toEntry } from '../keys/entry.ts';
-import { KeySpace } from '../keys/key-space.ts';
+import { type Entry, toEntry } from '../entries/entry.ts';
+import { KeySpace } from '../entries/key-space.ts';
 import { SortedEntries } from './sorted-entries.ts';
 
 const space = new KeySpace();

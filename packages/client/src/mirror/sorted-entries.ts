@@ -1,6 +1,6 @@
-import { partitionPoint } from '@conclave/protocol';
+import { partitionPoint } from '@conclave/formats';
 import { bounds } from '../bounds.ts';
-import type { Entry } from '../keys/entry.ts';
+import type { Entry } from '../entries/entry.ts';
 
 /** An entry with its key as a Latin-1 string, which sorts like the key's bytes. */
 export interface Item {

@@ -1,10 +1,17 @@
-import { type KeyRange, type Revision, toLatin1 } from '@conclave/protocol';
-import { boolean, checkArgumentCount, checkOptions, integer, type Rules } from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toBytes } from '../call/text.ts';
-import type { Entry } from '../keys/entry.ts';
-import { formatKey, type Key, KeySpace, type Selector, toListSelector } from '../keys/key-space.ts';
+import {
+  bindMethods,
+  boolean,
+  ConclaveError,
+  checkArgumentCount,
+  checkOptions,
+  integer,
+  type Rules,
+  toBytes,
+  toLatin1,
+} from '@conclave/formats';
+import type { KeyRange, Revision } from '@conclave/protocol';
+import type { Entry } from '../entries/entry.ts';
+import { formatKey, type Key, KeySpace, type Selector, toListSelector } from '../entries/key-space.ts';
 import type { SortedEntries } from './sorted-entries.ts';
 
 /** The contents of a mirror at one revision. Iterates in key order. */

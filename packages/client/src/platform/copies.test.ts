@@ -3,16 +3,17 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { compileFunction } from 'node:vm';
-import { ProtocolError } from '@conclave/protocol';
+import { ConclaveError, sdkVersion } from '@conclave/formats';
+import { type asConclaveError, ProtocolError } from '@conclave/protocol';
 import { build } from 'esbuild';
 import { Harness } from '../../testing/harness.ts';
 import type * as admin from '../admin.ts';
-import { ConclaveError } from '../call/error.ts';
+import type * as index from '../index.ts';
 import type * as internal from '../internal.ts';
 import * as jobs from '../jobs.ts';
-import { sdkVersion } from './version.ts';
 
-const contents = ['admin', 'internal', 'jobs'].map((name) => `export * from '../${name}.ts';`).join('');
+const contents = `${['admin', 'index', 'internal', 'jobs'].map((name) => `export * from '../${name}.ts';`).join('')}
+  export { asConclaveError } from '@conclave/protocol';`;
 const { outputFiles } = await build({
   stdin: { contents, resolveDir: import.meta.dirname },
   bundle: true,
@@ -22,7 +23,7 @@ const { outputFiles } = await build({
   write: false,
 });
 
-type Sdk = typeof admin & typeof internal & typeof jobs;
+type Sdk = typeof admin & typeof index & typeof internal & typeof jobs & { asConclaveError: typeof asConclaveError };
 
 function loadCopy(version = sdkVersion): Sdk {
   const module = { exports: {} };

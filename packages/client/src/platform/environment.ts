@@ -1,8 +1,7 @@
 // The SDK gets all time, randomness and I/O from here, so that the simulator can run it deterministically.
 
+import type { ConclaveError } from '@conclave/formats';
 import type { SessionMetadata } from '@conclave/protocol';
-import type { ConclaveError } from '../call/error.ts';
-import type { Tracer } from './tracer.ts';
 
 export interface Clock {
   /** Monotonic milliseconds since an arbitrary origin. All deadlines use this clock. */
@@ -82,4 +81,24 @@ export interface Environment {
   readonly tracer?: Tracer | undefined;
   /** Returns why no member can serve the client, if that is known. The client sets it, to explain its timeouts. */
   readonly linkError?: () => ConclaveError | null;
+}
+
+/** The subset of OpenTelemetry's `Span` that the client uses. */
+export interface Span {
+  /** Returns the IDs that members attach their own spans to. */
+  spanContext(): { readonly traceId: string; readonly spanId: string; readonly traceFlags: number };
+  /** Receives the session and sequence number of a write, and the code and outcome of a failure. */
+  setAttributes(attributes: Record<string, string | number | boolean>): unknown;
+  /** Receives `sent` for each attempt and `refused` for each transient error. */
+  addEvent(name: string, attributes?: Record<string, string | number | boolean>): unknown;
+  /** Called if the request fails. */
+  setStatus(status: { code: number; message?: string }): unknown;
+  /** Called once, when the request settles. */
+  end(): void;
+}
+
+/** The subset of OpenTelemetry's `Tracer` that the client uses. */
+export interface Tracer {
+  /** Called at the start of each request. */
+  startSpan(name: string, options?: { kind?: number; attributes?: Record<string, string | number | boolean> }): Span;
 }

@@ -1,6 +1,6 @@
 // A page or a Cloudflare Worker has no files, host name or process ID.
 
-import type { Credentials } from '../link/credentials.ts';
+import type { Credentials } from '@conclave/formats';
 import type { Environment, HostTimers, Timers } from './environment.ts';
 
 export const hostTimers: HostTimers = globalThis;

@@ -4,8 +4,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, mock, test } from 'node:test';
+import { metadataRule } from '@conclave/formats';
 import type { SessionMetadata } from '@conclave/protocol';
-import { metadataRule } from '../session/session.ts';
 import { createSessionLabeler } from './process.node.ts';
 
 const folder = mkdtempSync(join(os.tmpdir(), 'conclave-process-'));

@@ -5,12 +5,9 @@ import { hostname } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { credentialFile, readText } from '@conclave/files/input';
+import { ConclaveError, type Credentials, check, metadataRule, type Rule, shortText, toToken } from '@conclave/formats';
 import { limits, maxMetadataFields, type SessionMetadata } from '@conclave/protocol';
-import { credentialFile, readText } from '@conclave/trust/input';
-import { check, type Rule, shortText } from '../call/argument.ts';
-import { ConclaveError } from '../call/error.ts';
-import { type Credentials, toToken } from '../link/credentials.ts';
-import { metadataRule } from '../session/session.ts';
 import type { Cancel, Environment, HostTimers, Timers } from './environment.ts';
 
 export { onExit } from './exit.node.ts';

@@ -2,8 +2,8 @@
 
 import { connect, isIP, type Socket } from 'node:net';
 import tls, { type SecureContext } from 'node:tls';
-import { checkServerIdentity, trustOptions } from '@conclave/trust';
-import { pemFile, readTextSync } from '@conclave/trust/input';
+import { checkServerIdentity, trustOptions } from '@conclave/files/certificates';
+import { pemFile, readTextSync } from '@conclave/files/input';
 import type { Trust } from './environment.ts';
 
 interface TlsSession {

@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { setTimeout } from 'node:timers';
+import { isConfidential } from '@conclave/formats';
 import { type SessionMetadata, subprotocol, wireLimits } from '@conclave/protocol';
 import { labelSession } from '#process';
 import { loadWs } from '#ws';
-import { isConfidential } from '../link/credentials.ts';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
 import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 

@@ -1,8 +1,7 @@
 // Finds the names and the fence of whatever an application holds.
+
+import { abortSignal, ConclaveError, check, integer, object, shortText, toText } from '@conclave/formats';
 import { limits } from '@conclave/protocol';
-import { abortSignal, check, integer, object, shortText } from '../call/argument.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toText } from '../call/text.ts';
 import { type Held, listExclusiveNames } from '../lock/handle.ts';
 import { emptyGuard, type Guard } from '../session/hold.ts';
 

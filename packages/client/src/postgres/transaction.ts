@@ -1,6 +1,5 @@
-import { callback, check, checkArgumentCount, object, type Rule } from '../call/argument.ts';
+import { ConclaveError, callback, check, checkArgumentCount, object, type Rule } from '@conclave/formats';
 import { onAbort, sleep, waitFor } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import { describeError } from '../jobs/describe-error.ts';
 import { realEnvironment } from '../platform/real-environment.ts';
 import { type Claim, type FencedBy, toClaim } from './claim.ts';

@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { inspectSession } from '../admin.ts';
-import { LocalLease } from './local-lease.ts';
+import { LocalLease, SessionTtl } from './local-lease.ts';
 import type { Session } from './session.ts';
-import { SessionTtl } from './session-ttl.ts';
 
 const defaultTtl = { shortMs: 15_000, longMs: 60_000, largeFleetClients: 2 };
 

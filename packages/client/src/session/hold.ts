@@ -1,13 +1,11 @@
+import { ConclaveError, toText } from '@conclave/formats';
 import type { Fence, HoldRef, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
 import type { Deadline } from '../call/call.ts';
 import { Emitter } from '../call/emitter.ts';
-import { ConclaveError } from '../call/error.ts';
-import { toText } from '../call/text.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
-import { LocalLease } from './local-lease.ts';
+import { LocalLease, type SessionTtl } from './local-lease.ts';
 import type { Loss } from './loss.ts';
-import type { SessionTtl } from './session-ttl.ts';
 import type { TimeLimit } from './time-limit.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */

@@ -1,4 +1,6 @@
+import { ConclaveError } from '@conclave/formats';
 import {
+  asConclaveError,
   encodeMetadata,
   type Identity,
   limits,
@@ -11,7 +13,6 @@ import {
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { type Deadline, noDeadline, startTimeout } from '../call/call.ts';
-import { asConclaveError, ConclaveError } from '../call/error.ts';
 import {
   type ControlOptions,
   type Encoded,
@@ -24,10 +25,9 @@ import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } fro
 import type { Cancel, Environment } from '../platform/environment.ts';
 import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
-import type { LocalLease } from './local-lease.ts';
+import { type LocalLease, SessionTtl } from './local-lease.ts';
 import type { Loss } from './loss.ts';
 import { maxKeptBytes, SequenceLedger } from './sequence-ledger.ts';
-import { SessionTtl } from './session-ttl.ts';
 
 export interface SessionOptions {
   /** `null` lets the cluster choose. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { type ClientMessage, wireLimits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { listSessions } from '../admin.ts';
-import { ConclaveError } from '../call/error.ts';
 import { perform } from '../internal.ts';
 import type { Lock } from '../lock/handle.ts';
 

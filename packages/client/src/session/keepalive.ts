@@ -1,7 +1,7 @@
+import { ConclaveError } from '@conclave/formats';
 import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Deadline } from '../call/call.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Hold, verifyGuards } from './hold.ts';

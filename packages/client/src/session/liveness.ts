@@ -1,10 +1,9 @@
+import { ConclaveError } from '@conclave/formats';
 import { Emitter } from '../call/emitter.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { Clock, Environment } from '../platform/environment.ts';
 import type { Hold, HoldOwner } from './hold.ts';
-import { LocalLease } from './local-lease.ts';
+import { LocalLease, type SessionTtl } from './local-lease.ts';
 import type { Loss } from './loss.ts';
-import type { SessionTtl } from './session-ttl.ts';
 
 /**
  * The state of a session. The last three states are final.

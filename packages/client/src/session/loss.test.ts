@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { revokeLock, revokeSession } from '../admin.ts';
-import type { ConclaveError } from '../call/error.ts';
 import type { Client } from '../client.ts';
 import type { Lock } from '../lock/handle.ts';
 

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { type ErrorBody, encodeMetadata } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { ConclaveError } from '../call/error.ts';
 import { getCore } from '../client-handle.ts';
 import { perform } from '../internal.ts';
-import { driftMarginMs, LocalLease } from './local-lease.ts';
-import { SessionTtl } from './session-ttl.ts';
+import { driftMarginMs, LocalLease, SessionTtl } from './local-lease.ts';
 
 test('the deadline counts from when a confirmed request was sent, less a margin', () => {
   const lease = new LocalLease(new SessionTtl(10_000));

@@ -1,21 +1,23 @@
-import { limits } from '@conclave/protocol';
 import {
+  bindMethods,
+  ConclaveError,
   checkArgumentCount,
   checkOptions,
   integer,
+  metadataRule,
   needsValue,
   type Rule,
   type Rules,
-  textRecord,
-} from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+  sharedWeakMap,
+} from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { type CallOptions, callRules, toDeadline, waitBriefly, waitFor } from '../call/call.ts';
 import type { Unsubscribe } from '../call/emitter.ts';
-import { ConclaveError } from '../call/error.ts';
-import type { ClientCore } from '../client-core.ts';
-import { sharedWeakMap } from '../platform/copies.ts';
+import type { Link } from '../link/link.ts';
+import type { Environment } from '../platform/environment.ts';
 import type { SessionIdentity } from './identity.ts';
 import type { SessionEvents, SessionState } from './liveness.ts';
+import type { Sessions } from './sessions.ts';
 
 /** Options for `Client.session`. */
 export interface SessionOptions extends CallOptions {
@@ -57,7 +59,17 @@ export interface Session extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-const internals = sharedWeakMap<Session, { readonly core: ClientCore; readonly identity: SessionIdentity }>('sessions');
+/** The parts of a client that a session uses. */
+interface SessionOwner {
+  readonly environment: Environment;
+  readonly link: Pick<Link, 'lastError'>;
+  readonly sessions: Sessions;
+  checkDeadlines(): void;
+}
+
+const internals = sharedWeakMap<Session, { readonly core: SessionOwner; readonly identity: SessionIdentity }>(
+  'sessions',
+);
 
 /** Accepts a session of any client. `getIdentity` checks that it belongs to the right one. */
 export const sessionRule: Rule = needsValue({
@@ -67,12 +79,9 @@ export const sessionRule: Rule = needsValue({
 export const leaseRule: Rule = needsValue(integer(1));
 export const ttlRule: Rule = integer(limits.minTtlMs, limits.maxTtlMs);
 
-/** The size limit applies to all names and values together. */
-export const metadataRule: Rule = textRecord(limits.maxSessionMetadataBytes);
-
 const openRules: Rules<SessionOptions> = { ...callRules, ttlMs: ttlRule, metadata: metadataRule };
 
-export async function openSession(core: ClientCore, options: SessionOptions): Promise<Session> {
+export async function openSession(core: SessionOwner, options: SessionOptions): Promise<Session> {
   checkOptions(options, openRules);
   core.checkDeadlines();
   const deadline = toDeadline(core.environment, options);
@@ -87,7 +96,7 @@ export async function openSession(core: ClientCore, options: SessionOptions): Pr
   return new SessionHandle(core, identity);
 }
 
-export function getIdentity(core: ClientCore, session: Session): SessionIdentity {
+export function getIdentity(core: SessionOwner, session: Session): SessionIdentity {
   const entry = internals.get(session);
   if (entry?.core === core) return entry.identity;
   throw new ConclaveError('INVALID_ARGUMENT', 'session must belong to this client');
@@ -95,7 +104,7 @@ export function getIdentity(core: ClientCore, session: Session): SessionIdentity
 
 /** Returns the ID of the lease or session that a put attaches its key to, or `null` if there is none. */
 export function resolveLease(
-  core: ClientCore,
+  core: SessionOwner,
   { lease, session }: { readonly lease?: number; readonly session?: Session },
 ): number | null {
   if (session === undefined) return lease ?? null;
@@ -105,10 +114,10 @@ export function resolveLease(
 
 class SessionHandle implements Session {
   readonly id: number;
-  readonly #core: ClientCore;
+  readonly #core: SessionOwner;
   readonly #identity: SessionIdentity;
 
-  constructor(core: ClientCore, identity: SessionIdentity) {
+  constructor(core: SessionOwner, identity: SessionIdentity) {
     bindMethods(this);
     this.id = identity.id;
     this.#core = core;

@@ -1,6 +1,7 @@
+import { ConclaveError } from '@conclave/formats';
 import { type Exiting, encodeClientMessage, limits, type MemberMessage, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { ConclaveError, clientClosedError } from '../call/error.ts';
+import { clientClosedError } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import type { Environment } from '../platform/environment.ts';

@@ -1,4 +1,4 @@
-import { check, integer, type Rule } from '../call/argument.ts';
+import { check, integer, type Rule } from '@conclave/formats';
 import type { Cancel, Environment } from '../platform/environment.ts';
 import { type Loss, timeLimitReached } from './loss.ts';
 

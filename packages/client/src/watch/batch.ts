@@ -1,3 +1,4 @@
+import { toText } from '@conclave/formats';
 import {
   type DeleteCause,
   decodeEvents,
@@ -7,9 +8,8 @@ import {
   type RevisionEvents,
 } from '@conclave/protocol';
 import { makeLoggable } from '../call/loggable.ts';
-import { toText } from '../call/text.ts';
-import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../keys/entry.ts';
-import type { KeySpace } from '../keys/key-space.ts';
+import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../entries/entry.ts';
+import type { KeySpace } from '../entries/key-space.ts';
 
 /** A key was created or replaced. */
 export interface PutEvent<E extends KeyEntry = Entry> {

@@ -1,3 +1,4 @@
+import { ConclaveError, concatBytes } from '@conclave/formats';
 import {
   type ClientMessage,
   decodeEntries,
@@ -10,11 +11,9 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import { ConclaveError } from '../call/error.ts';
-import { concatBytes } from '../call/text.ts';
+import { toEntry } from '../entries/entry.ts';
+import type { KeySpace } from '../entries/key-space.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import { toEntry } from '../keys/entry.ts';
-import type { KeySpace } from '../keys/key-space.ts';
 import { ReceivedEvents, type SnapshotBatch } from './batch.ts';
 import { BatchBuffer } from './batch-buffer.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConclaveError } from '@conclave/formats';
 import { Harness, until } from '../../testing/harness.ts';
 import { compact } from '../admin.ts';
-import { ConclaveError } from '../call/error.ts';
 import type { SnapshotBatch } from './batch.ts';
 import { type StreamOptions, type StreamWire, WatchStream } from './watch-stream.ts';
 

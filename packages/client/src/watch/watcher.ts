@@ -1,7 +1,7 @@
-import { limits, type Revision, wireLimits } from '@conclave/protocol';
-import { bounds } from '../bounds.ts';
 import {
+  bindMethods,
   boolean,
+  ConclaveError,
   check,
   checkArgumentCount,
   checkOptions,
@@ -12,15 +12,26 @@ import {
   type Rule,
   type Rules,
   revisionNumber,
-} from '../call/argument.ts';
-import { bindMethods } from '../call/bind-methods.ts';
+} from '@conclave/formats';
+import { limits, type Revision, wireLimits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import { callRules, type Deadline, onAbort, toDeadline, waitFor, waitUntilSent } from '../call/call.ts';
-import { ConclaveError, canceledError } from '../call/error.ts';
-import type { ClientCore } from '../client-core.ts';
-import type { Entry, KeyEntry } from '../keys/entry.ts';
-import { type KeySpace, type Selector, selectorForms } from '../keys/key-space.ts';
+import { canceledError } from '../call/error.ts';
+import type { Entry, KeyEntry } from '../entries/entry.ts';
+import { type KeySpace, type Selector, selectorForms } from '../entries/key-space.ts';
+import type { Exchange } from '../exchange/exchange.ts';
+import type { Environment } from '../platform/environment.ts';
 import type { WatchBatch } from './batch.ts';
 import type { WatchStream } from './watch-stream.ts';
+import type { Watches } from './watches.ts';
+
+/** The parts of a client that a watch uses. */
+interface WatchOwner {
+  readonly environment: Environment;
+  readonly exchange: Pick<Exchange, 'revision'>;
+  readonly watches: Watches;
+  checkDeadlines(): void;
+}
 
 /** Options for `Client.watch`. */
 export interface WatchOptions {
@@ -83,7 +94,7 @@ export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<Watch
 }
 
 export async function startWatch(
-  core: ClientCore,
+  core: WatchOwner,
   space: KeySpace,
   selectors: Selector | readonly Selector[],
   options: WatchOptions,
@@ -106,7 +117,7 @@ const selectorsRule: Rule = {
 
 /** Does not wait for the start, so the watch must begin with a snapshot or at a given revision. */
 export function openWatch(
-  core: ClientCore,
+  core: WatchOwner,
   space: KeySpace,
   selectors: Selector | readonly Selector[],
   options: WatchOptions,
@@ -148,10 +159,10 @@ export function openWatch(
 }
 
 export class WatchHandle implements Watcher {
-  readonly #core: ClientCore;
+  readonly #core: WatchOwner;
   readonly #stream: WatchStream;
 
-  constructor(core: ClientCore, stream: WatchStream, signal: AbortSignal | undefined) {
+  constructor(core: WatchOwner, stream: WatchStream, signal: AbortSignal | undefined) {
     bindMethods(this);
     this.#core = core;
     this.#stream = stream;

@@ -1,4 +1,6 @@
+import { ConclaveError } from '@conclave/formats';
 import {
+  asConclaveError,
   type ClientMessage,
   type ErrorBody,
   type MemberMessage,
@@ -8,7 +10,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { asConclaveError, ConclaveError, clientClosedError, fromBody } from '../call/error.ts';
+import { clientClosedError, fromBody } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Alarm } from '@conclave/client/internal';
-import { limits } from '@conclave/protocol';
+import { type Alarm, limits } from '@conclave/protocol';
 import { ConfigCluster } from '../../testing/cluster.ts';
 import { Notifiers, Receiver } from '../../testing/receiver.ts';
 

@@ -1,7 +1,7 @@
 // Alarm events are derived from the recorded incidents, so an alarm that has cleared still reaches a receiver that was
 // down. The cursor names the incidents that are done. A time would not do, because incidents have the times of several
 // clocks, and one can open again.
-import { type AlarmKind, alarmSeverities, type Incident, limits } from '@conclave/protocol';
+import { type AlarmKind, alarmSeverities, type Incident, limits, statsLimits } from '@conclave/protocol';
 import { isExpired } from './backlog.ts';
 import { alarmEvent, alarmGap, type WebhookEvent } from './events.ts';
 
@@ -25,8 +25,6 @@ export interface AlarmStep {
 
 /** Covers the restart of a member, and the time that a new leader needs to raise its predecessor's alarms again. */
 const settlingMs = 30_000;
-const repairAlarmLifeMs = 86_400_000;
-
 /** Returns the value of `done` for a webhook that needs no alarm that had ended by `atMs`. */
 export function doneBy(incidents: readonly Incident[], atMs: number): string[] {
   return toAlarms(incidents, atMs)
@@ -95,7 +93,7 @@ export function nextAlarmStep(incidents: readonly Incident[], before: AlarmProgr
 function toAlarms(incidents: readonly Incident[], nowMs: number): Incident[] {
   return incidents.flatMap((incident) => {
     const kind = alarmKindOf(incident);
-    const endMs = incident.sinceMs + repairAlarmLifeMs;
+    const endMs = incident.sinceMs + statsLimits.repairAlarmMs;
     const untilMs = incident.kind !== 'repair' ? incident.untilMs : endMs <= nowMs ? endMs : null;
     // Elections and actions have no duration. A restart of all members is dated from their last write.
     if (untilMs === incident.sinceMs || kind === 'restart') return [];

@@ -4,14 +4,8 @@ import type { CallOptions, Client, Revision } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/admin';
 import { sleep, unwrap } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
-import {
-  configKeys,
-  policyKey,
-  type ReleaseRecord,
-  readChanges,
-  supersededBy,
-  toRelease,
-} from '@conclave/config/internal';
+import { policyKey, type ReleaseRecord, readChanges, supersededBy, toRelease } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import type { Member } from '@conclave/member';
 import { type DatedChange, type EventType, expiryGap, policyEvent, releaseEvent, type WebhookEvent } from './events.ts';
 

@@ -2,9 +2,9 @@
 // ever written is safe to resume from. An older one repeats events, and none skips any.
 import type { CallOptions, Client, Revision } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
+import { parseStrictJson } from '@conclave/formats';
 import { type Incident, statsLimits, wireLimits } from '@conclave/protocol';
 import * as z from 'zod';
-import { parseJson } from '../json.ts';
 import { type AlarmProgress, doneBy } from './alarms.ts';
 import { maxEventAgeMs, type Position } from './backlog.ts';
 
@@ -62,7 +62,7 @@ export async function readCursor(
 function toCursor({ author, entry, revision, time }: KeyRevision): z.infer<typeof cursorShape> | null {
   if (entry === null || (time !== null && author?.startsWith('host/') !== true)) return null;
   try {
-    const cursor = cursorShape.parse(parseJson(entry.value, maxItems));
+    const cursor = cursorShape.parse(parseStrictJson(entry.value, { maxItems, allowsRepeats: true }));
     return cursor.position.revision <= revision ? cursor : null;
   } catch {
     return null;

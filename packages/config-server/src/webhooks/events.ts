@@ -1,9 +1,9 @@
 // The text of each event. Receivers are outside the access rules, so no event quotes a value, a schema or a report.
 import type { Revision } from '@conclave/client';
-import { describeAlarm, type Problem, stringifyJson } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
 import { type Change, type ReleaseRecord, requiresRelease, verifiedEndingOf } from '@conclave/config/internal';
-import { truncateUtf8 } from '@conclave/protocol';
+import { stringifyJson, truncateUtf8 } from '@conclave/formats';
+import { type Alarm, describeAlarm } from '@conclave/protocol';
 
 export type EventType =
   | 'release.proposed'
@@ -101,7 +101,7 @@ export function policyEvent(key: string, change: DatedChange, document: 'put' | 
 
 /** `serial` counts the webhook's alarm events. `detail` is `null` if the alarm has cleared. */
 export function alarmEvent(
-  { kind, member, severity }: Pick<Problem, 'kind' | 'member' | 'severity'>,
+  { kind, member, severity }: Pick<Alarm, 'kind' | 'severity'> & { readonly member: number | null },
   detail: string | null,
   serial: number,
   time: Date,

@@ -1,13 +1,6 @@
 import { type CallOptions, type Client, ConclaveError, type Revision } from '@conclave/client';
-import {
-  type Cause,
-  formatIssues,
-  type RolloutGuest,
-  type RolloutHost,
-  readDocument,
-  type ValidDocument,
-  type Versions,
-} from '@conclave/client/internal';
+import type { Cause, RolloutGuest, RolloutHost, ValidDocument, Versions } from '@conclave/client/internal';
+import { formatIssues, readDocument } from '@conclave/formats';
 import { keyOf } from '../stored-document.ts';
 
 /** Validated candidates, by the whole key of their documents. */

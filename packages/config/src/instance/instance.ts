@@ -1,18 +1,16 @@
 import type { Client, Rollout } from '@conclave/client';
+import { type Environment, ttlRule, unwrap } from '@conclave/client/internal';
 import {
   callback,
   check,
   checkArgumentCount,
   checkPart,
-  type Environment,
   milliseconds,
   type Rule,
   type Rules,
   shortText,
   textRecord,
-  ttlRule,
-  unwrap,
-} from '@conclave/client/internal';
+} from '@conclave/formats';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { configLimits } from '../records.ts';
 import { FollowedConfig } from './followed-config.ts';

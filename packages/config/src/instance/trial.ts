@@ -1,5 +1,6 @@
-import { type Client, type Revision, type Session, type TxnCompare, type WriteOptions } from '@conclave/client';
+import type { Client, Revision, Session, TxnCompare, WriteOptions } from '@conclave/client';
 import { type Environment, onAbort, sleep, toDeadline, waitFor } from '@conclave/client/internal';
+import { messageOf } from '@conclave/formats';
 import { parseReport } from '../fleet.ts';
 import {
   livePrefix,
@@ -380,8 +381,4 @@ export class Trial {
     const cause = { revision: revision ?? this.#rolling.revision, author: null, reason };
     for (const config of this.#adopted) config.withdraw(this.#rolling.name, cause);
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

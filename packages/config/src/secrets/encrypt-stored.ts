@@ -1,6 +1,5 @@
 import type { Client, Revision, WriteOptions } from '@conclave/client';
-import { stringifyJson } from '@conclave/client/internal';
-import { isEncrypted, secretPaths } from '@conclave/protocol';
+import { isEncrypted, secretPaths, stringifyJson } from '@conclave/formats';
 import { type Policy, policyKey } from '../records.ts';
 import { isAt, recordsUnchanged, type StoredDocument } from '../stored-document.ts';
 import { encryptSecret } from './encryption.ts';

@@ -1,6 +1,6 @@
 // Encrypts and decrypts single secrets. age is loaded on demand, and its errors are dropped because they quote keys.
 import { ConclaveError } from '@conclave/client';
-import { withoutByteOrderMark } from '@conclave/client/internal';
+import { withoutByteOrderMark } from '@conclave/formats';
 import { sha256 } from '@noble/hashes/sha2.js';
 
 /** The place of a secret. It is encrypted together with the value, so that ciphertext is useless anywhere else. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isEncrypted } from '@conclave/protocol';
+import { isEncrypted } from '@conclave/formats';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { createDecrypt, encryptSecret, isEncryptedFor } from './encryption.ts';
 import { abbreviateSecrets, decryptSecrets, withoutLineEnd, withString } from './secret-text.ts';

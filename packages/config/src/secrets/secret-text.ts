@@ -1,8 +1,6 @@
 import { ConclaveError } from '@conclave/client';
-import { isEncrypted } from '@conclave/protocol';
-import { withJson } from '../json-edit.ts';
-import { childrenOf, type JsonNode, locateJson, pointer, stepsOf, textOf } from '../json-text.ts';
-import { configLimits } from '../records.ts';
+import { isEncrypted, sizeLimits } from '@conclave/formats';
+import { childrenOf, type JsonNode, locateJson, pointer, stepsOf, textOf, withJson } from '../json-text.ts';
 import { belongsTo, countRecipients, type Decrypt } from './encryption.ts';
 
 /** The recipients of all secrets of a document together. Each can cost an application one key exchange. */
@@ -19,7 +17,7 @@ function stringsIn(text: string): StringField[] {
   const visit = (node: JsonNode, path: string, depth: number): void => {
     if (node.kind === 'scalar') {
       if (text[node.start] === '"') fields.push({ path, value: JSON.parse(textOf(node)) as string, node });
-    } else if (depth < configLimits.maxJsonDepth) {
+    } else if (depth < sizeLimits.maxJsonDepth) {
       for (const [step, child] of childrenOf(node)) visit(child, pointer(path, step), depth + 1);
     }
   };

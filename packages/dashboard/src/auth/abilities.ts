@@ -1,5 +1,5 @@
 import type { AccessInfo, LockListing } from '@conclave/client/admin';
-import { compareBytes } from '@conclave/client/internal';
+import { compareBytes, partitionPoint } from '@conclave/formats';
 import { formatKey, parseKey } from '../pages/keys/key-name.ts';
 
 type LockKind = LockListing['kind'];
@@ -115,20 +115,12 @@ function isPrefix(range: KeyRange): boolean {
 
 /** Returns those of the sorted and disjoint ranges that overlap `range`. */
 function overlapping(sorted: readonly KeyRange[], { from, to }: KeyRange): readonly KeyRange[] {
-  const start = countLeading(sorted, (each) => each.to !== undefined && compareBytes(each.to, from) <= 0);
-  const end = countLeading(sorted, (each) => to === undefined || compareBytes(each.from, to) < 0);
+  const start = partitionPoint(0, sorted.length, (index) => {
+    const limit = sorted[index]!.to;
+    return limit !== undefined && compareBytes(limit, from) <= 0;
+  });
+  const end = partitionPoint(0, sorted.length, (i) => to === undefined || compareBytes(sorted[i]!.from, to) < 0);
   return sorted.slice(start, end);
-}
-
-/** A binary search, so all ranges that match must come first. */
-function countLeading(sorted: readonly KeyRange[], matches: (range: KeyRange) => boolean): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (matches(sorted[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function contains(outer: KeyRange, inner: KeyRange): boolean {

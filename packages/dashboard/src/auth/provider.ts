@@ -1,6 +1,6 @@
 // Sign-in with an identity provider. Its tokens stay in memory, so that no two tabs share a refresh token. The browser
 // remembers only the provider's name, and each new tab redirects once through the user's session there.
-import type { Attempt, Login, Provider } from '@conclave/operator/sign-in';
+import type { Attempt, Login, Provider } from '@conclave/admin-tasks/sign-in';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { formatError } from '../design/format.ts';
 
@@ -51,7 +51,7 @@ export async function redirectTo(provider: Provider, how: 'assign' | 'replace'):
   const isNeeded = (name: string): boolean =>
     name !== 'offline_access' || localStorage.getItem(offlineKey) === provider.name;
   const scope = provider.scope.split(' ').filter(isNeeded).join(' ');
-  const { beginSignIn } = await import('@conclave/operator/sign-in');
+  const { beginSignIn } = await import('@conclave/admin-tasks/sign-in');
   const attempt = await beginSignIn({ ...provider, scope }, location.origin + location.pathname);
   sessionStorage.setItem(redirectKey, JSON.stringify({ attempt, provider, hash: location.hash } satisfies Redirect));
   location[how](attempt.url);
@@ -103,7 +103,7 @@ async function finish(redirect: Redirect | null, query: URLSearchParams): Promis
   history.replaceState(null, '', location.pathname + (redirect?.hash ?? ''));
   dispatchEvent(new Event('hashchange'));
   if (redirect === null) throw new Error('This sign-in was not started in this tab. Sign in again.');
-  const { finishSignIn, refreshLogin } = await import('@conclave/operator/sign-in');
+  const { finishSignIn, refreshLogin } = await import('@conclave/admin-tasks/sign-in');
   let current = await finishSignIn(redirect.attempt, query);
   await redirectIfShort(current, redirect.provider);
   localStorage.setItem(nameKey, current.provider.name);

@@ -1,13 +1,12 @@
+import type { Provider } from '@conclave/admin-tasks/sign-in';
 import { ConclaveError, connect } from '@conclave/client';
-import type { Provider } from '@conclave/operator/sign-in';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { firstEndpoint } from '../cluster/connection.ts';
 import { Field, type TextFieldProps } from '../design/controls.tsx';
-import { Dialog } from '../design/dialog.tsx';
+import { Dialog, useSubmit } from '../design/dialog.tsx';
 import { Callout, Failure } from '../design/feedback.tsx';
 import { formatError } from '../design/format.ts';
-import { useSubmit } from '../design/use-submit.ts';
 import { edits, keepEdits } from './kept-edits.ts';
 import { listProviders, redirectTo, signInFailure } from './provider.ts';
 import { credentials, forgetToken, switchToken } from './token.ts';

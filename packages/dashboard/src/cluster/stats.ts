@@ -1,4 +1,5 @@
-import { type MemberSample, type StatsSpan, watchStats } from '@conclave/client/internal';
+import { watchStats } from '@conclave/client/internal';
+import type { MemberSample, StatsSpan } from '@conclave/protocol';
 import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';

@@ -1,5 +1,6 @@
+import { findProblems, type Problem } from '@conclave/admin-tasks';
 import type { Client } from '@conclave/client';
-import { clusterHealth, findProblems, type Problem } from '@conclave/client/internal';
+import { clusterHealth } from '@conclave/client/internal';
 import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';

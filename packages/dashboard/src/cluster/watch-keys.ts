@@ -1,5 +1,6 @@
 import type { KeyEntry, Watcher } from '@conclave/client';
-import { listEach, wireLimits } from '@conclave/client/internal';
+import { listEach } from '@conclave/client/internal';
+import { wireLimits } from '@conclave/protocol';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';
 

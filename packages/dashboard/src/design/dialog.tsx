@@ -1,8 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { CopyButton } from './controls.tsx';
 import { Callout, Failure } from './feedback.tsx';
-import { useSubmit } from './use-submit.ts';
 
 export interface ModalProps {
   readonly title: string;
@@ -77,4 +76,23 @@ export function SecretDialog({ children, onClose, power, secret, title }: Secret
       </div>
     </Modal>
   );
+}
+
+export interface Submission {
+  /** Stays true after a success, because the form is then about to disappear. */
+  readonly isBusy: boolean;
+  /** The error of the latest attempt, or `null`. */
+  readonly error: unknown;
+  readonly submit: (event: Event) => void;
+}
+
+/** Runs `action` when a form is submitted, and tracks its progress. */
+export function useSubmit(action: () => Promise<void>): Submission {
+  const [state, setState] = useState<Omit<Submission, 'submit'>>({ isBusy: false, error: null });
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    setState({ isBusy: true, error: null });
+    action().catch((error: unknown) => setState({ isBusy: false, error }));
+  };
+  return { ...state, submit };
 }

@@ -1,6 +1,5 @@
+import { formatElapsed, messageOf } from '@conclave/formats';
 import { inPageWords } from './wording.ts';
-
-export { formatAge, formatDuration } from '@conclave/operator';
 
 const grouped = new Intl.NumberFormat('en-US');
 const prefixes = ['', 'k', 'M', 'G', 'T'] as const;
@@ -35,6 +34,18 @@ export function formatBytes(bytes: number): string {
   return `${threeDigits(scaled)} ${binaryUnits[step]}`;
 }
 
+/** Formats a measured duration as commands print it, but with spaces: 200 ms, 1.25 s, 3 min 20 s. */
+export function formatDuration(ms: number): string {
+  return formatElapsed(ms)
+    .replaceAll(/[a-z]+/g, (unit) => ` ${unit === 'm' ? 'min' : unit} `)
+    .trimEnd();
+}
+
+/** Formats a duration that counts along with the clock: 4 s, 3 min 20 s, 3 d 4 h. */
+export function formatAge(ms: number): string {
+  return ms < 1_000 ? '0 s' : formatDuration(ms - (ms % 1_000));
+}
+
 /** Formats a latency: 320 µs, 4.2 ms, 1.5 s. */
 export function formatLatency(microseconds: number): string {
   if (microseconds < 1_000) return `${threeDigits(microseconds)} µs`;
@@ -49,5 +60,5 @@ function threeDigits(value: number): string {
 }
 
 export function formatError(error: unknown): string {
-  return inPageWords(error instanceof Error ? error.message : String(error));
+  return inPageWords(messageOf(error));
 }

@@ -1,5 +1,6 @@
 // A page covers the chosen namespace, or else everything.
-import { listNamespaces, listNamespacesInUse, type NamespaceContent } from '@conclave/client/internal';
+import { listNamespaces, listNamespacesInUse } from '@conclave/client/internal';
+import type { NamespaceContent } from '@conclave/protocol';
 import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { user } from '../auth/user.ts';
 import { client } from '../cluster/connection.ts';

@@ -1,5 +1,5 @@
 // Keys, prefixes and lock names are in the form that `formatKey` returns.
-import { configKeys } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { documentAt } from '../pages/config/document.ts';
 import { parseKey, textOfName } from '../pages/keys/key-name.ts';
 

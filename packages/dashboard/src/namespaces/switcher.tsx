@@ -1,4 +1,4 @@
-import { suggestName } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { Callout } from '../design/feedback.tsx';
 import { chosenNamespace, navigate, type PageName, route } from '../router.ts';

@@ -75,10 +75,7 @@ test("a revocation gives the command its grace period and prints the operator's 
   await release('taken', '--reason', 'ticket 4711');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.match(readOutput(holder, 'stdout'), /^TERM\ncleaned$/m);
-  assert.match(
-    readOutput(holder, 'stderr'),
-    /taken: lost: .*ticket 4711; .*SIGTERM, then SIGKILL in (9\d{3}|10000) ms/,
-  );
+  assert.match(readOutput(holder, 'stderr'), /taken: lost: .*ticket 4711; .*SIGTERM, then SIGKILL in (9(\.\d+)?|10)s/);
 });
 
 test('a revoked session gives the command its grace period, followed by SIGKILL', { timeout }, async () => {
@@ -88,7 +85,7 @@ test('a revoked session gives the command its grace period, followed by SIGKILL'
   const { code } = await runConclave(['session', 'revoke', `${hold?.session}`, ...endpoints]);
   assert.equal(code, 0);
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
-  assert.match(readOutput(holder, 'stderr'), /has ended: revoked; sending SIGTERM, then SIGKILL in (2\d\d|300) ms/);
+  assert.match(readOutput(holder, 'stderr'), /has ended: revoked; sending SIGTERM, then SIGKILL in (2\d\d|300)ms/);
 });
 
 test('release --now kills the command without a grace period', { timeout }, async () => {

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode } from '@conclave/client/admin';
 import { type LeaderContext, runAsLeader, runShards } from '@conclave/client/jobs';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 
 const error = 'the database refused the \u001b[31mpassword';
 const shown = 'the database refused the .*password';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createNamespace } from '@conclave/admin-tasks';
 import { connect } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
 import { cron, inspectCron, type JobContext, listCronRuns, once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 import { adminSocketPath } from '@conclave/server';
 
 test('a monitor learns which jobs have failed, and with write access runs, pauses, resumes and deletes one', async () => {
@@ -36,7 +36,7 @@ test('a monitor learns which jobs have failed, and with write access runs, pause
   await assert.rejects(once(shop, 'import', () => Promise.reject(new Error('the disk is full'))));
   await shop.put('jobs/cron/%', 'the key of no job');
   await expectJobs('list', 0, /nightly\/report +@yearly +Not run yet.*\nimport +once +Failed/);
-  await expectJobs('inspect import', 0, /failed +\S+ for \d+ ms on .*: the disk is full/);
+  await expectJobs('inspect import', 0, /failed +\S+ for \d+ms on .*: the disk is full/);
   await expectJobs('check', 1, /^import +Failed +The last run failed: the disk is full$/);
   await expectJobs('check nightly/report', 0, /No problems found in 1 job/);
 

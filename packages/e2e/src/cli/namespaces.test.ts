@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { hostname } from 'node:os';
 import { after, mock, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { listCommands } from '@conclave/cli/src/command-line/command.ts';
 import { loadProgram } from '@conclave/cli/src/commands.ts';
 import type { Client } from '@conclave/client';
@@ -11,7 +12,6 @@ import { once } from '@conclave/client/jobs';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
-import { createNamespace } from '@conclave/operator';
 
 type Environment = Readonly<Record<string, string>>;
 

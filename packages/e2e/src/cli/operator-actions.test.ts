@@ -1,10 +1,10 @@
 // What the command line and the dashboard conclude from waiting, in virtual time.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { checkLocks } from '@conclave/cli/src/commands/check-locks.ts';
+import { controlJob, deleteJob, readTimeline, requestRun, stopRun } from '@conclave/admin-tasks';
+import { checkLocks } from '@conclave/cli/src/commands/check-findings.ts';
 import { controlCron } from '@conclave/client/internal';
 import { cron, inspectCron } from '@conclave/client/jobs';
-import { controlJob, deleteJob, readTimeline, requestRun, stopRun } from '@conclave/operator';
 import { createTestCluster } from '@conclave/testing';
 
 async function start(context: TestContext) {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readTimeline, type TimelineEntry } from '@conclave/admin-tasks';
 import { connect } from '@conclave/client';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { readTimeline, type TimelineEntry } from '@conclave/operator';
 
 /** Only an outage of four seconds or more is recorded, although a shorter one can be shown while it lasts. */
 const outageMs = 5_000;
@@ -52,7 +52,7 @@ test('the timeline shows a lost quorum and the lock that it cost, also after a r
   await waitForEntry(/All members were down/);
   const line = ['timeline', '--since', '12h', '--endpoints', cluster.endpoint(survivor)];
   const { stdout } = await runConclave(line);
-  assert.match(stdout, /All members were down.*lost the lock orders\/42.*\d s .* had no quorum/s);
+  assert.match(stdout, /All members were down.*lost the lock orders\/42.*\ds .* had no quorum/s);
   const scoped = await runConclave([...line, '--namespace', 'shop/', '--json']);
   const kinds = new Set((JSON.parse(scoped.stdout) as { entries: TimelineEntry[] }).entries.map(({ kind }) => kind));
   assert.deepEqual([kinds.has('outage'), kinds.has('lost-lock')], [true, false]);

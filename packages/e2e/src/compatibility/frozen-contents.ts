@@ -2,6 +2,7 @@
 // stored data belongs here, with a command that shows it.
 
 import { generateKeyPairSync } from 'node:crypto';
+import { createNamespace } from '@conclave/admin-tasks';
 import { type Client, connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { listIncidents } from '@conclave/client/internal';
@@ -10,7 +11,6 @@ import { approveRelease, inspectConfig, rollbackConfig, setConfigs, updatePolicy
 import { encryptSecret } from '@conclave/config/internal';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { Credentials } from './frozen-release.ts';
 

@@ -1,8 +1,8 @@
 // The part of a frozen cluster that a release with level 1 cannot store.
 
+import { createNamespace } from '@conclave/admin-tasks';
 import { createToken } from '@conclave/client/admin';
 import { deleteConfig, updatePolicy } from '@conclave/config';
-import { createNamespace } from '@conclave/operator';
 import type { LoneMember } from './lone-member.ts';
 
 /** Commands that show this part. */

@@ -117,7 +117,7 @@ const additionsForClients: readonly Edit[] = [
     'encode(RevisionEvents, events,',
     "encode(RevisionEvents, { ...events, events: [{ type: 'hint' }, ...events.events] },",
   ],
-  ['protocol/src/error.ts', 'export const errorCodes = {', '$& RETIRED: { number: 99, retryable: false },'],
+  ['formats/src/errors.ts', 'export const errorCodes = {', '$& RETIRED: { number: 99, retryable: false },'],
   ['member/src/stats/inspections.ts', "new ProtocolError('NOT_FOUND'", "new ProtocolError('RETIRED'"],
 ];
 

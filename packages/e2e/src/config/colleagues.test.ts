@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { createToken } from '@conclave/client/admin';
 import { approveRelease, inspectConfig, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
@@ -10,7 +11,6 @@ import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 
 const cwd = temporaryDirectory().path;
 const cluster = await SecureCluster.start();

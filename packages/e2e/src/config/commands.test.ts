@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import type { ConclaveError } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
 import {
@@ -21,7 +22,6 @@ import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 import { z } from 'zod';
 
 const cwd = temporaryDirectory().path;

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { perform } from '@conclave/client/internal';
 import { inspectConfig, instance, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 import { z } from 'zod';
 
 const cwd = temporaryDirectory().path;

@@ -1,13 +1,13 @@
 // `config promote`, as an editor of staging and production.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import { createToken } from '@conclave/client/admin';
 import { inspectConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { encryptSecret } from '@conclave/config/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
-import { createNamespace } from '@conclave/operator';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 
 const cluster = await SecureCluster.start();

@@ -363,7 +363,7 @@ test('a reload that hangs fails the candidate without a health check of it, and 
   await set('hung', 'b');
   assert.equal((await ended('hung')).state, 'rolled-back');
   await host.until('loaded', 'aba');
-  await render.line(/--reload took more than 4000 ms \(see --command-timeout\)/, waitTimeoutMs);
+  await render.line(/--reload took more than 4s \(see --command-timeout\)/, waitTimeoutMs);
   await until(() => render.runningPids.length === 1);
   assert.deepEqual([host.read(), host.read('probed')], ['a', 'a']);
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import type { StandardSchema } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
 import { listNamespaces } from '@conclave/client/internal';
@@ -16,7 +17,6 @@ import {
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace } from '@conclave/operator';
 
 const anything: StandardSchema<unknown, unknown> = {
   '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) },

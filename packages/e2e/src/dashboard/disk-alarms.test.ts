@@ -1,10 +1,10 @@
 import { test } from 'node:test';
-import { alarmDescriptions } from '@conclave/client/internal';
 import { openBrowser } from '@conclave/harness/processes/browser';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { mountDisks } from '@conclave/harness/processes/small-disk';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { alarmDescriptions } from '@conclave/protocol';
 import { buildDashboard, expectText, phone, saveScreenshot } from './harness.ts';
 
 /** Below the watermark of 256 MiB. */

@@ -25,7 +25,7 @@ export async function buildDashboard(): Promise<string> {
 function isBuilt(): boolean {
   const built = join(folder, 'dist/index.html');
   if (!existsSync(built)) return false;
-  const sources = ['dashboard', 'client', 'config', 'operator', 'protocol'].map((name) =>
+  const sources = ['dashboard', 'client', 'config', 'admin-tasks', 'formats', 'protocol'].map((name) =>
     join(root, 'packages', name, 'src'),
   );
   if (sources.some((source) => latestMtime(source) > statSync(built).mtimeMs)) return false;

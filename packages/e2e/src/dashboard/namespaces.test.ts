@@ -1,13 +1,13 @@
 // Staging and production on one cluster. The tests share one member, and depend on running in order.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { createNamespace } from '@conclave/admin-tasks';
 import type { Announcement } from '@conclave/client';
 import { createToken, deletePrincipal, listPrincipals } from '@conclave/client/admin';
 import { setNamespace } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
 import { approveRelease, inspectConfig, inspectRelease, setConfigs, updatePolicy } from '@conclave/config';
 import { requires } from '@conclave/harness/processes/requires';
-import { createNamespace } from '@conclave/operator';
 import { ClientFrameReader } from '@conclave/protocol';
 import type { Locator, Page } from 'playwright-core';
 import { checkAppearance, expectText } from './harness.ts';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
+import { requestRun } from '@conclave/admin-tasks';
 import { compact } from '@conclave/client/admin';
 import { cron, inspectCron } from '@conclave/client/jobs';
 import { inspectConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { requires } from '@conclave/harness/processes/requires';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { requestRun } from '@conclave/operator';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import type { Locator, Page } from 'playwright-core';
 import { checkAppearance, desktop, expectText, phone, replaceText, saveScreenshot } from './harness.ts';

@@ -1,10 +1,10 @@
 // The setup that the docs recommend: a secured cluster, a namespace with its roles, and people who are not admins.
 import { join } from 'node:path';
+import { createNamespace } from '@conclave/admin-tasks';
 import type { Client } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
-import { createNamespace } from '@conclave/operator';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { buildDashboard, desktop, submitToken } from './harness.ts';
 

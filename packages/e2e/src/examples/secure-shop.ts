@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createNamespace } from '@conclave/admin-tasks';
 import { type Client, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
 import { conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { createNamespace } from '@conclave/operator';
 import { adminSocketPath } from '@conclave/server';
 import { Cluster, type ClusterOptions } from '../../../../docs/examples/shop/demo/cluster.ts';
 import { type IncidentName, incidents, instances } from '../../../../docs/examples/shop/demo/incidents.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, ConclaveError } from '@conclave/client';
-import { type AlarmKind, alarmDescriptions } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { mountDisks } from '@conclave/harness/processes/small-disk';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { type AlarmKind, alarmDescriptions } from '@conclave/protocol';
 
 const timeout = 120_000;
 /** Below the watermark of 256 MiB, and far more than this test writes. */

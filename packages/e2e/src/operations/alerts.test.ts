@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { alarmDescriptions, alarmSeverities } from '@conclave/client/internal';
 import { programPath, requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { alarmDescriptions, alarmSeverities } from '@conclave/protocol';
 import { root } from '@conclave/tooling/workspace';
 
 const folder = join(root, 'deploy/prometheus');

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createNamespace, readTimeline } from '@conclave/admin-tasks';
 import type { Client } from '@conclave/client';
 import { compact, listAuditEntries, revokeSession, setAccessMode, transferLeadership } from '@conclave/client/admin';
 import { CallGroup } from '@conclave/client/internal';
@@ -14,7 +15,6 @@ import {
 } from '@conclave/config';
 import { anything, ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
 import { manage } from '@conclave/config-server/testing/documents.ts';
-import { createNamespace, readTimeline } from '@conclave/operator';
 
 const since = new Date(0);
 

@@ -55,7 +55,7 @@ class Repository implements Disposable {
     ]);
     this.push({
       ...Object.fromEntries(manifests),
-      'packages/client/src/platform/version.ts': "export const sdkVersion: string = '1.0.0-rc.3';",
+      'packages/formats/src/version.ts': "export const sdkVersion: string = '1.0.0-rc.3';",
       '.changeset/pre.json': '{"mode":"pre","tag":"rc"}',
       'deploy/kubernetes/conclave.yaml': 'image: "conclave:1.0.0-rc.3"',
       'docs/install.txt': 'ghcr.io/OWNER/REPOSITORY:1.0.0-rc.3 --version 1.0.0-rc.3 OWNER/REPOSITORY, since 1.0.0-rc.3',
@@ -141,7 +141,7 @@ test('the workflow releases 1.0.0-rc.3, then rc.4 for a changeset, then 1.0.0', 
     assert.deepEqual(new Set([...versions, chart['version'], chart['appVersion']]), new Set([version]));
     const page = `ghcr.io/example/conclave:${version} --version ${version} Example/Conclave, since 1.0.0-rc.3`;
     assert.equal(repository.read('docs/install.txt'), page);
-    assert.equal(/'(.+)'/.exec(repository.read('packages/client/src/platform/version.ts'))?.[1], version);
+    assert.equal(/'(.+)'/.exec(repository.read('packages/formats/src/version.ts'))?.[1], version);
     assert.equal(/image: "conclave:(.+)"/.exec(repository.read('deploy/kubernetes/conclave.yaml'))?.[1], version);
     assert.match(repository.read('packages/cli/package.json'), /git\+https:\/\/github\.com\/Example\/Conclave\.git/);
   }

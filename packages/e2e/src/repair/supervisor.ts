@@ -1,6 +1,8 @@
 // `ProcessCluster` knows each server by the ID of its first member, which a repair changes.
+
+import { findProblems } from '@conclave/admin-tasks';
 import type { Client, ClusterStatus } from '@conclave/client';
-import { clusterHealth, findProblems } from '@conclave/client/internal';
+import { clusterHealth } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { type ClusterOptions, ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';

@@ -1,7 +1,8 @@
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type WatchOptions } from '@conclave/client';
-import { ConclaveError, perform } from '@conclave/client/internal';
+import { perform } from '@conclave/client/internal';
+import { ConclaveError } from '@conclave/formats';
 import { assertHistory } from '@conclave/harness/history/checkers';
 import type { HistoryRecord, WatchRecord } from '@conclave/harness/history/record';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

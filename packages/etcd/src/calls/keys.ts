@@ -1,5 +1,7 @@
 // Keys, ranges and entries: their translation between etcd and Conclave, and set operations on ranges.
-import { type KeyValue as Entry, isReservedKey, type KeyRange, limits } from '@conclave/protocol';
+
+import { isReservedKey, partitionPoint } from '@conclave/formats';
+import { type KeyValue as Entry, isEmptyRange, type KeyRange, limits, selects } from '@conclave/protocol';
 import type { Call } from '../call.ts';
 import type { KeyValue } from '../schema/messages.ts';
 import { toEtcdLease } from './lease-id.ts';
@@ -43,31 +45,21 @@ export function successor(key: Uint8Array): Uint8Array {
   return Buffer.concat([key], key.length + 1);
 }
 
-export function contains({ end, key: start }: KeyRange, key: Uint8Array): boolean {
-  const order = Buffer.compare(start, key);
-  if (end === null) return order === 0;
-  return order <= 0 && (end.length === 0 || Buffer.compare(key, end) < 0);
-}
-
-function isEmpty(range: KeyRange): boolean {
-  return !contains(range, range.key);
-}
-
 /** Neither range may be empty. */
 export function overlaps(a: KeyRange, b: KeyRange): boolean {
-  return contains(a, b.key) || contains(b, a.key);
+  return selects(a, b.key) || selects(b, a.key);
 }
 
 /** Returns the parts of `range` that are in none of the `cuts`, in order. No cut may be empty. */
 export function subtract(range: KeyRange, cuts: readonly KeyRange[]): KeyRange[] {
-  if (isEmpty(range)) return [];
+  if (isEmptyRange(range)) return [];
   const parts: KeyRange[] = [];
   let rest = range;
   for (const cut of cuts.filter((item) => overlaps(range, item)).toSorted((a, b) => Buffer.compare(a.key, b.key))) {
     if (!overlaps(rest, cut)) continue;
     if (Buffer.compare(rest.key, cut.key) < 0) parts.push({ key: rest.key, end: cut.key });
     const next = cut.end ?? successor(cut.key);
-    if (next.length === 0 || !contains(rest, next)) return parts;
+    if (next.length === 0 || !selects(rest, next)) return parts;
     rest = { key: next, end: rest.end };
   }
   return [...parts, rest];
@@ -79,12 +71,12 @@ export class RangeSet {
 
   overlaps(range: KeyRange): boolean {
     const next = this.#ranges[this.#find(range.key)];
-    return next !== undefined && !isEmpty(range) && overlaps(next, range);
+    return next !== undefined && !isEmptyRange(range) && overlaps(next, range);
   }
 
   /** Returns the parts of `range` that were not in the set. */
   add(range: KeyRange): KeyRange[] {
-    if (isEmpty(range)) return [];
+    if (isEmptyRange(range)) return [];
     const ranges = this.#ranges;
     const start = this.#find(range.key);
     let end = start;
@@ -97,13 +89,9 @@ export class RangeSet {
 
   /** Returns the position of the first range that contains or follows `key`. */
   #find(key: Uint8Array): number {
-    let [low, high] = [0, this.#ranges.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const range = this.#ranges[middle]!;
-      if (Buffer.compare(range.key, key) < 0 && !contains(range, key)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(0, this.#ranges.length, (index) => {
+      const range = this.#ranges[index]!;
+      return Buffer.compare(range.key, key) < 0 && !selects(range, key);
+    });
   }
 }

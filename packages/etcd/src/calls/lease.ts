@@ -2,15 +2,10 @@
 //
 // etcd's TTLs are in seconds, and its Go client counts them from the moment of the response. The cluster restarts a TTL
 // some time before that, so every reported TTL is reduced by the time that its request took.
+
+import { isReservedKey } from '@conclave/formats';
 import { entryOverheadBytes } from '@conclave/member';
-import {
-  isReservedKey,
-  type LeaseId,
-  type LeaseKeysResult,
-  limits,
-  ProtocolError,
-  wireLimits,
-} from '@conclave/protocol';
+import { type LeaseId, type LeaseKeysResult, limits, ProtocolError, wireLimits } from '@conclave/protocol';
 import type { Call, Encoded, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
 import { messageType } from '../schema/codec.ts';

@@ -1,6 +1,6 @@
 // Converts between JSON and the binary form of etcd's messages, by the proto3 JSON mapping. protobufjs has its own
 // conversion, but it cannot ignore unknown fields and still reject unknown enum names, or work in steps.
-import { scanJson } from '@conclave/protocol';
+import { scanJson } from '@conclave/formats';
 import protobuf from 'protobufjs';
 import { codes, StatusError, tooManyFields } from '../status.ts';
 import { type MessageType, maxRequestFields, messageType } from './codec.ts';

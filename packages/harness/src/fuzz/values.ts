@@ -1,6 +1,8 @@
 // The values of fields, whatever their protocol. Most are plausible, so that a request passes validation and meets
 // existing state. A few per request are extreme.
-import { configKeys, limits, wireLimits } from '@conclave/protocol';
+
+import { configKeys } from '@conclave/formats';
+import { limits, wireLimits } from '@conclave/protocol';
 import type { HistoryRandom } from '../history/testing/random.ts';
 
 const around = (edge: bigint): bigint[] => [edge - 1n, edge, edge + 1n];

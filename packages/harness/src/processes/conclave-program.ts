@@ -7,7 +7,8 @@ import { scriptArguments } from './script.ts';
 
 const packages = join(import.meta.dirname, '../../..');
 const runtimePackages = [
-  'trust',
+  'files',
+  'formats',
   'protocol',
   'core',
   'state-machine',
@@ -18,7 +19,7 @@ const runtimePackages = [
   'client',
   'config',
   'config-server',
-  'operator',
+  'admin-tasks',
   'dashboard',
   'cli',
 ];

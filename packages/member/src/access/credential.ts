@@ -1,4 +1,5 @@
-import { type Access, type Issuer, limits, ProtocolError, utf8Length } from '@conclave/protocol';
+import { utf8Length } from '@conclave/formats';
+import { type Access, type Issuer, limits, ProtocolError } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { VerifiedJwt } from '../environment.ts';
 import { type Claims, describeMismatches, readClaim, rolesForClaims } from './claims.ts';

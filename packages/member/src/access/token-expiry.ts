@@ -1,6 +1,6 @@
+import { hourMs } from '@conclave/formats';
 import type { TokenDescription } from '@conclave/protocol';
 
-const hourMs = 3_600_000;
 /** Shorter-lived tokens, such as those for signing in, are expected to expire and raise no alarm. */
 const minLifetimeMs = 240 * hourMs;
 const warningShare = 0.1;

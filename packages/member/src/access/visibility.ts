@@ -1,8 +1,7 @@
 // Most queries are allowed or refused as a whole. These results span several grants, so each caller gets its part.
+
+import { configKeys, endOfPrefix, fromLatin1 } from '@conclave/formats';
 import {
-  configKeys,
-  endOfPrefix,
-  fromLatin1,
   type LockName,
   type LockWaiter,
   type LostHold,

@@ -5,9 +5,9 @@ import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient, someSecret } from '../../testing/raw-client.ts';
 import { until } from '../../testing/until.ts';
 import type { HostConnections, HostMemory } from '../environment.ts';
-import { MemoryController, memoryLevels } from './memory-controller.ts';
+import { MemoryController, memoryStages } from './memory-controller.ts';
 
-type Level = keyof typeof memoryLevels;
+type Stage = keyof typeof memoryStages;
 
 const limitBytes = 2 ** 30;
 /** The reserve of 1 GiB is an eighth. */
@@ -74,7 +74,7 @@ async function setUp(context: TestContext) {
   return { alarm, claim: { session, secret, epoch: 1 }, cluster, host, idle, member };
 }
 
-const closedAt: Record<Level, readonly string[]> = {
+const closedAt: Record<Stage, readonly string[]> = {
   delay: [],
   evict: ['hoarder'],
   shed: ['idle', 'hoarder'],
@@ -82,16 +82,16 @@ const closedAt: Record<Level, readonly string[]> = {
 };
 
 for (const measure of ['heap', 'resident'] as const) {
-  test(`as ${measure} memory grows, each level raises the alarm, and a quiet holder goes last`, async (context) => {
+  test(`as ${measure} memory grows, each stage raises the alarm, and a quiet holder goes last`, async (context) => {
     const { alarm, claim, cluster, host, member } = await setUp(context);
     const { output } = member.admission.pools;
     const [{ total }, restingShare] = [output.limits, host.shares[measure]];
     assert.equal(alarm(), undefined);
-    for (const [i, level] of (Object.keys(memoryLevels) as Level[]).entries()) {
-      host.shares[measure] = memoryLevels[level][measure] + (i + 1) / 1_000;
+    for (const [i, stage] of (Object.keys(memoryStages) as Stage[]).entries()) {
+      host.shares[measure] = memoryStages[stage][measure] + (i + 1) / 1_000;
       await cluster.sleep(3_000);
-      assert.deepEqual([host.closed, output.limits.total, host.isCapped], [closedAt[level], total / 4, i > 0], level);
-      assert.match(alarm() ?? '', new RegExp(`Connections closed: ${closedAt[level].length}$`));
+      assert.deepEqual([host.closed, output.limits.total, host.isCapped], [closedAt[stage], total / 4, i > 0], stage);
+      assert.match(alarm() ?? '', new RegExp(`Connections closed: ${closedAt[stage].length}$`));
     }
 
     const returned = new RawClient(member, {}, [claim]);
@@ -114,8 +114,8 @@ for (const measure of ['heap', 'resident'] as const) {
 }
 
 for (const [measure, highShare] of [
-  ['heap', memoryLevels.delay.heap + 0.005],
-  ['resident', memoryLevels.evict.resident + 0.005],
+  ['heap', memoryStages.delay.heap + 0.005],
+  ['resident', memoryStages.evict.resident + 0.005],
 ] as const) {
   test(`watches have less room only while ${measure} memory is high, and not until the alarm clears`, async (context) => {
     const { alarm, cluster, host, member } = await setUp(context);
@@ -144,7 +144,7 @@ test('resident memory does not wait for a collection, and a jump counts as all o
   host.collect = async () => new Promise(() => {});
   host.shares.heap = 0.7;
   await cluster.sleep(2_000);
-  host.shares.resident = memoryLevels.shedHolders.resident + 0.005;
+  host.shares.resident = memoryStages.shedHolders.resident + 0.005;
   await cluster.sleep(1_000);
   assert.deepEqual(host.closed, closedAt.shedHolders);
 });
@@ -164,7 +164,7 @@ test('memory is measured once a second while idle, and more often the less a bus
 
 test('memory is measured within a turn that keeps the timer from firing', async (context) => {
   const { cluster, host, idle } = await setUp(context);
-  host.shares.resident = memoryLevels.evict.resident + 0.005;
+  host.shares.resident = memoryStages.evict.resident + 0.005;
   cluster.skip(2_000);
   idle.send({ type: 'ping', id: 1 });
   await Promise.resolve();

@@ -7,12 +7,12 @@ import type { Admission } from './admission.ts';
 const mib = 2 ** 20;
 
 /**
- * Where each level begins. A level includes the actions of those before it.
+ * Where each stage begins. A stage includes the actions of those before it.
  *
  * `heap` is the share in use after a garbage collection. `resident` is a share of the process's limit, counted from the
  * start of its reserve.
  */
-export const memoryLevels: Readonly<Record<Level, Readonly<Record<Measure, number>>>> = {
+export const memoryStages: Readonly<Record<Stage, Readonly<Record<Measure, number>>>> = {
   /** The pools shrink, so that large requests wait. */
   delay: { heap: heapShares.high, resident: -0.15 },
   /** The connections with large buffers are closed, and the number of connections is capped. */
@@ -23,10 +23,10 @@ export const memoryLevels: Readonly<Record<Level, Readonly<Record<Measure, numbe
   shedHolders: { heap: 0.78, resident: 0.06 },
 };
 
-type Level = 'delay' | 'evict' | 'shed' | 'shedHolders';
+type Stage = 'delay' | 'evict' | 'shed' | 'shedHolders';
 type Measure = 'heap' | 'resident';
 
-/** The actions of a level are repeated whenever a measure has grown by this share. */
+/** The actions of a stage are repeated whenever a measure has grown by this share. */
 const growthStep = 0.01;
 /**
  * The reserve is the larger of these, because a step of work cannot be interrupted. Half is for garbage that V8 has not
@@ -88,7 +88,7 @@ export class MemoryController implements Component {
   readonly #context: MemberContext;
   readonly #memory: HostMemory;
   readonly #consumers: MemoryConsumers;
-  readonly #growth = { heap: new Growth(memoryLevels.evict.heap), resident: new Growth(memoryLevels.delay.resident) };
+  readonly #growth = { heap: new Growth(memoryStages.evict.heap), resident: new Growth(memoryStages.delay.resident) };
   #shortage: Shortage | null = null;
   /** The share of the heap at the last sample, which includes garbage, and after the last collection. */
   #usedShare = 0;
@@ -145,9 +145,9 @@ export class MemoryController implements Component {
     const usedShare = this.#memory.usedShare();
     const isGrowing = usedShare >= this.#usedShare + growthStep;
     this.#usedShare = usedShare;
-    const isInReserve = this.#checkResident() >= memoryLevels.evict.resident;
+    const isInReserve = this.#checkResident() >= memoryStages.evict.resident;
     this.#checkHeap(usedShare);
-    if (!isInReserve && this.#liveShare < memoryLevels.delay.heap) this.#easeShortage();
+    if (!isInReserve && this.#liveShare < memoryStages.delay.heap) this.#easeShortage();
     this.#sampleAfter(isGrowing || this.#shortage !== null ? this.#busySampleMs : sampleMs.idle);
   }
 
@@ -160,7 +160,7 @@ export class MemoryController implements Component {
     const share = Math.min(usedBytes / limitBytes, 1) - reserveStart;
     const steps = this.#growth.resident.stepsTo(share);
     // Within the reserve, the shortage lasts even if the memory has stopped growing.
-    if (steps.length === 0 && share < memoryLevels.evict.resident) return share;
+    if (steps.length === 0 && share < memoryStages.evict.resident) return share;
     this.#delayLargeRequests(`it was using ${Math.round(usedBytes / mib)} of ${Math.round(limitBytes / mib)} MiB`);
     for (const step of steps) this.#free('resident', step);
     // V8 cannot reuse what `malloc` has freed, and would grow its heap on top of that.
@@ -173,7 +173,7 @@ export class MemoryController implements Component {
     // While a snapshot loads, the estimate describes only the old state, and the loader watches the memory itself.
     if (this.#consumers.isReplacingState()) return this.#heapMeasured(0);
     if (usedShare < heapShares.high) return this.#heapMeasured(Math.min(usedShare, this.#liveShare));
-    const nextStepShare = Math.max(this.#liveShare + growthStep, memoryLevels.shed.heap);
+    const nextStepShare = Math.max(this.#liveShare + growthStep, memoryStages.shed.heap);
     const hasGrown = usedShare >= Math.min(this.#liveShare + heapShares.step, nextStepShare);
     if (hasGrown || this.#context.clock.nowMs() >= this.#nextCollectionMs) this.#inBackground(this.#collect());
   }
@@ -193,7 +193,7 @@ export class MemoryController implements Component {
     // One collection can count the buffers of a passing burst, so anything beyond a delay takes two.
     const lastingShare = this.#liveShare >= heapShares.high ? liveShare : 0;
     this.#liveShare = liveShare;
-    if (liveShare >= memoryLevels.delay.heap)
+    if (liveShare >= memoryStages.delay.heap)
       this.#delayLargeRequests(`${Math.round(liveShare * 100)}% of its heap was in use after a garbage collection`);
     this.#consumers.capacity.adjustTo(lastingShare);
     if (this.#growth.heap.stepsTo(lastingShare).length > 0) this.#free('heap', lastingShare);
@@ -206,9 +206,9 @@ export class MemoryController implements Component {
     this.#shortage = { closedConnections: 0, peaks: { heap: 0, resident: 0 }, ...this.#shortage, cause, untilMs };
   }
 
-  /** Takes the actions of all further levels that `share` has reached. */
+  /** Takes the actions of all further stages that `share` has reached. */
   #free(measure: Measure, share: number): void {
-    const hasReached = (level: Level): boolean => share >= memoryLevels[level][measure];
+    const hasReached = (stage: Stage): boolean => share >= memoryStages[stage][measure];
     if (this.#shortage === null || !hasReached('evict')) return;
     const { pools, scheduler } = this.#consumers.admission;
     this.#context.connections?.setCapped(true);
@@ -268,7 +268,7 @@ export class MemoryController implements Component {
 }
 
 /**
- * Detects growth above a threshold. A level that merely stays high calls for no further action: freed memory can stay
+ * Detects growth above a threshold. A share that merely stays high calls for no further action: freed memory can stay
  * resident, and if the state fills the heap, closing more connections would not help.
  */
 class Growth {

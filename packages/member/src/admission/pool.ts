@@ -1,4 +1,5 @@
-import { type Flow, fairShare, reservedFraction } from '@conclave/protocol';
+import { fairShare, reservedFraction } from '@conclave/formats';
+import type { Flow } from '@conclave/protocol';
 import type { Cancel, Timers } from '../environment.ts';
 
 export interface PoolLimits {

@@ -14,7 +14,7 @@ import { admissionLimits } from '../admission/limits.ts';
 import type { Scheduler } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
 import type { Cancel, ClientSocket } from '../environment.ts';
-import { toRequestError } from '../request-error.ts';
+import { toRequestError } from '../errors.ts';
 import type { Notice, Reply } from '../service/calls.ts';
 import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';

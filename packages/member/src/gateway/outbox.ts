@@ -3,6 +3,7 @@ import {
   encodeResultMessage,
   joinFrames,
   type MemberMessage,
+  maxFrameHeaderBytes,
   type WatchEvents,
   wireLimits,
 } from '@conclave/protocol';
@@ -12,9 +13,6 @@ import type { ClientSocket, Clock, Timers } from '../environment.ts';
 import type { Corkable } from '../replication/replication.ts';
 import type { Reply } from '../service/calls.ts';
 import { bounds } from '../settings.ts';
-
-/** Size of the header that precedes the messages of a frame. */
-const frameHeaderBytes = 3;
 
 /** Memory of the objects around each frame that waits in the socket. */
 const bufferedFrameBytes = 512;
@@ -59,7 +57,7 @@ export class Outbox {
     if (this.#isClosed) return;
     const bytes = this.#encode(message);
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
-    if (isFull || this.#bytes + bytes.length > bounds.clientFrameBytes - frameHeaderBytes) this.flush();
+    if (isFull || this.#bytes + bytes.length > bounds.clientFrameBytes - maxFrameHeaderBytes) this.flush();
     if (this.#messages.push(bytes) === 1) this.#flusher.add(this);
     this.#bytes += bytes.length;
     this.#output.add(bytes.length);

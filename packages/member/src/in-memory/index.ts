@@ -5,7 +5,6 @@ export { fakeSignatures } from './fake-signatures.ts';
 export {
   clientUrlOf,
   clientUrls,
-  type LogRecord,
   MemberCluster,
   type MemberClusterOptions,
   peerUrlOf,

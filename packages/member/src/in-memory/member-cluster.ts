@@ -11,14 +11,13 @@ import type { LevelRange } from '@conclave/protocol';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { ControlledMemory } from '../admission/memory-controller.ts';
 import type { Clock, Environment, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
+import { QuarantineError } from '../errors.ts';
 import { type HostEnvironment, Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
 import { encodeUtf8 } from '../peers/wire.ts';
-import { QuarantineError } from '../quarantine-error.ts';
 import type { EnrollmentMethod, MemberSettings } from '../settings.ts';
-import { fakeSignatures } from './fake-signatures.ts';
-import { fingerprint } from './fingerprint.ts';
+import { fakeSignatures, fingerprint } from './fake-signatures.ts';
 
 const clusterId = 'test';
 

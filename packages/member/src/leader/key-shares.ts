@@ -1,5 +1,6 @@
-import { fromLatin1, type Operation, printable } from '@conclave/protocol';
-import { Applications, type KeyResource, putsOf, toLatin1 } from '@conclave/state-machine';
+import { fromLatin1, toLatin1 } from '@conclave/formats';
+import { type Operation, printable } from '@conclave/protocol';
+import { Applications, type KeyResource, putsOf } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import { bounds } from '../settings.ts';
 

@@ -1,5 +1,5 @@
 import type { Entry, Term } from '@conclave/core';
-import { configKeys } from '@conclave/protocol';
+import { configKeys } from '@conclave/formats';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Component, InternalProposer, LocalLeader, MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';

@@ -1,5 +1,6 @@
 import { type MemberId, votersOf } from '@conclave/core';
-import { type Command, fairShare, isEmergencyWrite, type Operation } from '@conclave/protocol';
+import { fairShare } from '@conclave/formats';
+import { type Command, isEmergencyWrite, type Operation } from '@conclave/protocol';
 import {
   describePayer,
   estimateKeyMemory,

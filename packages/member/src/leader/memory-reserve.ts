@@ -1,4 +1,4 @@
-import { fairShare } from '@conclave/protocol';
+import { fairShare } from '@conclave/formats';
 
 /** What one client has taken from the reserve. */
 interface Loan {

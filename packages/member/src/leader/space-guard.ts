@@ -1,5 +1,6 @@
 import { type MemberId, reachedByQuorum, votersOf } from '@conclave/core';
-import { type Command, FlowShare, isEmergencyWrite, noConnection } from '@conclave/protocol';
+import { FlowShare } from '@conclave/formats';
+import { type Command, isEmergencyWrite, noConnection } from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
 import { decodeKnown } from '../decode-known.ts';
 import { chooseSuccessor } from '../replication/leader-transfers.ts';

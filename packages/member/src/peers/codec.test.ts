@@ -291,20 +291,20 @@ const notice = { type: 'commitNotice', from, to, term: 1, commit: 0 };
 const malformed: Readonly<Record<string, readonly [Uint8Array, RegExp]>> = {
   'no bytes': [hex(''), /invalid peer message/],
   'null in place of a message': [pack(null), /message must be an object/],
-  'an inherited name as its type': [pack({ type: 'toString' }), /type must be one of .*, got toString/],
-  'an unknown Raft message': [packRaft({ type: 'forward' }), /type must be one of preVote, .*, got forward/],
+  'an inherited name as its type': [pack({ type: 'toString' }), /type must be one of .*, got string/],
+  'an unknown Raft message': [packRaft({ type: 'forward' }), /type must be one of preVote, .*, got string/],
   "another member's ID": [packRaft({ ...notice, from: 3 }), /from member 1 to 2, got 3 to 2/],
   'another receiver': [packRaft({ ...notice, to: 3 }), /from member 1 to 2, got 1 to 3/],
   'a position beyond the largest entry': [
     pack({ type: 'proposed', request: 1, index: 1, term: 1, position: maxEntryCommands }),
     /position must be less than 64, got 64/,
   ],
-  'a missing field': [pack({ type: 'inspect' }), /request must be a non-negative safe integer, got undefined/],
+  'a missing field': [pack({ type: 'inspect' }), /request must be an unsigned integer, got undefined/],
   'a fraction': [pack({ type: 'inspect', request: 1.5 }), /got 1.5/],
   'a negative number': [pack({ type: 'inspect', request: -1 }), /got -1/],
   'a 64-bit integer': [pack({ type: 'inspect', request: 2n ** 60n }), /got bigint/],
   'an extension in place of bytes': [pack({ type: 'stats', update: new Date(0) }), /update must be bytes/],
-  'a bad list item': [pack({ type: 'renewed', request: 1, ttlsMs: [1, 'x'] }), /ttlsMs must be .*, got x/],
+  'a bad list item': [pack({ type: 'renewed', request: 1, ttlsMs: [1, 'x'] }), /ttlsMs must be .*, got string/],
   'too many endorsements': [
     pack({
       type: 'enroll',

@@ -5,12 +5,13 @@
 //     packed           length | MessagePack
 //     append           term | prevIndex | prevTerm | commit | count | entries, each: term | kind | length | data
 //     appendAccepted   term | match
+
 import { type Entry, EntryKind, type Index, type MemberId, type Message, type Term } from '@conclave/core';
+import { type Field, uintBelow, variants } from '@conclave/formats/fields';
 // Unlike the main entry point, this one loads neither Node.js modules nor the native addon.
 import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
 import { asError } from '../component.ts';
 import { type PeerMessage, packedMessages } from './messages.ts';
-import { integerBelow, type Shape, union } from './shape.ts';
 import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
 const tags = { packed: 0, append: 1, appendAccepted: 2 } as const;
@@ -19,8 +20,8 @@ const entryHeaderBytes = 13;
 
 /** Plain MessagePack maps. */
 const packr = new Packr({ useRecords: false, structuredClone: false });
-const packedMessage = union(packedMessages);
-const entryKind = integerBelow(Object.keys(EntryKind).length) as Shape<EntryKind>;
+const packedMessage = variants(packedMessages);
+const entryKind = uintBelow(Object.keys(EntryKind).length) as Field<EntryKind>;
 const writer = new FrameWriter();
 
 /** Packs messages into frames. A frame ends with the message that brings it to `targetBytes` or more. */
@@ -84,7 +85,7 @@ function read(reader: FrameReader, from: MemberId, to: MemberId): PeerMessage {
     return { type: 'raft', message: { type: 'appendAccepted', from, to, term, match: reader.number() as Index } };
   }
   if (tag !== tags.packed) throw new PeerProtocolError(`unknown tag ${tag}`);
-  const message = packedMessage(packr.unpack(reader.bytes()), 'message');
+  const message = packedMessage.read(packr.unpack(reader.bytes()), 'message');
   const raft = message.type === 'raft' ? message.message : { from, to };
   // Raft relies on the sender's ID.
   if (raft.from !== from || raft.to !== to)
@@ -103,7 +104,7 @@ function readAppend(reader: FrameReader, from: MemberId, to: MemberId): Message 
     entries.push({
       index: (prevIndex + i) as Index,
       term: reader.number() as Term,
-      kind: entryKind(reader.byte(), 'kind'),
+      kind: entryKind.read(reader.byte(), 'kind'),
       data: reader.bytes(),
     });
   }

@@ -1,10 +1,10 @@
 import type { MemberId } from '@conclave/core';
-import { compareBytes, type Endorsement } from '@conclave/protocol';
+import { compareBytes } from '@conclave/formats';
+import { type Endorsement, isPlainSecret, type JoinCrypto, type JoinKeys } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
 import type { Directory } from './directory.ts';
 import { endorse, endorsementMessage, verifyChain } from './endorsements.ts';
-import { createJoinProof, verifyJoinProof } from './join-proof.ts';
 import type { PeerMessenger } from './messenger.ts';
 import { EnrollmentPendingError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { FrameWriter } from './wire.ts';
@@ -214,4 +214,25 @@ export class Enrollment {
 
 function wipedDiskError(member: MemberId): PeerRefusedError {
   return new PeerRefusedError(`member ${member} has a different key than before: was its disk wiped? ${seeReplace}`);
+}
+
+const signatureBytes = 64;
+
+/** `message` names the joining member's own key, so the proof of a join key is useless to the peer that receives it. */
+export function createJoinProof(joinKeys: JoinKeys, secret: Uint8Array, message: Uint8Array): Uint8Array {
+  if (isPlainSecret(secret)) return secret;
+  return Uint8Array.of(...joinKeys.sign(secret, message), ...joinKeys.publicKey(secret));
+}
+
+export function verifyJoinProof(
+  { hash, joinKeys }: JoinCrypto,
+  proof: Uint8Array,
+  message: Uint8Array,
+  joinSecretHash: Uint8Array,
+): boolean {
+  // A public key has another length, so it cannot pass as a plain secret.
+  if (isPlainSecret(proof)) return compareBytes(hash(proof), joinSecretHash) === 0;
+  const publicKey = proof.subarray(signatureBytes);
+  const isRecorded = compareBytes(hash(publicKey), joinSecretHash) === 0;
+  return isRecorded && joinKeys.verify(publicKey, message, proof.subarray(0, signatureBytes));
 }

@@ -6,7 +6,7 @@ import type { MembershipState, Mutation, Operation } from '@conclave/protocol';
 import { startMembers, type VirtualCluster } from '../../testing/cluster.ts';
 import { bytes, RawClient, someSecret } from '../../testing/raw-client.ts';
 import { until } from '../../testing/until.ts';
-import { fingerprint } from '../in-memory/fingerprint.ts';
+import { fingerprint } from '../in-memory/fake-signatures.ts';
 import { clientUrlOf, peerUrlOf } from '../in-memory/member-cluster.ts';
 
 /** A cluster with a background writer and operations that change its membership. */

@@ -1,25 +1,25 @@
 import type { Index, MemberId, Message as RaftMessage, Term } from '@conclave/core';
-import { errorCodes, limits, maxEntryCommands, type Permission, wireLimits } from '@conclave/protocol';
-import { bounds } from '../settings.ts';
 import {
   boolean,
-  bytes,
+  converted,
+  type Field,
   type Fields,
   hex,
-  integer,
-  integerBelow,
-  keyOf,
   list,
   nullable,
   object,
+  oneOf,
   optional,
   pair,
-  type Shape,
   string,
-  union,
+  uint,
+  uintBelow,
   type Variant,
-  view,
-} from './shape.ts';
+  variants,
+  bytes as view,
+} from '@conclave/formats/fields';
+import { errorCodes, limits, maxEntryCommands, type Permission, wireLimits } from '@conclave/protocol';
+import { bounds } from '../settings.ts';
 
 /** Matches a response to its request. Unique across restarts of the sender. */
 export type PeerRequestId = number;
@@ -41,29 +41,37 @@ export const transferCauses = { requested: true, shutdown: true, leaving: true, 
 
 export type TransferCause = keyof typeof transferCauses;
 
-const request: Shape<PeerRequestId> = integer;
-const member = integer as Shape<MemberId>;
-const term = integer as Shape<Term>;
-const index = integer as Shape<Index>;
+/** Bytes that are copied, so that a handler can keep them without retaining the frame. Bulk data stays a `view`. */
+const bytes = converted<Uint8Array, Uint8Array>(
+  view,
+  (value) => value,
+  (stored) => stored.slice(),
+);
+const keyOf = <Key extends string>(table: Readonly<Record<Key, unknown>>): Field<Key> =>
+  oneOf(...(Object.keys(table) as Key[]));
+const request: Field<PeerRequestId> = uint;
+const member = uint as Field<MemberId>;
+const term = uint as Field<Term>;
+const index = uint as Field<Index>;
 const members = list(member);
 const position = object({ index, term });
 const range = object({ key: bytes, end: nullable(bytes) });
-const grant = object({ permission: string as Shape<Permission>, range: nullable(range) });
+const grant = object({ permission: string as Field<Permission>, range: nullable(range) });
 
 const envelope = { from: member, to: member, term };
 
 /** `@conclave/core` documents these messages. The two that are missing have a fixed layout in codec.ts. */
-const raftMessage: Shape<RaftMessage> = union({
+const raftMessage: Field<RaftMessage> = variants({
   preVote: { ...envelope, campaignTerm: term, lastIndex: index, lastTerm: term, transfer: boolean },
   preVoteResponse: { ...envelope, campaignTerm: term, granted: boolean },
   vote: { ...envelope, lastIndex: index, lastTerm: term, transfer: boolean },
   voteResponse: { ...envelope, granted: boolean },
   appendRejected: { ...envelope, rejected: index, hintIndex: index, hintTerm: term },
-  heartbeat: { ...envelope, commit: index, readSequence: integer },
-  heartbeatResponse: { ...envelope, readSequence: integer, canLead: boolean, hasWaiters: boolean },
+  heartbeat: { ...envelope, commit: index, readSequence: uint },
+  heartbeatResponse: { ...envelope, readSequence: uint, canLead: boolean, hasWaiters: boolean },
   commitNotice: { ...envelope, commit: index },
-  readIndexRequest: { ...envelope, request: integer },
-  readIndexResponse: { ...envelope, request: integer, index },
+  readIndexRequest: { ...envelope, request: uint },
+  readIndexResponse: { ...envelope, request: uint, index },
   timeoutNow: { ...envelope, lastIndex: index },
 } satisfies Record<Exclude<RaftMessage['type'], 'append' | 'appendAccepted'>, Fields>);
 
@@ -77,7 +85,7 @@ export const packedMessages = {
    */
   forward: { request, command: view },
   /** The forwarded write is in the leader's log, at this position of this entry. It may still be overwritten. */
-  proposed: { request, index, term, position: integerBelow(maxEntryCommands) },
+  proposed: { request, index, term, position: uintBelow(maxEntryCommands) },
   /** This attempt of the forwarded write did not reach the log, and never will. */
   declined: { request, code: keyOf(errorCodes), message: string },
 
@@ -85,45 +93,45 @@ export const packedMessages = {
   renew: {
     request,
     isReadOnly: boolean,
-    leases: list(integer),
-    holds: list(object({ session: integer, sequence: integer, fence: integer })),
+    leases: list(uint),
+    holds: list(object({ session: uint, sequence: uint, fence: uint })),
   },
   /** The response to `renew`. See `RenewalCallback`. */
   renewed: {
     request,
-    ttlsMs: nullable(list(nullable(integer))),
-    lost: list(integer),
+    ttlsMs: nullable(list(nullable(uint))),
+    lost: list(uint),
     /** Members of level 2 omit it. */
     isReprieve: optional(boolean),
   },
 
   /** A member's progress, broadcast once a second so that every member can report on the whole cluster. */
   report: {
-    applied: integer,
-    commit: integer,
-    durable: integer,
+    applied: uint,
+    commit: uint,
+    durable: uint,
     /** Process ID, or 0 if there is none. */
-    pid: integer,
+    pid: uint,
     /** The sender's Conclave version, such as `1.2.0`. Empty if it has no host process. */
     release: string,
     /** The newest level that the sender supports. */
-    maxLevel: integer,
+    maxLevel: uint,
     /** Free space is below the low-space watermark. */
     diskLow: boolean,
     /** Free space above that watermark, or `null` if it is unknown. Members of level 1 omit it. */
-    diskRoomBytes: optional(integer),
+    diskRoomBytes: optional(uint),
     /** The largest state that the sender has memory for, by the estimate. */
-    capacityBytes: integer,
+    capacityBytes: uint,
     /** Replaces `capacityBytes` while the sender's measured memory is high. */
-    loweredCapacityBytes: nullable(integer),
+    loweredCapacityBytes: nullable(uint),
     /** Open connections of the client protocol. */
-    connections: integer,
+    connections: uint,
     /** The sender's `LockStats.sinceMs`. */
-    lockStatsSinceMs: integer,
+    lockStatsSinceMs: uint,
     /** The sender is about to stop. */
     isStopping: boolean,
     /** The latest digests of the sender's state, oldest first. */
-    digests: list(object({ index: integer, term: integer, digest: hex(24) }), bounds.reportedDigests),
+    digests: list(object({ index: uint, term: uint, digest: hex(24) }), bounds.reportedDigests),
   },
   /** Asks for a `report` with a fresh digest, because a snapshot or backup is waiting for it. */
   reportRequest: {},
@@ -133,12 +141,12 @@ export const packedMessages = {
     member,
     key: string,
     /** Ends with the sender's signature. */
-    endorsements: list(object({ member: integer, key: string, signature: bytes }), limits.maxEndorsements),
+    endorsements: list(object({ member: uint, key: string, signature: bytes }), limits.maxEndorsements),
   },
   /** The keys in the sender's member table. Sent to a peer whose `report` shows that its table is older. */
   memberKeys: {
     /** Log index of the table's last change. */
-    changedAt: integer,
+    changedAt: uint,
     keys: list(pair(member, string)),
   },
 
@@ -150,7 +158,7 @@ export const packedMessages = {
   transferCause: { cause: keyOf(transferCauses) },
 
   /** An encoded `StatsUpdate` and the sender's `QuorumReport`, broadcast once a second. */
-  stats: { update: bytes, servedAtMs: integer, missed: list(integer as Shape<MemberId>, wireLimits.maxMembers) },
+  stats: { update: bytes, servedAtMs: uint, missed: list(uint as Field<MemberId>, wireLimits.maxMembers) },
   /** Requests the receiver's details, such as its clients and alarms. */
   inspect: { request },
   /** Requests the progress of the snapshots that the leader is sending. */
@@ -164,7 +172,7 @@ export const packedMessages = {
   snapshotOffer: {
     term,
     /** The cluster level. The snapshot has this level or a lower one. */
-    level: integer,
+    level: uint,
     /** See `SnapshotSend`. */
     oldest: position,
     meta: object({
@@ -179,14 +187,14 @@ export const packedMessages = {
       }),
     }),
   },
-  snapshotChunk: { id: string, number: integer, bytes: view },
+  snapshotChunk: { id: string, number: uint, bytes: view },
   /** All chunks were sent. */
-  snapshotEnd: { id: string, chunks: integer },
+  snapshotEnd: { id: string, chunks: uint },
   /** The receiver's response to an offer, a chunk or the end. */
   snapshotProgress: {
     id: string,
     /** Number of the next chunk that the receiver expects. */
-    next: integer,
+    next: uint,
     /** The snapshot is complete and durable, or the receiver does not need it. */
     done: boolean,
     /** The reason why the receiver gave up, or `null`. */

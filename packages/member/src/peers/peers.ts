@@ -1,7 +1,7 @@
 import { integerBetween, type MemberId, type Message as RaftMessage } from '@conclave/core';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
-import { QuarantineError } from '../quarantine-error.ts';
+import { QuarantineError } from '../errors.ts';
 import { Enrollment } from './enrollment.ts';
 import { encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 import { Membership } from './membership.ts';

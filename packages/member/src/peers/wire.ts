@@ -1,4 +1,4 @@
-import { toExactText } from '@conclave/protocol';
+import { toExactText } from '@conclave/formats';
 
 /** Numbers are 64-bit floats, which hold every safe integer exactly. Lengths are 32-bit integers. */
 const numberBytes = 8;

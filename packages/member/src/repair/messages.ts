@@ -1,8 +1,10 @@
 // A damaged member dials nobody. Its peers keep dialing its address, and each connection carries one request from the
 // damaged member and one answer. The request may come from a stranger, so this format does not use msgpackr.
 // Like the hello, both frames are read before a level is agreed: a later release may only append fields.
+
 import type { MemberId } from '@conclave/core';
-import { compareBytes, type Endorsement, limits } from '@conclave/protocol';
+import { compareBytes } from '@conclave/formats';
+import { type Endorsement, limits } from '@conclave/protocol';
 import type { RosterEntry } from '@conclave/storage';
 import type { Environment, PeerConnection } from '../environment.ts';
 import { readEndorsements, writeEndorsements } from '../peers/endorsements.ts';

@@ -1,5 +1,5 @@
 import type { Index, Output, ReadId } from '@conclave/core';
-import { IdMap } from '@conclave/protocol';
+import { IdMap } from '@conclave/formats';
 import type { MemberContext } from '../component.ts';
 import type { Clock, Timers } from '../environment.ts';
 import type { RaftInbox } from './raft-driver.ts';

@@ -13,7 +13,7 @@ import type {
   Term,
 } from '@conclave/core';
 import type { Applied } from '@conclave/state-machine';
-import type { RosterEntry } from '@conclave/storage';
+import type { RosterEntry, SnapshotExport } from '@conclave/storage';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerMessenger } from '../peers/messenger.ts';
 import type { Peers } from '../peers/peers.ts';
@@ -32,7 +32,6 @@ import { SnapshotInstaller } from './snapshot/installer.ts';
 import { SnapshotReceiver } from './snapshot/receiver.ts';
 import { SnapshotSender } from './snapshot/sender.ts';
 import { StateCapacity } from './state-capacity.ts';
-import { watchExports } from './watch-exports.ts';
 
 /** Supplies the commands to replicate, and learns what Raft did with them. */
 export interface ProposalSource {
@@ -279,4 +278,31 @@ export class Replication implements Component, TurnHandler {
     await this.checkpointer.stop();
     await this.disk.stop();
   }
+}
+
+/** Returns an exporter that also passes each failed read of a backup or a snapshot to `onError`. */
+export function watchExports(exporter: StateExporter, onError: (error: unknown) => void): StateExporter {
+  const watch = (exported: SnapshotExport): SnapshotExport => ({
+    meta: exported.meta,
+    extent: exported.extent.bind(exported),
+    release: exported.release.bind(exported),
+    async *chunks(from) {
+      try {
+        yield* exported.chunks(from);
+      } catch (error) {
+        onError(error);
+        throw error;
+      }
+    },
+  });
+  return {
+    async exportChecked(rewrite) {
+      try {
+        return watch(await exporter.exportChecked(rewrite));
+      } catch (error) {
+        onError(error);
+        throw error;
+      }
+    },
+  };
 }

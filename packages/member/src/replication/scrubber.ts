@@ -1,8 +1,8 @@
 import type { StorageError } from '@conclave/storage';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
+import { QuarantineError } from '../errors.ts';
 import type { Membership } from '../peers/membership.ts';
-import { QuarantineError } from '../quarantine-error.ts';
 import { bounds } from '../settings.ts';
 import type { MemberReports } from './member-reports.ts';
 

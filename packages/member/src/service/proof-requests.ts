@@ -1,11 +1,5 @@
-import {
-  compareBytes,
-  missingForMessage,
-  originalClusterId,
-  type ProofRequest,
-  ProtocolError,
-  toExactText,
-} from '@conclave/protocol';
+import { compareBytes, toExactText } from '@conclave/formats';
+import { missingForMessage, originalClusterId, type ProofRequest, ProtocolError } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { FenceClaims } from '../environment.ts';

@@ -15,22 +15,20 @@ import { MemberQuotas } from '../access/member-quotas.ts';
 import type { Admission } from '../admission/admission.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { Channel } from '../environment.ts';
+import { toRequestError } from '../errors.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
-import { toRequestError } from '../request-error.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { Authorizer } from './authorizer.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
 import { ClusterView } from './cluster-view.ts';
-import { isServedInDispute } from './disputed-calls.ts';
 import type { Job } from './job.ts';
 import { ProofRequests } from './proof-requests.ts';
 import { ReadJob, type ReadServices } from './reads/read-job.ts';
 import { ReadPipeline } from './reads/read-pipeline.ts';
 import { Staleness } from './reads/staleness.ts';
-import { Request } from './request.ts';
-import { recordOutcome } from './request-log.ts';
+import { Request, recordOutcome } from './request.ts';
 import { checkRequestSize } from './request-size.ts';
 import { RequestTrace } from './request-trace.ts';
 import { type ClientServices, type ClientTransport, ServiceClient } from './service-client.ts';
@@ -368,4 +366,25 @@ export class RequestService implements Component {
       client.end(reason, 0);
     }
   }
+}
+
+const adminRequests: ReadonlySet<Call['type'] | ClientOperation['type']> = new Set([
+  'authenticate',
+  'accessRequest',
+  'ping',
+  'statusRequest',
+  'statsRequest',
+  'statsSubscribe',
+  'transferLeadership',
+  'members',
+  'memberAdd',
+  'memberUpdate',
+  'memberRole',
+] as const);
+
+/** Returns whether a member whose state is disputed serves the call. An operator needs these to end the dispute. */
+export function isServedInDispute(call: Call, operation: ClientOperation | null): boolean {
+  // Every handshake includes this call.
+  if (call.type === 'sessionResume') return call.sessions.length === 0;
+  return adminRequests.has((operation ?? call).type);
 }

@@ -7,7 +7,7 @@ import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import type { Task } from '../admission/scheduler.ts';
 import type { ClientSocket } from '../environment.ts';
-import { toRequestError } from '../request-error.ts';
+import { toRequestError } from '../errors.ts';
 import { WatchClient } from '../watch/watch-client.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Notice } from './calls.ts';

@@ -1,11 +1,5 @@
-import {
-  type Authenticate,
-  type Hello,
-  limits,
-  originalClusterId,
-  ProtocolError,
-  truncateUtf8,
-} from '@conclave/protocol';
+import { truncateUtf8 } from '@conclave/formats';
+import { type Authenticate, type Hello, limits, originalClusterId, ProtocolError } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
 import { ConnectionQuota } from '../access/connection-quota.ts';

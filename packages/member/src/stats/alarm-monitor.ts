@@ -33,7 +33,6 @@ const maxSkewMs = 1_000;
 const skewedReports = 5;
 const skewToleranceMs = 500;
 const expiryAlarmLifeMs = 300_000;
-const repairAlarmLifeMs = 86_400_000;
 /** Grace period before a new leader reports other members as down. */
 const settlingMs = 5_000;
 /** A member is down if it has not responded to the leader for this long, and for an election timeout. */
@@ -224,7 +223,7 @@ export class AlarmMonitor {
     const repair = this.#sources.leaderRole.current === null ? null : machine.lastRepair;
     if (repair?.successor !== member) return null;
     if (repair.isOpen) return `it is replacing member ${repair.member}. ${repair.problem}`;
-    const isRecent = clock.wallMs() - repair.startedAtMs < repairAlarmLifeMs;
+    const isRecent = clock.wallMs() - repair.startedAtMs < statsLimits.repairAlarmMs;
     return isRecent ? `it has replaced member ${repair.member}. ${repair.problem}` : null;
   }
 

@@ -1,12 +1,6 @@
 import type { MemberId } from '@conclave/core';
-import {
-  type Alarm,
-  type AlarmSeverity,
-  alarmSeverities,
-  type Incident,
-  statsLimits,
-  truncateUtf8,
-} from '@conclave/protocol';
+import { truncateUtf8 } from '@conclave/formats';
+import { type Alarm, type AlarmSeverity, alarmSeverities, type Incident, statsLimits } from '@conclave/protocol';
 import type { Component, InternalProposer, MemberContext } from '../component.ts';
 import type { LeaderRole } from '../leader/leader.ts';
 import type { MemberReports } from '../replication/member-reports.ts';

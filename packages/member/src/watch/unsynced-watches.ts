@@ -1,8 +1,9 @@
+import { toLatin1 } from '@conclave/formats';
 import { encodeEntries, fromErrorBody, ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
-import { type HistoryPage, type Response, type StateMachine, toLatin1 } from '@conclave/state-machine';
+import type { HistoryPage, Response, StateMachine } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
-import { reportUnexpected, toRequestError } from '../request-error.ts';
+import { reportUnexpected, toRequestError } from '../errors.ts';
 import { bounds } from '../settings.ts';
 import { CatchUpIndex, type PageDemand } from './catch-up-index.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';

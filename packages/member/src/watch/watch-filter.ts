@@ -1,5 +1,6 @@
+import { toLatin1 } from '@conclave/formats';
 import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } from '@conclave/protocol';
-import { type Need, toLatin1 } from '@conclave/state-machine';
+import type { Need } from '@conclave/state-machine';
 import { selectsAny } from './watch-index.ts';
 
 /** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */

@@ -5,7 +5,7 @@ import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { Cancel, Clock } from '../environment.ts';
-import { reportUnexpected } from '../request-error.ts';
+import { reportUnexpected } from '../errors.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';

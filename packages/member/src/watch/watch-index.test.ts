@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { KeyRange } from '@conclave/protocol';
-import { toLatin1 } from '@conclave/state-machine';
+import { toLatin1 } from '@conclave/formats';
+import { type KeyRange, selects } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { mergeRanges, selects, selectsAny, skipReserved, WatchIndex } from './watch-index.ts';
+import { mergeRanges, selectsAny, skipReserved, WatchIndex } from './watch-index.ts';
 
 const key = fc.uint8Array({ min: 97, max: 99, maxLength: 3 });
 const distinctKeys = fc.uniqueArray(key, { selector: toLatin1 });

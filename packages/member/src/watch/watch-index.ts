@@ -1,21 +1,11 @@
-import { compareBytes, type KeyRange, TextMap } from '@conclave/protocol';
-import { toLatin1 } from '@conclave/state-machine';
+import { compareBytes, partitionPoint, TextMap, toLatin1 } from '@conclave/formats';
+import { isEmptyRange, type KeyRange, selects } from '@conclave/protocol';
 import { afterAllKeys, RangeIndex } from './range-index.ts';
-
-export function selects({ end, key: from }: KeyRange, key: Uint8Array): boolean {
-  if (end === null) return compareBytes(from, key) === 0;
-  return compareBytes(from, key) <= 0 && (end.length === 0 || compareBytes(key, end) < 0);
-}
 
 /** Returns whether one of the ranges selects `key`. They must be sorted and disjoint. */
 export function selectsAny(ranges: readonly KeyRange[], key: Uint8Array): boolean {
-  let [low, high] = [0, ranges.length];
-  while (high - low > 1) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(ranges[middle]!.key, key) <= 0) low = middle;
-    else high = middle;
-  }
-  return low < high && selects(ranges[low]!, key);
+  const last = ranges[partitionPoint(1, ranges.length, (index) => compareBytes(ranges[index]!.key, key) <= 0) - 1];
+  return last !== undefined && selects(last, key);
 }
 
 const firstUnreserved = Uint8Array.of(1);
@@ -28,7 +18,7 @@ export function skipReserved(range: KeyRange): KeyRange {
 /** Sorts ranges, and merges those that overlap or touch. */
 export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
   const sorted = ranges
-    .filter((range) => !isEmpty(range))
+    .filter((range) => !isEmptyRange(range))
     .toSorted((a, b) => compareBytes(a.key, b.key) || (a.end === null ? -1 : 1));
   const result: KeyRange[] = [];
   for (const range of sorted) {
@@ -37,10 +27,6 @@ export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
     else result[result.length - 1] = { key: last.key, end: laterEnd(last, range) };
   }
   return result;
-}
-
-function isEmpty({ end, key }: KeyRange): boolean {
-  return end !== null && end.length > 0 && compareBytes(key, end) >= 0;
 }
 
 /** Returns whether `next` overlaps or adjoins the first range. The two must be ordered by start key. */
@@ -73,7 +59,7 @@ export class WatchIndex<T> {
       return;
     }
     if (range.end === null) this.#keys.set(toLatin1(range.key), new Set([item]));
-    else if (!isEmpty(range)) this.#ranges.insert(spanOf(range.key, range.end), new Set([item]));
+    else if (!isEmptyRange(range)) this.#ranges.insert(spanOf(range.key, range.end), new Set([item]));
   }
 
   remove(range: KeyRange, item: T): void {

@@ -1,6 +1,8 @@
 // Every version keeps its revision, so watches, approvals and rollbacks see no change.
-import { auditKey, fromLatin1 } from '@conclave/protocol';
-import { type Change, toLatin1 } from '@conclave/state-machine';
+
+import { fromLatin1, toLatin1 } from '@conclave/formats';
+import { auditKey } from '@conclave/protocol';
+import type { Change } from '@conclave/state-machine';
 import { assignHistory, BlockStore, type Hash64, type State, type Version } from '@conclave/state-machine/records';
 import { type Context, convertValue, parseFailure } from './values.ts';
 

@@ -1,14 +1,7 @@
 // rc.3 stored the five roles of a namespace like any others, and an admin could change them. They are now derived.
-import {
-  deriveRoles,
-  endOfPrefix,
-  fromLatin1,
-  type Grant,
-  jobFolders,
-  type NamespaceRecord,
-  type Role,
-  type RulesResult,
-} from '@conclave/protocol';
+
+import { endOfPrefix, fromLatin1, jobFolders } from '@conclave/formats';
+import { deriveRoles, type Grant, type NamespaceRecord, type Role, type RulesResult } from '@conclave/protocol';
 import { type AccessRules, createRules, type State } from '@conclave/state-machine/records';
 
 export function withListing(rules: AccessRules, changes: Partial<RulesResult>): AccessRules {

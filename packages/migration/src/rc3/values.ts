@@ -1,9 +1,8 @@
 // The values that Conclave itself keeps in ordinary keys. Any client could write these keys, so a value that does not
 // have the expected shape stays as it is.
 import { readFileSync } from 'node:fs';
-import { toExactText } from '@conclave/client/internal';
 import { hashOfField, secretsIn } from '@conclave/config/internal';
-import { configKeys } from '@conclave/protocol';
+import { configKeys, toExactText } from '@conclave/formats';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,10 +1,7 @@
 // The roles of a namespace, which follow from its prefix. docs/guides/environments.md lists what each may do.
 
-import { configKeys } from '../config-keys.ts';
-import { jobFolders } from '../job-locks.ts';
-import { fromLatin1 } from '../latin1.ts';
+import { configKeys, endOfPrefix, fromLatin1, jobFolders } from '@conclave/formats';
 import { supportedLevels } from '../level.ts';
-import { endOfPrefix } from '../operations/keys.ts';
 import type { Grant, NamespaceRecord, Permission, Role } from '../operations/rules.ts';
 
 type Job = 'app' | 'editor' | 'reviewer' | 'owner' | 'oncall' | 'reader';

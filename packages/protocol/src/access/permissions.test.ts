@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { compareBytes } from '@conclave/formats';
 import * as fc from 'fast-check';
-import { compareBytes, type KeyRange } from '../operations/keys.ts';
+import type { KeyRange } from '../operations/keys.ts';
 import { describeGrant, Permissions } from './permissions.ts';
 
 function keysUpTo(length: number): number[][] {

@@ -1,6 +1,13 @@
-import { canBeNamespace, configKeys } from '../config-keys.ts';
-import { fromLatin1, toLatin1 } from '../latin1.ts';
-import { compareBytes, endOfPrefix, type KeyRange } from '../operations/keys.ts';
+import {
+  canBeNamespace,
+  compareBytes,
+  configKeys,
+  endOfPrefix,
+  fromLatin1,
+  partitionPoint,
+  toLatin1,
+} from '@conclave/formats';
+import type { KeyRange } from '../operations/keys.ts';
 import type { Grant, Permission, Role } from '../operations/rules.ts';
 
 const viewing: readonly Permission[] = [
@@ -134,15 +141,11 @@ export class Permissions {
 }
 
 function lastStarting(intervals: readonly Interval[], where: 'before' | 'up to', key: Uint8Array): Interval | null {
-  let low = 0;
-  let high = intervals.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const order = compareBytes(intervals[middle]!.key, key);
-    if (order < 0 || (order === 0 && where === 'up to')) low = middle + 1;
-    else high = middle;
-  }
-  return low === 0 ? null : intervals[low - 1]!;
+  const count = partitionPoint(0, intervals.length, (index) => {
+    const order = compareBytes(intervals[index]!.key, key);
+    return order < 0 || (order === 0 && where === 'up to');
+  });
+  return count === 0 ? null : intervals[count - 1]!;
 }
 
 function reaches(interval: Interval, end: Uint8Array): boolean {

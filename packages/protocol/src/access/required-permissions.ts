@@ -1,10 +1,11 @@
 // The permissions that each operation and message requires. An operation or message without a row does not compile.
 // For a write outside a session, the member also requires `missingToAddState`.
 
+import { endOfPrefix, isReservedKey } from '@conclave/formats';
 import type { LeaseId } from '../fields.ts';
 import type { ClientMessage } from '../messages/message.ts';
 import type { WatchCreate } from '../messages/watches.ts';
-import { electionsIn, endOfPrefix, isReservedKey, type KeyRange } from '../operations/keys.ts';
+import { electionsIn, type KeyRange } from '../operations/keys.ts';
 import type { LockKind, LockName } from '../operations/locks.ts';
 import type { ClientOperation } from '../operations/operation.ts';
 import type { Grant, Permission } from '../operations/rules.ts';

@@ -1,13 +1,13 @@
 // Messages that carry operations, results and errors. Operations and results stay encoded, so members can forward them
 // without encoding them again.
 
-import { type ErrorCode, errorCodes, type Outcome, ProtocolError } from '../error.ts';
+import { type ErrorCode, errorCodes, type Outcome, truncateUtf8, utf8Length } from '@conclave/formats';
+import { ProtocolError } from '../error.ts';
 import { emergency, LeaseId, Revision, reason, requestId, sequence } from '../fields.ts';
 import { limits, wireLimits } from '../limits.ts';
 import { nullable, struct, union, variant, variantBy } from '../schema/composites.ts';
 import { bytes, choice, integer, record, recordIntegerBytes, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
-import { truncateUtf8, utf8Length } from '../schema/utf8.ts';
 
 const deadlineMs = nullable(integer(0, wireLimits.maxDeadlineMs));
 const encodedOperation = bytes(1, limits.maxRaisedOperationBytes);

@@ -1,5 +1,6 @@
 // Reading and writing keys.
 
+import { compareBytes, electionByte, isReservedKey, reservedByte } from '@conclave/formats';
 import { count, LeaseId, Revision, valueBytes } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
@@ -148,34 +149,8 @@ export const RangeResult = variant('range', 32, {
   count: fields.count.read(reader),
 }));
 
-/** Compares two keys like memcmp. A prefix sorts before the keys that extend it. */
-export function compareBytes(a: Uint8Array, b: Uint8Array): number {
-  const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i++) {
-    const difference = a[i]! - b[i]!;
-    if (difference !== 0) return difference;
-  }
-  return a.length - b.length;
-}
-
-const reservedByte = 0x00;
-const electionByte = 0x65; // "e"
-
-export function isReservedKey(key: Key): boolean {
-  return key[0] === reservedByte;
-}
-
 function rejectReservedKey(key: Key): void {
   if (isReservedKey(key)) throw new SchemaViolation('keys that begin with 0x00 are reserved');
-}
-
-/** Returns the reserved key under which the leader of an election publishes its value. */
-export function electionKey(name: Uint8Array): Key {
-  const key = new Uint8Array(2 + name.length);
-  key[0] = reservedByte;
-  key[1] = electionByte;
-  key.set(name, 2);
-  return key;
 }
 
 /** Returns the names of the elections whose keys are in the range, or `null` if it can contain any other key. */
@@ -186,12 +161,11 @@ export function electionsIn({ end, key }: KeyRange): KeyRange | null {
   return isWithin ? { key: key.subarray(2), end: end.subarray(2) } : null;
 }
 
-/** Returns the exclusive end of a prefix range, or an empty key if the range has no upper bound. */
-export function endOfPrefix(prefix: Uint8Array): Uint8Array {
-  let length = prefix.length;
-  while (length > 0 && prefix[length - 1] === 0xff) length--;
-  // The `slice` of a Buffer would not be a copy.
-  const end = new Uint8Array(prefix.subarray(0, length));
-  if (length > 0) end[length - 1] = (end[length - 1] as number) + 1;
-  return end;
+export function selects({ end, key: from }: KeyRange, key: Uint8Array): boolean {
+  if (end === null) return compareBytes(from, key) === 0;
+  return compareBytes(from, key) <= 0 && (end.length === 0 || compareBytes(key, end) < 0);
+}
+
+export function isEmptyRange({ end, key }: KeyRange): boolean {
+  return end !== null && end.length > 0 && compareBytes(key, end) >= 0;
 }

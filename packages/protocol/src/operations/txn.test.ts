@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { compareBytes, electionKey, isReservedKey } from '@conclave/formats';
 import * as fc from 'fast-check';
 import { encodeOperation } from '../codec.ts';
-import { compareBytes, type Delete, electionKey, electionsIn, isReservedKey, type KeyRange } from './keys.ts';
+import { type Delete, electionsIn, type KeyRange } from './keys.ts';
 
 const bound = fc.uint8Array({ min: 1, max: 4, maxLength: 3 });
 const range: fc.Arbitrary<KeyRange> = fc

@@ -1,7 +1,7 @@
 // Transactions: compare, then run one of two branches atomically.
 
+import { toLatin1 } from '@conclave/formats';
 import { count, Fence, Revision, valueBytes } from '../fields.ts';
-import { toLatin1 } from '../latin1.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, union, variant, variantBy } from '../schema/composites.ts';
 import { boolean, choice, integer } from '../schema/primitives.ts';

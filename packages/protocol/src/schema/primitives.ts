@@ -1,8 +1,9 @@
 // Schemas that contain no other schema.
+
+import { isBytes, utf8Length } from '@conclave/formats';
 import type { Reader } from './reader.ts';
 import type { Schema } from './schema.ts';
-import { utf8Length } from './utf8.ts';
-import { isBytes, SchemaViolation, tooLarge, wrongType } from './violation.ts';
+import { SchemaViolation, tooLarge, wrongType } from './violation.ts';
 
 export const boolean: Schema<boolean> = {
   shape: { kind: 'boolean' },

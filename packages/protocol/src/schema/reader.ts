@@ -1,4 +1,4 @@
-import { toExactText } from './utf8.ts';
+import { toExactText } from '@conclave/formats';
 import { SchemaViolation } from './violation.ts';
 
 const noBytes = new Uint8Array(0);

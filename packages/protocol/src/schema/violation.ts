@@ -1,3 +1,5 @@
+import { isBytes } from '@conclave/formats';
+
 /** Thrown when a value does not match its schema. */
 export class SchemaViolation extends Error {
   override readonly name = 'SchemaViolation';
@@ -30,11 +32,6 @@ export function invalidField(path: string, problem: string): SchemaViolation {
 
 export function tooLarge(size: number, unit: string, limit: number): SchemaViolation {
   return new SchemaViolation(`${size} ${unit}, the limit is ${limit}`, limit);
-}
-
-/** Accepts Node.js Buffers, and Uint8Arrays from other realms such as jsdom's, where `instanceof` fails. */
-export function isBytes(value: unknown): value is Uint8Array {
-  return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
 }
 
 export function wrongType(expected: string, value: unknown): SchemaViolation {

@@ -1,4 +1,4 @@
-import { utf8Length } from './utf8.ts';
+import { utf8Length } from '@conclave/formats';
 
 const initialLength = 8_192;
 /** A larger buffer is dropped after use, so that one 30 MB revision does not pin memory forever. */

@@ -5,7 +5,7 @@ import { mkdtempSync, symlinkSync } from 'node:fs';
 import { chmod, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { temporaryPath } from '@conclave/trust/files';
+import { temporaryPath } from '@conclave/files/output';
 import type { Logger } from 'pino';
 import type { ClientListener } from './client-listener.ts';
 

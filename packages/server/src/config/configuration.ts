@@ -1,10 +1,10 @@
 import { dirname, resolve } from 'node:path';
-import { readTextSync } from '@conclave/trust/input';
+import { readTextSync } from '@conclave/files/input';
+import { parseBytes, parseDuration } from '@conclave/formats';
 import { parseJsonInput } from './json-input.ts';
 import { type MemberOptions, OptionError, type ServerUrls } from './options.ts';
 import { parseAllowed } from './origin-policy.ts';
 import { type Settings, settingsSchema, settingUsage } from './settings.ts';
-import { parseBytes, parseDuration } from './units.ts';
 
 const heartbeatsPerElection = 3;
 const maxFileBytes = 1_048_576;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findContainerLimit } from './container-limit.ts';
+import { findContainerLimit } from './memory-budget.ts';
 
 const mib = 2 ** 20;
 

@@ -16,6 +16,7 @@ import {
 } from '@conclave/storage';
 import { findMemberKey } from '../peers/member-key.ts';
 import { clusterName, deriveClusterId, isRestored } from './cluster-id.ts';
+import { requiredAccess } from './exposure.ts';
 import { Founding } from './founding.ts';
 import {
   type AddedOptions,
@@ -28,6 +29,7 @@ import {
   parseEndpoint,
   type ServerUrls,
 } from './options.ts';
+import { readRejoinSecret } from './secret-file.ts';
 
 const maxClusterNameBytes = 40;
 const clusterNamePattern = /^[\x21-\x7e]+$/;
@@ -269,4 +271,16 @@ function parseAddresses(members: readonly MemberUrls[]): MemberAddress[] {
 function checkMemberId(id: number): void {
   const isMemberId = Number.isInteger(id) && id > 0 && id < 2 ** 32;
   if (!isMemberId) throw new OptionError(`member ID must be an integer from 1 to 4294967295, got ${id}`);
+}
+
+/** Rejects with OptionError if a start would refuse the secrets or an unprotected client port. Writes nothing. */
+export async function checkStart(options: FoundingOptions | JoiningOptions): Promise<void> {
+  requiredAccess(options, checkPlace(options).clientUrl);
+  readRejoinSecret(options);
+  if ('join' in options) return;
+  const { directory, members } = options;
+  const founding = new Founding(options);
+  if ((await hasMemberFile(directory)) || (await readOwnRoster(directory)) !== null) return;
+  const founders = members.map(({ id }) => id);
+  founding.assertPossible(founding.newClusterId(), founders);
 }

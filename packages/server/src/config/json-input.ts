@@ -1,24 +1,18 @@
 // Parses the JSON that people write: the settings of a member, and the documents and schemas of the command line.
-import { findRepeatedField, scanJson } from '@conclave/protocol';
-import { InputError } from '@conclave/trust/input';
+
+import { InputError } from '@conclave/files/input';
+import { type JsonError, parseStrictJson } from '@conclave/formats';
 import { createScanner } from '#json-scanner';
 
-/** The limit of every document and policy. */
-const maxDepth = 100;
-
 /** Throws `InputError`, which never quotes a value. */
-export function parseJsonInput(text: string, parse: (text: string) => unknown = JSON.parse): unknown {
-  if (scanJson(Buffer.from(text), Number.POSITIVE_INFINITY, maxDepth) === 'depth')
-    throw new InputError('limit', `it has more than ${maxDepth} levels of nesting`);
-  let value: unknown;
+export function parseJsonInput(text: string, keepsDigits = false): unknown {
   try {
-    value = parse(text);
-  } catch {
-    throw new InputError('content', `it is not valid JSON: ${explainSyntaxError(text)}`);
+    return parseStrictJson(Buffer.from(text), { keepsDigits });
+  } catch (error) {
+    const { message, problem } = error as JsonError;
+    const reason = problem === 'syntax' ? `is not valid JSON: ${explainSyntaxError(text)}` : message;
+    throw new InputError(problem === 'limit' ? 'limit' : 'content', `it ${reason}`);
   }
-  const repeated = findRepeatedField(text);
-  if (repeated !== null) throw new InputError('content', `it has the field ${JSON.stringify(repeated)} twice`);
-  return value;
 }
 
 const expectations = {

@@ -1,7 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { baselineBytes, memoryBudgets } from '@conclave/member';
-import { findContainerLimit } from './container-limit.ts';
 import { type MemberOptions, OptionError } from './options.ts';
 
 const bytesPerMib = 2 ** 20;
@@ -125,4 +125,34 @@ export function memoryBudget(
   if (Number.isInteger(memoryBudgetMib) && bytes >= min && bytes <= max) return bytes;
   const range = `${memoryBudgetsMib.min} to ${memoryBudgetsMib.max}`;
   throw new OptionError(`the memory budget must be a whole number of MiB from ${range}, got ${memoryBudgetMib}`);
+}
+
+/**
+ * Returns the memory limit of this container or service. `reportedBytes` is that of Node.js: the lower of a cgroup's
+ * hard and soft limits (libuv, uv__get_cgroup_constrained_memory).
+ */
+export function findContainerLimit(reportedBytes: number, read: (path: string) => string = readIfPresent): number {
+  const cgroups = read('/proc/self/cgroup');
+  const bytesIn = (path: string): number => Number.parseInt(read(path), 10) || Number.POSITIVE_INFINITY;
+
+  // Above `memory.high`, the kernel stalls the process. A member stays below it if it can, and is not killed there.
+  const v2 = `/sys/fs/cgroup${/^0::(.*)$/m.exec(cgroups)?.[1] ?? ''}`;
+  if (bytesIn(`${v2}/memory.high`) === reportedBytes)
+    return Math.min(bytesIn(`${v2}/memory.max`), Math.max(reportedBytes, memoryBudgets.min));
+
+  // The soft limit of v1 is only a reservation. A container sees its own cgroup at the root.
+  for (const path of [/^\d+:memory:(.*)$/m.exec(cgroups)?.[1] ?? '', '']) {
+    const v1 = `/sys/fs/cgroup/memory${path}`;
+    if (bytesIn(`${v1}/memory.soft_limit_in_bytes`) === reportedBytes) return bytesIn(`${v1}/memory.limit_in_bytes`);
+  }
+  return reportedBytes;
+}
+
+/** Returns nothing if the system has no such file, or its process has just exited. */
+export function readIfPresent(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { credentialFile, decodeText, readBytesSync } from '@conclave/trust/input';
+import { credentialFile, decodeText, readBytesSync } from '@conclave/files/input';
 import { type MemberOptions, OptionError } from './options.ts';
 
 export const minSecretBytes = 32;

@@ -1,7 +1,8 @@
 // The settings of a member. Their types, flags, environment variables and file fields all derive from this schema.
+
+import { durationProblem, parseBytes } from '@conclave/formats';
 import { memoryBudgets } from '@conclave/member';
 import { z } from 'zod';
-import { durationProblem, parseBytes } from './units.ts';
 
 const maxMemberId = 2 ** 32 - 1;
 const maxElectionMs = 60_000;

@@ -7,15 +7,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, afterEach, mock, test } from 'node:test';
+import { endOfPrefix } from '@conclave/formats';
 import { AsyncClient, admissionLimits, RequestScope } from '@conclave/member';
 import { until } from '@conclave/member/testing/until.ts';
-import { endOfPrefix, limits, ProtocolError, type Put } from '@conclave/protocol';
+import { limits, ProtocolError, type Put } from '@conclave/protocol';
 import { memoryBudgetsMib } from '../config/memory-budget.ts';
 import { startMember } from '../start-member.ts';
 import { ProcessMemory } from '../telemetry/process-memory.ts';
 
 // The clients share this process, and their memory must not count against the member's budget.
 mock.method(ProcessMemory.prototype, 'resident', () => ({ usedBytes: 0, limitBytes: 2 ** 32 }));
+mock.method(ProcessMemory.prototype, 'usedShare', () => 0);
 const directory = await mkdtemp(join(tmpdir(), 'conclave-http-'));
 const running = await startMember({
   directory: join(directory, 'member'),

@@ -9,8 +9,7 @@ import {
 } from '@conclave/member';
 import { limits, noConnection, ProtocolError } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { bearerCredentials } from './bearer.ts';
-import type { HttpExchange, HttpResponse } from './exchange.ts';
+import { bearerCredentials, type HttpExchange, type HttpResponse } from './exchange.ts';
 
 /** The member that the API serves. */
 export interface ApiHost {

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
+import { endOfPrefix } from '@conclave/formats';
 import {
   type Compare,
   type ErrorCode,
-  endOfPrefix,
   type Identity,
   type LeaseId,
   limits,

@@ -1,14 +1,8 @@
 // Locks and elections. docs/decisions/http-locks.md explains why the client numbers and ends its requests.
+
+import { compareBytes, electionKey } from '@conclave/formats';
 import { expiredError, type JoinedSession } from '@conclave/member';
-import {
-  compareBytes,
-  electionKey,
-  type LockClaim,
-  type LockName,
-  type LockWaiter,
-  ProtocolError,
-  unnumbered,
-} from '@conclave/protocol';
+import { type LockClaim, type LockName, type LockWaiter, ProtocolError, unnumbered } from '@conclave/protocol';
 import * as z from 'zod';
 import type { HttpContext } from './context.ts';
 import { encoding, integer, jsonValue, lockName, refusal, revision, sequence, waitMs } from './fields.ts';

@@ -65,7 +65,7 @@ test('an idempotency key that is given twice, empty, or too long is an error', (
 
 test('an invalid body is an error that names the problem', () => {
   for (const [json, message] of [
-    ['', /^the body is not JSON/],
+    ['', /^the body is not valid JSON/],
     ['"a"', /^the body must be a JSON object, got "a"/],
     ['[]', /^the body must be a JSON object/],
     ['null', /^the body must be a JSON object, got null/],
@@ -77,11 +77,11 @@ test('an invalid body is an error that names the problem', () => {
     ['{"value":"a","encoding":"hex"}', /^encoding must be "base64" or absent, got "hex"/],
     ['{"value":"\\ud800"}', /^value must be a string without unpaired surrogates/],
     ['{"value":"a","ifRevision":"3"}', /^ifRevision must be an integer of at least 0, got "3"/],
-    ['{"value":"a","ifRevision":1,"ifRevision":2}', /^the field "ifRevision" must be given once/],
+    ['{"value":"a","ifRevision":1,"ifRevision":2}', /^the body has the field "ifRevision" twice/],
     ['{"value":"a","ifRevision":-1}', /^ifRevision must be an integer of at least 0, got -1/],
     ['{"value":"a","fence":null}', /^fence must be an integer of at least 1, got null/],
     [`{"value":"a","reason":"${'ä'.repeat(257)}"}`, /^reason must be a string of 0 to 512 bytes/],
-    [Uint8Array.from([...Buffer.from('{"value":"'), 0xff, ...Buffer.from('"}')]), /^the body is not JSON/],
+    [Uint8Array.from([...Buffer.from('{"value":"'), 0xff, ...Buffer.from('"}')]), /^the body is not valid UTF-8/],
   ] as const) {
     assert.throws(() => body(json), { code: 'INVALID_ARGUMENT', message }, json.toString());
   }
@@ -92,7 +92,7 @@ test('a body with very many values is refused without being parsed, but a string
   assert.deepEqual(body(JSON.stringify({ value })), { value });
   const parse = context.mock.method(JSON, 'parse');
   for (const json of ['['.repeat(1_000), `{"value":"\\\\"${',"a":0'.repeat(1_000)}}`]) {
-    assert.throws(() => body(json), { message: /more than 256 values/ });
+    assert.throws(() => body(json), { message: /more than (256 items|100 levels)/ });
   }
   assert.equal(parse.mock.callCount(), 0);
 });

@@ -1,6 +1,8 @@
 // Parses the parts of an API request. Parsing is strict, because a lenient parser could turn a typo into a request for
 // other keys. All functions throw ProtocolError.
-import { findRepeatedField, ProtocolError, scanJson } from '@conclave/protocol';
+
+import { isObject, parseStrictJson } from '@conclave/formats';
+import { ProtocolError } from '@conclave/protocol';
 import type * as z from 'zod';
 import type { HttpExchange } from './exchange.ts';
 
@@ -42,12 +44,14 @@ function parseStrings<Schema extends z.ZodObject>(schema: Schema, texts: Map<str
 }
 
 export function parseBody<Schema extends z.ZodObject>(schema: Schema, json: Uint8Array): z.output<Schema> {
-  const form = 'the body must be a JSON object';
-  if (scanJson(json, maxJsonValues, Infinity) === 'items')
-    throw invalid(`${form}, got more than ${maxJsonValues} values`);
-  const body = parseJson(json);
-  if (typeof body === 'object' && body !== null && !Array.isArray(body)) return validate(schema, body);
-  throw invalid(`${form}, got ${formatValue(body)}`);
+  let body: unknown;
+  try {
+    body = parseStrictJson(json, { maxItems: maxJsonValues, keepsDigits: false });
+  } catch (error) {
+    throw invalid(`the body ${(error as Error).message}`);
+  }
+  if (isObject(body)) return validate(schema, body);
+  throw invalid(`the body must be a JSON object, got ${formatValue(body)}`);
 }
 
 /** The error message of each field is its expected form, such as `a string`. */
@@ -67,21 +71,6 @@ function unknownName(kind: string, name: string, { shape }: z.ZodObject): Protoc
 
 /** Parsing a megabyte of tiny values would block the member for a large part of a second. */
 const maxJsonValues = 256;
-
-/** Parses UTF-8 JSON with an optional byte order mark. Rejects invalid bytes instead of replacing them. */
-function parseJson(bytes: Uint8Array): unknown {
-  let text: string;
-  let value: unknown;
-  try {
-    text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    value = JSON.parse(text);
-  } catch (error) {
-    throw invalid(`the body is not JSON: ${error instanceof Error ? error.message : String(error)}`);
-  }
-  const repeated = findRepeatedField(text);
-  if (repeated !== null) throw invalid(`the field ${formatValue(repeated)} must be given once`);
-  return value;
-}
 
 export function percentDecode(name: string, text: string): string {
   try {

@@ -8,9 +8,7 @@ import { fenceKeys } from '../fence-signer.ts';
 import { keepOpen } from '../net/http-stream.ts';
 import type { MetricsPage } from '../telemetry/metrics.ts';
 import { serveApi } from './api.ts';
-import { bearerCredentials } from './bearer.ts';
-import { errorResponse } from './error-response.ts';
-import type { HttpExchange, HttpResponse } from './exchange.ts';
+import { bearerCredentials, errorResponse, type HttpExchange, type HttpResponse } from './exchange.ts';
 import { encodings, type WebFile } from './web-files.ts';
 
 /** Dependencies of the HTTP routes. */

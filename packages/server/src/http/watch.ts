@@ -1,9 +1,10 @@
 // Watches as server-sent events, and the long poll for one key.
+
+import { endOfPrefix } from '@conclave/formats';
 import type { WatchNotice, WatchOptions } from '@conclave/member';
 import {
   type Consistency,
   decodeEntries,
-  endOfPrefix,
   fromErrorBody,
   type KeyRange,
   type KeyValue,

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
+import { trustOptions } from '@conclave/files/certificates';
+import { readRegularFile } from '@conclave/files/input';
 import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
-import { trustOptions } from '@conclave/trust';
-import { readRegularFile } from '@conclave/trust/input';
 import { describeNetworkError } from '../net/network-error.ts';
 import { sendRequest } from '../net/outbound-request.ts';
 import { proxyFor } from '../net/proxy.ts';

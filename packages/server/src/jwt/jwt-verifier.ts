@@ -1,7 +1,8 @@
 import type { KeyObject } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { scanJson } from '@conclave/formats';
 import { type Admission, CredentialsError, quote, type VerifiedJwt } from '@conclave/member';
-import { type Issuer, noConnection, ProtocolError, scanJson } from '@conclave/protocol';
+import { type Issuer, noConnection, ProtocolError } from '@conclave/protocol';
 import { base64url, decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
 import { haveSameKeys, IssuerKeys, type KeysEnvironment, loadKeySet } from './issuer-keys.ts';
 import { algorithms, selectKeys } from './key-set.ts';

@@ -1,9 +1,8 @@
 // etcdctl and clientv3 up to 3.4 open a connection for each Maintenance call, and send the endpoint's whole URL as its
 // `:authority`. Node.js resets such a stream, and has no option to allow it. Nothing here reads that header.
 
-const prefaceBytes = 24;
-const frameHeaderBytes = 9;
-const headersFrame = 1;
+import { frameHeaderBytes, frameTypes, prefaceBytes } from './header-block-meter.ts';
+
 /** Go's first request starts within about 100 bytes. */
 const maxSearchedBytes = 512;
 /** In HPACK (RFC 7541), Go sends `:method` and `:scheme` by index, and then `:path` and `:authority` as literals. */
@@ -38,7 +37,7 @@ export class AuthorityRepair {
 /** Returns the offset of the value's length, or `null` if it has not arrived or the request has another layout. */
 function findAuthority(input: Buffer): number | null {
   let frame = prefaceBytes;
-  while (frame + frameHeaderBytes <= input.length && input[frame + 3] !== headersFrame) {
+  while (frame + frameHeaderBytes <= input.length && input[frame + 3] !== frameTypes.headers) {
     frame += frameHeaderBytes + input.readUIntBE(frame, 3);
   }
   const block = frame + frameHeaderBytes;

@@ -1,6 +1,6 @@
-const prefaceBytes = 24;
-const frameHeaderBytes = 9;
-const frameTypes = { headers: 1, continuation: 9 };
+export const prefaceBytes = 24;
+export const frameHeaderBytes = 9;
+export const frameTypes = { headers: 1, continuation: 9 };
 const endHeaders = 0x4;
 const streamIdMask = 0x7fff_ffff;
 

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -13,7 +13,6 @@ import { handshakeRecord, type TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
 import { eventLoop } from './event-loop.ts';
 import { flowOf, type PortAdmission } from './flow.ts';
-import { HttpRequest } from './http-request.ts';
 import { HttpStream } from './http-stream.ts';
 import { RelayedStream } from './relayed-stream.ts';
 import { rejectUpgrade } from './web-socket.ts';
@@ -225,4 +224,30 @@ type HttpError = NodeJS.ErrnoException & { readonly rawPacket?: Buffer };
 function describeHttpError({ code, message, rawPacket }: HttpError): string | null {
   if (rawPacket?.[0] === handshakeRecord) return 'the client uses TLS, but this port has no certificate';
   return code === undefined || code.startsWith('HPE_') ? message : null;
+}
+
+/**
+ * A request that Node.js treats as an upgrade only if it opens a WebSocket.
+ *
+ * A server may ignore `Upgrade` (RFC 9110 §7.8), and Java's client and curl rely on that when they offer `h2c`. Unlike
+ * `shouldUpgradeCallback`, this property also covers `CONNECT`, which Node.js would close without a response.
+ */
+export class HttpRequest extends IncomingMessage {
+  get upgrade(): boolean {
+    const { connection = '', 'content-length': length = '0', 'transfer-encoding': encoding, upgrade } = this.headers;
+    const hasBody = length !== '0' || encoding !== undefined;
+    return (
+      this.method === 'GET' && upgrade?.toLowerCase() === 'websocket' && /\bupgrade\b/i.test(connection) && !hasBody
+    );
+  }
+
+  set upgrade(_isOffered: boolean) {}
+
+  /** Splits a target such as `http://host/path` into the `Host` header and the path (RFC 9112 §3.2.2). */
+  toOriginForm(): void {
+    const [, host, rest] = /^https?:\/\/([^/?]*)\/?(.*)$/is.exec(this.url ?? '') ?? [];
+    if (host === undefined) return;
+    this.headers.host = host;
+    this.url = `/${rest}`;
+  }
 }

@@ -7,7 +7,7 @@ import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
-import { checkServerIdentity } from '@conclave/trust';
+import { checkServerIdentity } from '@conclave/files/certificates';
 import { context, createContextKey } from '@opentelemetry/api';
 import { hostOf } from '../config/options.ts';
 import { connectScreened } from '../tls/connect-screened.ts';

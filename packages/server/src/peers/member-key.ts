@@ -2,8 +2,8 @@
 import { createPrivateKey, ECDH, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replaceDataFile } from '@conclave/files/output';
 import { exists, keyFileName, type Storage, StorageError } from '@conclave/storage';
-import { replaceDataFile } from '@conclave/trust/files';
 import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
 
 export interface MemberKey {

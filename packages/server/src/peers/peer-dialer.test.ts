@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import tls from 'node:tls';
+import nodeTls from 'node:tls';
 import { channels, encodeHello, type Member, type MemberId, type PeerHello } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -298,7 +298,7 @@ test('a member starts no TLS handshake with a peer that does not listen', async 
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   await once(server.close(), 'close');
-  const [dials, handshakes] = [context.mock.method(net, 'connect'), context.mock.method(tls, 'connect')];
+  const [dials, handshakes] = [context.mock.method(net, 'connect'), context.mock.method(nodeTls, 'connect')];
   syncBuiltinESMExports();
   context.after(() => {
     context.mock.restoreAll();

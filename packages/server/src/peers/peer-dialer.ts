@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import type { ClientRequestArgs } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
@@ -237,10 +236,9 @@ export class OutboundConnection {
     const tcp = dial(host, port, lookupOf(location));
     // TLS starts only if the peer listens. Key shares for a dead leader would take CPU time from the election.
     const createConnection: ClientRequestArgs['createConnection'] = (_, done) =>
-      void once(tcp, 'connect').then(
-        () => done(null, secure(tcp, host, tls, isAdmitted)),
-        (error: Error) => done(error, tcp),
-      );
+      void tcp
+        .once('error', done)
+        .once('connect', () => done(null, secure(tcp.off('error', done), host, tls, isAdmitted)));
     const socket: WebSocket = new WebSocket(new URL(`/${this.#channel}`, secureUrl(url)).href, subprotocols, {
       createConnection,
       perMessageDeflate: false,

@@ -2,8 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { loadJoinKeys } from '@conclave/client/internal';
 import { DamagedMember, type DamagedMemberSettings, type MemberId } from '@conclave/member';
+import { loadJoinKeys } from '@conclave/protocol/join-keys';
 import {
   type Damage,
   findUnreadableFile,

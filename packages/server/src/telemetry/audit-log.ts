@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
+import { appendToFile } from '@conclave/files/output';
 import type { AuditEvent, Environment } from '@conclave/member';
-import { appendToFile } from '@conclave/trust/files';
 import { OptionError } from '../config/options.ts';
 
 const flushDelayMs = 100;

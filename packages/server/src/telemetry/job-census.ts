@@ -2,20 +2,21 @@
 import {
   assessJob,
   ConclaveError,
+  compareBytes,
+  endOfPrefix,
   findFailure,
   isFailing,
   type JobName,
   jobFolders,
+  parseFailedTerms,
+  parseJob,
   parseJobName,
-  parseStoredJob,
-  parseStoredTerms,
   runsForStatus,
   runsPrefix,
-} from '@conclave/client/internal';
+  type StoredRecord,
+} from '@conclave/formats';
 import type { Member } from '@conclave/member';
 import {
-  compareBytes,
-  endOfPrefix,
   type KeyValue,
   type LockListResult,
   type NamespaceListResult,
@@ -212,7 +213,7 @@ class Scan {
   /** Counts the job. Returns whether it has succeeded and is not running. */
   #assess(kind: JobName['kind'], stored: KeyValue, runs: readonly KeyValue[]): boolean {
     try {
-      const parsed = parseStoredJob(kind, stored, runs);
+      const parsed = parseJob(kind, toRecord(stored), runs.map(toRecord));
       const job = { ...parsed, isInterrupted: parsed.running !== null && !this.#isHeld(stored.key) };
       if (findFailure(job) !== null) this.counts.failed++;
       const { advice, tone } = assessJob(job, this.#member.clock.wallMs());
@@ -226,7 +227,7 @@ class Scan {
   }
 
   #assessTerms(stored: KeyValue): void {
-    const terms = parseStoredTerms(stored);
+    const terms = parseFailedTerms(toRecord(stored));
     if (terms !== null && isFailing(terms, this.#member.clock.wallMs())) this.counts.failingElections++;
   }
 
@@ -247,4 +248,8 @@ class Scan {
     const [lock] = (this.#member.queryLocally(query) as LockListResult).locks;
     return lock?.name.name.length === name.length && lock.holding > 0;
   }
+}
+
+function toRecord({ key, value }: KeyValue): StoredRecord {
+  return { key: decoder.decode(key), value: value ?? new Uint8Array(0) };
 }

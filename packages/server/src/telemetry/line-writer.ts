@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs';
-import { writeAll } from '@conclave/trust/files';
+import { writeAll } from '@conclave/files/output';
 
 const maxQueuedBytes = 1_048_576;
 

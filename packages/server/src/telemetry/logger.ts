@@ -1,4 +1,5 @@
 import { fstatSync } from 'node:fs';
+import { toUnicodeEscapes } from '@conclave/formats';
 import type { MemberId } from '@conclave/member';
 import { type Logger, type LoggerOptions, pino } from 'pino';
 import type { MemberOptions } from '../config/options.ts';
@@ -61,8 +62,5 @@ function formatValue(value: unknown): string {
   const formatted = typeof value === 'string' ? value : JSON.stringify(value);
   // JSON.stringify escapes only the controls below U+0020.
   const quoted = /\p{Cc}/u.test(formatted) ? JSON.stringify(formatted) : formatted;
-  return quoted.replace(
-    /[\p{Cc}\p{Bidi_Control}]/gu,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return quoted.replace(/[\p{Cc}\p{Bidi_Control}]/gu, toUnicodeEscapes);
 }

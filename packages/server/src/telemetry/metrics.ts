@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { endOfPrefix } from '@conclave/formats';
 import { type Backlog, type Histogram, type Member, seesUsage } from '@conclave/member';
-import { endOfPrefix, type Permissions } from '@conclave/protocol';
+import type { Permissions } from '@conclave/protocol';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
 import { version } from './host-process.ts';

@@ -2,8 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
 import { type ControlledMemory, MemoryController } from '@conclave/member';
-import { readIfPresent } from '../config/container-limit.ts';
-import type { MemoryLimits } from '../config/memory-budget.ts';
+import { type MemoryLimits, readIfPresent } from '../config/memory-budget.ts';
 
 /** Memory of Node.js itself, its young generation, its sockets and LevelDB under load, which no statistic covers. */
 const nativeBytes = 192 * 2 ** 20;

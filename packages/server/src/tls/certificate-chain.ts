@@ -1,11 +1,13 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { isIP } from 'node:net';
-import { parsePemCertificates } from '@conclave/trust';
-import { pemFile, readRegularFile } from '@conclave/trust/input';
+import { duplexPair } from 'node:stream';
+import { connect, createSecureContext, createServer } from 'node:tls';
+import { parsePemCertificates } from '@conclave/files/certificates';
+import { pemFile, readRegularFile } from '@conclave/files/input';
 import { bounds } from '../bounds.ts';
 import { OptionError } from '../config/options.ts';
 import type { KeyedCertificate } from './certificates.ts';
-import { tryHandshake } from './trial-handshake.ts';
 
 /**
  * A private key, its certificate, and the certificates of the CAs above it.
@@ -208,5 +210,37 @@ export async function readPem<T>(path: string, content: string, parse: (text: st
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new OptionError(`cannot read ${content} from ${path}: ${code ?? message}`, { cause: error });
+  }
+}
+
+/** The default of Node.js 26 and of most Linux distributions. It rejects RSA keys below 2048 bits, and SHA-1. */
+const ciphers = 'DEFAULT:@SECLEVEL=2';
+
+/**
+ * Returns why a client rejects the certificate, or `null`. The client trusts `ca`, which need not be a root, or else
+ * the CAs of Node.js. It accepts any host name. OpenSSL judges the chain, in a handshake in memory.
+ */
+export async function tryHandshake(served: KeyedCertificate, ca?: string): Promise<string | null> {
+  const [near, far] = duplexPair();
+  try {
+    const server = createServer({ ...served, ciphers });
+    const secureContext = createSecureContext({ ca, ciphers, allowPartialTrustChain: ca !== undefined });
+    // The explicit `rejectUnauthorized` overrides $NODE_TLS_REJECT_UNAUTHORIZED.
+    const options = { secureContext, rejectUnauthorized: true, checkServerIdentity: () => undefined };
+    const client = connect({ ...options, socket: near });
+    // Closing one end of the pair does not close the other. The server's errors include its handshake timeout.
+    server.on('tlsClientError', (error) => client.destroy(error)).emit('connection', far);
+    await once(
+      client.on('error', () => {}),
+      'secureConnect',
+    );
+    return null;
+  } catch (error) {
+    const { code, message, reason = message } = error as NodeJS.ErrnoException & { readonly reason?: string };
+    const hint = code === 'INVALID_PURPOSE' ? '. The key usages of the whole chain must allow serverAuth' : '';
+    return `is rejected in a TLS handshake: ${reason}${hint}`;
+  } finally {
+    near.destroy();
+    far.destroy();
   }
 }

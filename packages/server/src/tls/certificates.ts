@@ -3,7 +3,8 @@
 import 'reflect-metadata';
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
-import { parsePemCertificates } from '@conclave/trust';
+import { parsePemCertificates } from '@conclave/files/certificates';
+import { dayMs } from '@conclave/formats';
 import * as x509 from '@peculiar/x509';
 
 /** A certificate and its private key as PEM text, named like the options of `node:tls`. */
@@ -20,7 +21,6 @@ const algorithms: Readonly<Record<string, { name: string; namedCurve?: string; h
   rsa: { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' },
   ed25519: { name: 'Ed25519' },
 };
-const dayMs = 86_400_000;
 /** Certificates are backdated, so that a machine whose clock is behind accepts them at once. */
 const backdateMs = 3_600_000;
 const selfSignedDays = 36_500;

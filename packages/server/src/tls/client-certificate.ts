@@ -2,8 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { parsePemCertificates } from '@conclave/files/certificates';
 import { type ClientCertificate, type Logger, quote } from '@conclave/member';
-import { parsePemCertificates } from '@conclave/trust';
 import { readPem } from './certificate-chain.ts';
 import { presentedCertificate } from './presented-certificate.ts';
 

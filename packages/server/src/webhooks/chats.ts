@@ -1,5 +1,5 @@
 // Slack shows an event's `text` and ignores its other fields. These chats refuse or drop such a body.
-import { truncateUtf8 } from '@conclave/protocol';
+import { truncateUtf8 } from '@conclave/formats';
 
 interface Link {
   readonly url: string;

@@ -3,7 +3,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Message, Reply } from '@conclave/config-server';
-import { readRegularFile } from '@conclave/trust/input';
+import { readRegularFile } from '@conclave/files/input';
 import { hostOf, isLoopback } from '../config/options.ts';
 import type { WebhookSettings } from '../config/settings.ts';
 import { OutboundError, sendRequest } from '../net/outbound-request.ts';

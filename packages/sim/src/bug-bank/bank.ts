@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import type { Bug } from './bug.ts';
 import { type SearchPlan, type SearchResult, search } from './search.ts';
 
-export interface BankOptions extends Omit<SearchPlan, 'starts' | 'onlyWith' | 'level'> {
+export interface BankOptions extends Omit<SearchPlan, 'starts' | 'onlyWith' | 'mode'> {
   readonly bugs: readonly Bug[];
   /** Number of independent searches per bug, each from its own starting seed. */
   readonly starts: number;
@@ -48,13 +48,13 @@ export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict
   const starts = Array.from({ length: options.starts }, (_, i) => from + i * distance);
   const plan: SearchPlan = { starts, maxSeeds, faultPhaseMs, budgetMs, stopsEarly };
   const verdicts: Verdict[] = [];
-  const failing = new Map<Bug['level'], Set<number>>();
+  const failing = new Map<Bug['mode'], Set<number>>();
   // Start with whole members, so that no core is left alone with a slow bug at the end.
-  const slowFirst = options.bugs.toSorted((a, b) => Number(a.level === undefined) - Number(b.level === undefined));
+  const slowFirst = options.bugs.toSorted((a, b) => Number(a.mode === undefined) - Number(b.mode === undefined));
   await runOnAllCores(slowFirst, async (bug) => {
     const { results, verdict } = await evaluate(bug, plan);
     const seeds = results.flatMap(({ caught }) => caught?.seed ?? []);
-    failing.set(bug.level, new Set([...(failing.get(bug.level) ?? []), ...seeds]));
+    failing.set(bug.mode, new Set([...(failing.get(bug.mode) ?? []), ...seeds]));
     verdicts.push(verdict);
     onVerdict(verdict);
   });
@@ -65,24 +65,24 @@ export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict
 /** Number of seeds that one process of the control runs. */
 const controlBatch = 50;
 
-/** Repeats the failing seeds of each level without a planted bug. One that still fails has found a real bug. */
+/** Repeats the failing seeds of each mode without a planted bug. One that still fails has found a real bug. */
 async function runControl(
-  failing: ReadonlyMap<Bug['level'], ReadonlySet<number>>,
+  failing: ReadonlyMap<Bug['mode'], ReadonlySet<number>>,
   plan: SearchPlan,
 ): Promise<BankReport['control']> {
-  const batches = [...failing].flatMap(([level, seeds]) =>
+  const batches = [...failing].flatMap(([mode, seeds]) =>
     Array.from({ length: Math.ceil(seeds.size / controlBatch) }, (_, i) => ({
-      level,
+      mode,
       starts: [...seeds].slice(i * controlBatch, (i + 1) * controlBatch),
     })),
   );
   const failures: string[] = [];
-  await runOnAllCores(batches, async ({ level, starts }) => {
-    const unpatched = { name: 'control', edits: [], ...(level !== undefined && { level }) };
+  await runOnAllCores(batches, async ({ mode, starts }) => {
+    const unpatched = { name: 'control', edits: [], ...(mode !== undefined && { mode }) };
     const everySeedOnce = { starts, maxSeeds: 1, budgetMs: Number.MAX_SAFE_INTEGER, stopsEarly: false };
     const results = await search(unpatched, { ...plan, ...everySeedOnce });
     for (const { caught } of results)
-      if (caught !== null) failures.push(`seed ${caught.seed} (${level ?? 'core alone'}): ${caught.message}`);
+      if (caught !== null) failures.push(`seed ${caught.seed} (${mode ?? 'core alone'}): ${caught.message}`);
   });
   return { seeds: batches.reduce((sum, { starts }) => sum + starts.length, 0), failures };
 }

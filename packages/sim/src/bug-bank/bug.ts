@@ -42,8 +42,8 @@ export interface Bug {
   readonly onlyWith?: Precondition;
   /** Replaces the bank's limit for each search, if `onlyWith` skips most seeds. */
   readonly maxSeeds?: number;
-  /** The simulation level. Defaults to core alone. */
-  readonly level?: 'whole members' | 'changing rules' | 'configuration' | 'repairs';
+  /** The simulation mode. Defaults to core alone. */
+  readonly mode?: 'whole members' | 'changing rules' | 'configuration' | 'repairs';
 }
 
 /** The patched source has changed, and the patch must be updated. */

@@ -81,7 +81,7 @@ async function search(plan: SearchPlan): Promise<void> {
 /** Runs seeds from `start` until one fails. Returns null if the budget runs out first. */
 async function searchFrom(
   start: number,
-  { budgetMs, level, maxSeeds, starts, onlyWith, faultPhaseMs }: SearchPlan,
+  { budgetMs, mode, maxSeeds, starts, onlyWith, faultPhaseMs }: SearchPlan,
 ): Promise<SearchResult | null> {
   for (let seeds = 1; seeds <= maxSeeds; seeds++) {
     if (start !== starts[0] && cpuMs() > budgetMs) return null;
@@ -89,7 +89,7 @@ async function searchFrom(
     if (onlyWith !== undefined && !preconditions[onlyWith](seed, faultPhaseMs)) continue;
     process.send?.(seed);
     await turn();
-    const caught = await attempt({ seed, level, faultPhaseMs });
+    const caught = await attempt({ seed, mode, faultPhaseMs });
     if (caught !== null) return { start, seeds, caught: { seed, ...caught } };
   }
   return { start, seeds: maxSeeds, caught: null };
@@ -103,7 +103,7 @@ function cpuMs(): number {
 
 type Attempt = Pick<SearchPlan, 'faultPhaseMs'> & {
   readonly seed: number;
-  readonly level: SearchPlan['level'] | undefined;
+  readonly mode: SearchPlan['mode'] | undefined;
 };
 
 async function attempt(options: Attempt): Promise<{ readonly by: string; readonly message: string } | null> {
@@ -116,9 +116,9 @@ async function attempt(options: Attempt): Promise<{ readonly by: string; readonl
   }
 }
 
-async function run({ level, faultPhaseMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
-  if (level === undefined) return simulate(seed, settingsFor(seed, null, faultPhaseMs), print);
-  return simulateMembers(seed, modeSettings[modes[level]](seed, null, faultPhaseMs), print);
+async function run({ mode, faultPhaseMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
+  if (mode === undefined) return simulate(seed, settingsFor(seed, null, faultPhaseMs), print);
+  return simulateMembers(seed, modeSettings[modes[mode]](seed, null, faultPhaseMs), print);
 }
 
 /** Returns the name of the violated invariant. Rethrows other errors, which indicate a broken patch. */
@@ -128,7 +128,7 @@ function invariantOf(error: Error): string {
   throw error;
 }
 
-async function replay({ level, faultPhaseMs, seed, trace }: Replay): Promise<void> {
+async function replay({ mode, faultPhaseMs, seed, trace }: Replay): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
-  console.log(JSON.stringify(await run({ seed, level, faultPhaseMs }, print), null, 2));
+  console.log(JSON.stringify(await run({ seed, mode, faultPhaseMs }, print), null, 2));
 }

@@ -4,7 +4,7 @@ import type { Bug } from './bug.ts';
 import { PlantedCopy } from './planted-copy.ts';
 
 /** The searches to run for one bug. */
-export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'level'> {
+export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'mode'> {
   /** Each search runs consecutive seeds from one of these. */
   readonly starts: readonly number[];
   readonly maxSeeds: number;
@@ -15,7 +15,7 @@ export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'level'> {
   readonly stopsEarly: boolean;
 }
 
-export interface Replay extends Pick<Bug, 'level'> {
+export interface Replay extends Pick<Bug, 'mode'> {
   readonly seed: number;
   readonly faultPhaseMs: number;
   readonly trace: boolean;
@@ -36,8 +36,8 @@ const maxSeedMs = 120_000;
 
 /** Returns the results of the finished searches, at least one. Throws if the worker crashes or hangs. */
 export async function search(
-  { edits, name, ...filter }: Pick<Bug, 'name' | 'edits' | 'onlyWith' | 'maxSeeds' | 'level'>,
-  options: Omit<SearchPlan, 'onlyWith' | 'level'>,
+  { edits, name, ...filter }: Pick<Bug, 'name' | 'edits' | 'onlyWith' | 'maxSeeds' | 'mode'>,
+  options: Omit<SearchPlan, 'onlyWith' | 'mode'>,
 ): Promise<SearchResult[]> {
   using copy = new PlantedCopy(name, edits);
   const results: SearchResult[] = [];
@@ -52,9 +52,9 @@ export async function search(
 }
 
 /** Runs one seed with the bug planted and prints the result. Returns the exit code. */
-export async function replay(bug: Bug, seed: Omit<Replay, 'level'>): Promise<number> {
+export async function replay(bug: Bug, seed: Omit<Replay, 'mode'>): Promise<number> {
   using copy = new PlantedCopy(bug.name, bug.edits);
-  const plan: Replay = bug.level === undefined ? seed : { ...seed, level: bug.level };
+  const plan: Replay = bug.mode === undefined ? seed : { ...seed, mode: bug.mode };
   const { code, stderr } = await runIn(copy, plan, () => {}, null);
   process.stderr.write(stderr);
   return typeof code === 'number' ? code : 1;

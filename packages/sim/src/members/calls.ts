@@ -1,5 +1,5 @@
 import type { CallOptions, Client, ConclaveErrorCode, Entry } from '@conclave/client';
-import { ConclaveError } from '@conclave/client/internal';
+import { ConclaveError } from '@conclave/formats';
 import type { Random } from '@conclave/member/in-memory';
 import type { Outcome } from '@conclave/protocol';
 import type { Item } from '../history/key-history.ts';

@@ -1,12 +1,12 @@
 import type { Client, Session } from '@conclave/client';
 import {
-  ConclaveError,
   createClient,
   type Environment,
   type ExitListener,
   type Socket,
   type SocketEvents,
 } from '@conclave/client/internal';
+import { ConclaveError } from '@conclave/formats';
 import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/member/in-memory';
 import type { Clock } from '../clock.ts';
 import { repeat } from '../repeat.ts';

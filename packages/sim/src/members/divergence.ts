@@ -1,6 +1,6 @@
 import { demoteMember } from '@conclave/client/admin';
-import { ConclaveError } from '@conclave/client/internal';
 import { membersOf } from '@conclave/core';
+import { ConclaveError } from '@conclave/formats';
 import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';

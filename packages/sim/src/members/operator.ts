@@ -1,7 +1,8 @@
 import type { Client } from '@conclave/client';
 import { transferLeadership } from '@conclave/client/admin';
-import { ConclaveError, perform } from '@conclave/client/internal';
+import { perform } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
+import { ConclaveError } from '@conclave/formats';
 import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { type ClientMutation, hashJoinSecret, joinSecretBytes } from '@conclave/protocol';
 import { repeat } from '../repeat.ts';

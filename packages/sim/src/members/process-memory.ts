@@ -16,7 +16,7 @@ interface Process {
 
 /**
  * Drives both inputs of a member's memory controller. The heap fills with the state, and resident memory has bursts
- * that can reach every level.
+ * that can reach every stage.
  */
 export class SimulatedMemory implements ControlledMemory, HostConnections {
   readonly Controller: typeof MemoryController = MemoryController;

@@ -1,7 +1,6 @@
 import type { Selector, WatchBatch } from '@conclave/client';
-import { ConclaveError } from '@conclave/client/internal';
+import { ConclaveError, electionKey } from '@conclave/formats';
 import type { Random } from '@conclave/member/in-memory';
-import { electionKey } from '@conclave/protocol';
 import type { Item } from '../history/key-history.ts';
 import { itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';

@@ -1,3 +1,4 @@
+import { fromLatin1, toLatin1, toUnicodeEscapes, truncateUtf8 } from '@conclave/formats';
 import {
   type AuditedAction,
   type AuditRecord,
@@ -9,10 +10,8 @@ import {
   type Result,
   type RuleChange,
   statsLimits,
-  truncateUtf8,
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { addIncident } from '../incidents.ts';
 import { activateRetention } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
@@ -119,5 +118,5 @@ function hadEffect(context: ApplyContext, result: Result): boolean {
 
 function toAsciiJson(record: AuditRecord): Uint8Array {
   const json = JSON.stringify(record);
-  return fromLatin1(json.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`));
+  return fromLatin1(json.replaceAll(/[^ -~]/g, toUnicodeEscapes));
 }

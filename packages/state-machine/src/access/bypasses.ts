@@ -1,6 +1,7 @@
 // Finds the writes that go around an approval. The review allows them, so this only makes sure that they leave a trace.
-import { configKeys, type Operation, printable } from '@conclave/protocol';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+
+import { configKeys, fromLatin1, toLatin1 } from '@conclave/formats';
+import { type Operation, printable } from '@conclave/protocol';
 import { reviewedWrites } from '../keys/review.ts';
 import type { State } from '../state.ts';
 

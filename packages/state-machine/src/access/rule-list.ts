@@ -1,4 +1,5 @@
-import { compareBytes, decodeResult, encodeResult, type RulesResult } from '@conclave/protocol';
+import { compareBytes } from '@conclave/formats';
+import { decodeResult, encodeResult, type RulesResult } from '@conclave/protocol';
 
 export const emptyListing: RulesResult = {
   type: 'rules',

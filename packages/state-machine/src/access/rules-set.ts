@@ -1,3 +1,4 @@
+import { suggestName, toLatin1 } from '@conclave/formats';
 import {
   type AccessMode,
   builtInRoles,
@@ -12,12 +13,10 @@ import {
   type RuleChange,
   type RulesSet,
   type RulesSetResult,
-  suggestName,
   type TokenDescription,
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { maxRulesBytes } from '../bounds.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import type { State } from '../state.ts';
 import { endForbiddenWaits } from './forbidden-waits.ts';

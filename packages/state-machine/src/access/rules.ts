@@ -1,3 +1,5 @@
+import { toLatin1 } from '@conclave/formats';
+import { bytes, converted, latin1, list, struct, uint } from '@conclave/formats/fields';
 import {
   type AccessMode,
   builtInRoles,
@@ -12,9 +14,7 @@ import {
   type TokenDescription,
 } from '@conclave/protocol';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { bytes, converted, latin1, list, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
 import { emptyListing, type ListName, RuleList } from './rule-list.ts';

@@ -1,12 +1,12 @@
 // Validates a rule change on its own, without looking at the existing rules.
+
+import { compareBytes, isReservedKey } from '@conclave/formats';
 import {
   builtInRoles,
   type ClaimRule,
-  compareBytes,
   describeGrant,
   type Grant,
   type Issuer,
-  isReservedKey,
   limits,
   ProtocolError,
   type RuleChange,

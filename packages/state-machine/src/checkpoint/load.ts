@@ -1,6 +1,6 @@
 // Rebuilds the state from records, in batches so that the member can serve its peers in between. The loader verifies
 // each record's checksum, the digest of the history, and finally the digest of the state.
-import { compareBytes } from '@conclave/protocol';
+import { compareBytes } from '@conclave/formats';
 import { type Digest, isSameDigest } from '../encoding/digest.ts';
 import { decodeRecord } from '../encoding/record.ts';
 import { checkIntact, DamagedStateError, damagedRecord } from '../errors.ts';

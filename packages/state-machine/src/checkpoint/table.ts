@@ -1,4 +1,4 @@
-import type { Field } from '../encoding/fields.ts';
+import type { Field } from '@conclave/formats/fields';
 import type { Hash64 } from '../encoding/hash.ts';
 import { type KeyPart, recordKey } from '../encoding/record.ts';
 

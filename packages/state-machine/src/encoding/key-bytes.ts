@@ -1,8 +1,8 @@
 // Keys are byte arrays in the API and Latin-1 strings internally. The strings sort like the bytes and compare five
 // times faster (25 ns versus 121 ns for `Buffer.compare`).
-import { type KeyRange, toLatin1 } from '@conclave/protocol';
 
-export { fromLatin1, toLatin1 } from '@conclave/protocol';
+import { toLatin1 } from '@conclave/formats';
+import type { KeyRange } from '@conclave/protocol';
 
 /** Sorts after every key. */
 export const afterLastKey = '\u0100';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { bytes, type Field, int32, latin1, list, nullable, struct, text, uint } from '@conclave/formats/fields';
 import * as fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { hex } from '../../testing/plain.ts';
 import { UnknownFormatError } from '../errors.ts';
 import { BinaryWriter } from './binary.ts';
-import { bytes, type Field, int32, latin1, list, nullable, struct, text, uint } from './fields.ts';
 import { hashInto } from './hash.ts';
 import { decodeRecord, encodeRecord, recordFormat, recordKey } from './record.ts';
 
@@ -43,7 +43,7 @@ test('the bytes do not depend on property order, other properties or the sign of
 
 test('a value that would not load is not written (msgpackr#195)', () => {
   for (const value of ['hi \ud83d', '\ufeffhi', undefined]) {
-    assert.throws(() => encoded(nullable(text), value as string), /expected well-formed text/);
+    assert.throws(() => encoded(nullable(text), value as string), /must be well-formed text/);
   }
   for (const value of [-1, 0.5, 2 ** 53, Number.NaN]) assert.throws(() => encoded(uint, value), /unsigned integer/);
 });
@@ -56,7 +56,7 @@ test('hostile MessagePack with a valid checksum is reported as an unknown format
     references: [new Packr({ structuredClone: true }).pack([shared, shared]), /disabled/],
     'a huge array': [Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff), /./],
     'trailing bytes': [Uint8Array.of(0x90, 0x90), /end of buffer not reached/],
-    'a map': [Uint8Array.of(0x80), /expected an array/],
+    'a map': [Uint8Array.of(0x80), /must be an array/],
     nothing: [new Uint8Array(0), /./],
   };
   for (const [name, [content, message]] of Object.entries(hostile)) {

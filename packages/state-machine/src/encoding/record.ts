@@ -2,13 +2,15 @@
 //
 //     key     table prefix u8 | numbers u64 and names
 //     value   format u8 | fields as MessagePack | checksum of the key and the value
+
+import { fromLatin1 } from '@conclave/formats';
+import { type Field, struct, text, uint } from '@conclave/formats/fields';
+import type { Flow } from '@conclave/protocol';
 import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
 import { unknownRecord } from '../errors.ts';
 import { BinaryReader, BinaryWriter, put64, read32, withoutChecksum } from './binary.ts';
-import type { Field } from './fields.ts';
 import { type Hash64, hashInto } from './hash.ts';
-import { fromLatin1 } from './key-bytes.ts';
 
 /** One write in a checkpoint. A `null` value deletes the record. */
 export interface Change {
@@ -109,3 +111,5 @@ function hashKey(key: Uint8Array): Hash64 {
   hashInto(checksum, key, 0, key.length);
   return checksum;
 }
+
+export const flow: Field<Flow> = struct({ client: text, connection: uint });

@@ -1,7 +1,8 @@
 // Finds the keys that have changed since a revision. Comparing two lists would miss those that existed only in between.
 
+import { fromLatin1, toLatin1 } from '@conclave/formats';
 import type { Revision } from '@conclave/protocol';
-import { fromLatin1, prefixEnd, toLatin1 } from '../encoding/key-bytes.ts';
+import { prefixEnd } from '../encoding/key-bytes.ts';
 import type { State } from '../state.ts';
 
 /** A page ends when it has visited or found this many keys. */

@@ -1,7 +1,9 @@
 // Hides the history of a deleted namespace from reads and watches within it, as if it had been compacted. A real
 // compaction would also end the history of its neighbors. The versions expire by the usual rules of retention.
-import { configKeys, electionKey, limits, type Revision } from '@conclave/protocol';
-import { fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+
+import { configKeys, electionKey, fromLatin1, toLatin1 } from '@conclave/formats';
+import { limits, type Revision } from '@conclave/protocol';
+import { prefixEnd, type Span } from '../encoding/key-bytes.ts';
 import type { State } from '../state.ts';
 import { otherDocuments } from './extended-prefixes.ts';
 import { compactExtended } from './retention.ts';

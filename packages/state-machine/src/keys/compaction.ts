@@ -1,8 +1,8 @@
 // Compaction has two phases. `compact` immediately hides history below a revision from reads and watches. Each member
 // then removes the versions at its own pace (`sweeper.ts`), which clients must not be able to observe.
 
+import { toLatin1 } from '@conclave/formats';
 import type { Compact, CompactResult, HistoryTrim } from '@conclave/protocol';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { State } from '../state.ts';
 import { checkReadable } from './range.ts';
 import { activateRetention, compactExtended } from './retention.ts';

@@ -1,5 +1,7 @@
 // Watch events, built lazily from versions. Read them before the next command is applied, since it may compact
 // the versions they refer to.
+
+import { fromLatin1 } from '@conclave/formats';
 import {
   type DeleteCause,
   type Key,
@@ -12,7 +14,6 @@ import {
 } from '@conclave/protocol';
 import type { WrittenVersion } from '../apply-context.ts';
 import { maxWholeRevisionBytes, maxWholeRevisionReads, overheadBytes } from '../bounds.ts';
-import { fromLatin1 } from '../encoding/key-bytes.ts';
 import type { DeletionKind, Origin, Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 

@@ -1,16 +1,9 @@
 // The key prefixes that have extended retention, and the owner whose budget pays for each. See
 // docs/decisions/config-history.md.
 
-import {
-  auditKey,
-  auditSubjects,
-  configKeys,
-  documentPrefixOf,
-  insertSorted,
-  partitionPoint,
-  type Revision,
-} from '@conclave/protocol';
-import { prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { configKeys, documentPrefixOf, insertSorted, partitionPoint, toLatin1 } from '@conclave/formats';
+import { auditKey, auditSubjects, type Revision } from '@conclave/protocol';
+import { prefixEnd, type Span } from '../encoding/key-bytes.ts';
 
 export interface ExtendedPrefix {
   /** The prefix as a Latin-1 string. */

@@ -1,7 +1,7 @@
 // Reads past changes: by revision for watches, and by key for the `history` query.
 
+import { configKeys, fromLatin1, toLatin1 } from '@conclave/formats';
 import {
-  configKeys,
   type HistoryQuery,
   type HistoryResult,
   type KeyChange,
@@ -15,7 +15,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { overheadBytes } from '../bounds.ts';
-import { allUserKeys, fromLatin1, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
+import { allUserKeys, type Span, spanOf } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../steps.ts';

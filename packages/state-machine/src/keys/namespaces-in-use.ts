@@ -1,16 +1,8 @@
 // An application can use any prefix as its namespace, without creating it. This index finds the prefixes that have
 // documents or jobs. It is derived from the keys, so it is not stored, and it works at every level.
 
-import {
-  configKeys,
-  documentPrefixOf,
-  jobPrefixOf,
-  limits,
-  type NamespaceContent,
-  type NamespacesInUse,
-  type NamespacesInUseResult,
-} from '@conclave/protocol';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+import { configKeys, documentPrefixOf, fromLatin1, jobPrefixOf, toLatin1 } from '@conclave/formats';
+import { limits, type NamespaceContent, type NamespacesInUse, type NamespacesInUseResult } from '@conclave/protocol';
 import { type SortedMap, sortedMap } from '../sorted-map.ts';
 import type { Steps } from '../steps.ts';
 

@@ -1,7 +1,8 @@
 // Put, delete and transactions. Each command validates its writes with a `WritePlan` before making any of them.
+
+import { compareBytes } from '@conclave/formats';
 import {
   type Compare,
-  compareBytes,
   type Delete,
   type DeleteResult,
   limits,

@@ -1,6 +1,7 @@
+import { fromLatin1 } from '@conclave/formats';
 import { type KeyValue, limits, ProtocolError, type Range, type RangeResult, type Revision } from '@conclave/protocol';
 import { overheadBytes, revisionsPerIncarnation } from '../bounds.ts';
-import { fromLatin1, type Span, spanOf } from '../encoding/key-bytes.ts';
+import { type Span, spanOf } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps, visitsPerStep, visitsPerValue } from '../steps.ts';

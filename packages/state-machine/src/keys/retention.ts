@@ -4,12 +4,18 @@
 
 import {
   configKeys,
+  dayMs,
   documentPrefixOf,
   findNamespaceProblem,
-  initialRevision,
+  fromLatin1,
   insertSorted,
-  limits,
   partitionPoint,
+  toLatin1,
+} from '@conclave/formats';
+import { latin1, list, nullable, struct, uint } from '@conclave/formats/fields';
+import {
+  initialRevision,
+  limits,
   type Retention,
   type RetentionApplyResult,
   type RetentionSet,
@@ -19,9 +25,8 @@ import {
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import type { Counters } from '../counters.ts';
-import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import type { Span } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
@@ -50,8 +55,6 @@ interface Gap {
   readonly after: Revision;
   readonly before: Revision;
 }
-
-const dayMs = 86_400_000;
 
 /**
  * Added to the size of every old version. It covers the author and reason on disk, and it makes the size limit also

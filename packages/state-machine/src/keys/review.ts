@@ -1,7 +1,8 @@
 // The state machine never runs a validator, because validators can be slow and differ between releases. It only
 // requires that a write to a managed document, a policy or a release carries a verdict that is still current.
+
+import { configKeys, fromLatin1, toLatin1 } from '@conclave/formats';
 import {
-  configKeys,
   type Delete,
   fromErrorBody,
   type KeyRange,
@@ -14,7 +15,7 @@ import {
   type Review,
 } from '@conclave/protocol';
 import { maxReviewedBytes } from '../bounds.ts';
-import { afterLastKey, fromLatin1, prefixEnd, type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
+import { afterLastKey, prefixEnd, type Span, spanOf } from '../encoding/key-bytes.ts';
 import { tooLarge } from '../errors.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';

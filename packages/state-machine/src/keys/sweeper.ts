@@ -1,5 +1,5 @@
+import { fromLatin1 } from '@conclave/formats';
 import type { Revision } from '@conclave/protocol';
-import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { itemBytes } from '../item-bytes.ts';
 import { slotsPerBlock } from '../mvcc/block-format.ts';
 import type { BlockStore } from '../mvcc/block-store.ts';

@@ -1,7 +1,8 @@
 // Apply has no rollback. A command is atomic because all its writes are checked against the limits before the first one
 // is made.
+
+import { configKeys, toLatin1 } from '@conclave/formats';
 import {
-  configKeys,
   type Delete,
   isEmergencyWrite,
   type LeaseId,
@@ -14,7 +15,7 @@ import {
 import { isHostAdmin } from '../access/host-admin.ts';
 import type { ApplyContext } from '../apply-context.ts';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
-import { spanOf, toLatin1 } from '../encoding/key-bytes.ts';
+import { spanOf } from '../encoding/key-bytes.ts';
 import { limitExceeded, tooLarge } from '../errors.ts';
 import type { Version } from '../mvcc/version.ts';
 import { type KeyGrowth, keyGrowth } from '../quotas/prefix-quotas.ts';

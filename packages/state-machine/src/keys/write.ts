@@ -1,8 +1,10 @@
 // Every key change goes through `writeKey` or `deleteKey`. Neither can reject a command, so callers check limits first.
+
+import { fromLatin1 } from '@conclave/formats';
 import type { LeaseId } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { deletionOverheadBytes } from '../bounds.ts';
-import { fromLatin1, isReserved } from '../encoding/key-bytes.ts';
+import { isReserved } from '../encoding/key-bytes.ts';
 import type { DeletionKind, Version, VersionFields } from '../mvcc/version.ts';
 import { keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';

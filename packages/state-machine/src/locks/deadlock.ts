@@ -7,10 +7,11 @@
 // Sessions are not nodes, because one session can serve many independent tasks. A request needs all its blockers to
 // finish, so every cycle is a real deadlock. That is not true for semaphores, where any holder can free permits, so
 // semaphore claims have no edges.
+
+import { fromLatin1 } from '@conclave/formats';
 import { decodeMetadata, ProtocolError, printable, processName } from '@conclave/protocol';
 import { deadlockBudgetMs, deadlockStepsPerMs, maxDeadlockSteps, minDeadlockSteps } from '../bounds.ts';
 import type { Counters } from '../counters.ts';
-import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import { type Claim, inGrantOrder, type Lock, type LockRequest, requestName } from './lock.ts';
 

@@ -1,5 +1,7 @@
 // An election is an exclusive lock whose holder publishes a value under a reserved key, which observers watch.
-import { electionKey, type LeaseId, type Proclaim, type ProclaimResult, ProtocolError } from '@conclave/protocol';
+
+import { electionKey } from '@conclave/formats';
+import { type LeaseId, type Proclaim, type ProclaimResult, ProtocolError } from '@conclave/protocol';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { maxElectionValueBytes } from '../bounds.ts';
 import { invariant } from '../errors.ts';

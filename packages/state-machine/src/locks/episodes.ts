@@ -1,11 +1,11 @@
 // The episodes of contention that leaders have recorded. Each namespace has one record, with its own bound.
 
+import { toLatin1 } from '@conclave/formats';
+import { boolean, bytes, latin1, list, nullable, oneOf, struct, text, uint } from '@conclave/formats/fields';
 import type { ContentionEpisode, EpisodeHolder, EpisodeSet, LockName } from '@conclave/protocol';
 import { episodeBounds } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { boolean, bytes, latin1, list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
 
 export interface EpisodesRecord extends StoredRecord {

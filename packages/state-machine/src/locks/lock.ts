@@ -1,9 +1,8 @@
+import { type FlowShare, fromLatin1, isJobLock, toLatin1 } from '@conclave/formats';
 import {
   decodeMetadata,
   type Fence,
   type Flow,
-  type FlowShare,
-  isJobLock,
   type LeaseId,
   type LockClaim,
   type LockKind,
@@ -14,7 +13,6 @@ import {
 import { electionWeight, lockWeight, maxElectionValueBytes, overheadBytes } from '../bounds.ts';
 import type { StoredRecord } from '../checkpoint/table.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { type SortedMap, sortedMap } from '../sorted-map.ts';
 import { WaitQueue } from './queue.ts';
 

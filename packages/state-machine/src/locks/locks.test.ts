@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { electionKey, type LockName, limits, type Result, unnumbered } from '@conclave/protocol';
+import { electionKey } from '@conclave/formats';
+import { type LockName, limits, type Result, unnumbered } from '@conclave/protocol';
 import { withSessions } from '../../testing/lock-scenarios.ts';
 import { MachineMember } from '../../testing/member.ts';
 import {

@@ -1,8 +1,8 @@
 // The holds that have ended without a release, kept to explain incidents. A clean release never touches this table.
 
+import { compareBytes, inFairOrder, toLatin1 } from '@conclave/formats';
+import { bytes, latin1, list, nullable, oneOf, struct, text, uint } from '@conclave/formats/fields';
 import {
-  compareBytes,
-  inFairOrder,
   type LeaseId,
   type LockName,
   type LossExplain,
@@ -17,8 +17,6 @@ import { lostHoldBounds } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import type { Counters } from '../counters.ts';
-import { bytes, latin1, list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
 import { type LockRequest, processIn, type Requester } from './lock.ts';
 

@@ -1,3 +1,4 @@
+import { toLatin1 } from '@conclave/formats';
 import {
   type ActiveLockState,
   type Fence,
@@ -16,7 +17,6 @@ import {
   limits,
 } from '@conclave/protocol';
 import { maxExplainedHolders } from '../bounds.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import {

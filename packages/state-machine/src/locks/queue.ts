@@ -4,56 +4,56 @@ interface Prioritized {
 
 /** The waiters of one lock, ordered by descending priority and then by log index. */
 export class WaitQueue<Request extends Prioritized> {
-  /** Highest priority first. No level is empty. */
-  readonly #levels: PriorityLevel<Request>[] = [];
+  /** Highest priority first. No tier is empty. */
+  readonly #tiers: PriorityTier<Request>[] = [];
 
   get size(): number {
     let size = 0;
-    for (const { requests } of this.#levels) size += requests.size;
+    for (const { requests } of this.#tiers) size += requests.size;
     return size;
   }
 
   get first(): Request | null {
-    return this.#levels[0]?.first?.request ?? null;
+    return this.#tiers[0]?.first?.request ?? null;
   }
 
   /** Returns whether a new request with this priority would be at the head of the queue. */
   isFirst(priority: number): boolean {
-    const [level] = this.#levels;
-    return level === undefined || level.priority < priority;
+    const [tier] = this.#tiers;
+    return tier === undefined || tier.priority < priority;
   }
 
   /** Returns whether any queued request has a lower priority. */
   hasLowerPriority(priority: number): boolean {
-    const last = this.#levels.at(-1);
+    const last = this.#tiers.at(-1);
     return last !== undefined && last.priority < priority;
   }
 
   /** Adds the request behind those with the same priority. */
   add(request: Request): void {
     const { priority } = request;
-    const index = this.#levels.findIndex((level) => level.priority <= priority);
-    const level = this.#levels[index];
-    if (level?.priority === priority) level.add(request);
-    else this.#levels.splice(index < 0 ? this.#levels.length : index, 0, new PriorityLevel(request));
+    const index = this.#tiers.findIndex((tier) => tier.priority <= priority);
+    const tier = this.#tiers[index];
+    if (tier?.priority === priority) tier.add(request);
+    else this.#tiers.splice(index < 0 ? this.#tiers.length : index, 0, new PriorityTier(request));
   }
 
   has(request: Request): boolean {
-    return this.#findLevel(request)?.requests.has(request) ?? false;
+    return this.#findTier(request)?.requests.has(request) ?? false;
   }
 
   /** Returns whether the request was in the queue. */
   delete(request: Request): boolean {
-    const level = this.#findLevel(request);
-    if (level === undefined || !level.delete(request)) return false;
-    if (level.requests.size === 0) this.#levels.splice(this.#levels.indexOf(level), 1);
+    const tier = this.#findTier(request);
+    if (tier === undefined || !tier.delete(request)) return false;
+    if (tier.requests.size === 0) this.#tiers.splice(this.#tiers.indexOf(tier), 1);
     return true;
   }
 
   /** Returns how many requests are ahead of `request`, which must be in the queue. */
   countBefore(request: Request): number {
     let count = 0;
-    for (const { last, priority, requests } of this.#levels) {
+    for (const { last, priority, requests } of this.#tiers) {
       if (priority > request.priority) {
         count += requests.size;
         continue;
@@ -69,12 +69,12 @@ export class WaitQueue<Request extends Prioritized> {
   }
 
   *[Symbol.iterator](): Generator<Request, undefined, void> {
-    for (const { requests } of this.#levels) yield* requests.keys();
+    for (const { requests } of this.#tiers) yield* requests.keys();
     return undefined;
   }
 
-  #findLevel({ priority }: Request): PriorityLevel<Request> | undefined {
-    return this.#levels.find((level) => level.priority === priority);
+  #findTier({ priority }: Request): PriorityTier<Request> | undefined {
+    return this.#tiers.find((tier) => tier.priority === priority);
   }
 }
 
@@ -89,7 +89,7 @@ interface Link<Request> {
  *
  * A `Set` is not enough: a new iterator skips everything that was deleted from its front, and a kept one retains it.
  */
-class PriorityLevel<Request extends Prioritized> {
+class PriorityTier<Request extends Prioritized> {
   readonly priority: number;
   readonly requests = new Map<Request, Link<Request>>();
   first: Link<Request> | null = null;
@@ -108,7 +108,7 @@ class PriorityLevel<Request extends Prioritized> {
     this.requests.set(request, link);
   }
 
-  /** Returns whether the request was present. A level that becomes empty must be discarded. */
+  /** Returns whether the request was present. A tier that becomes empty must be discarded. */
   delete(request: Request): boolean {
     const link = this.requests.get(request);
     if (link === undefined) return false;

@@ -1,5 +1,7 @@
 // Quotas that keep one session or client from filling the lock queues.
-import { type Flow, FlowShare, limits } from '@conclave/protocol';
+
+import { FlowShare } from '@conclave/formats';
+import { type Flow, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, maxWaitingRequestsPerSession } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';

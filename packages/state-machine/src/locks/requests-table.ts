@@ -1,6 +1,8 @@
 // Only lock requests are stored. Loading rebuilds the locks, their holders and their queues from them.
+
+import { boolean, bytes, latin1, list, nullable, oneOf, struct, text, uint } from '@conclave/formats/fields';
 import { defineTable, type Table } from '../checkpoint/table.ts';
-import { boolean, bytes, flow, latin1, list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
+import { flow } from '../encoding/record.ts';
 import { checkIntact } from '../errors.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';

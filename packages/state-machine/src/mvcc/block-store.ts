@@ -4,10 +4,10 @@
 //                                                                    │      ▲
 //                                                                    └──────┘ rewritten, if it is mostly garbage
 
+import { struct, uint } from '@conclave/formats/fields';
 import type { Revision } from '@conclave/protocol';
 import { read64, withoutChecksum } from '../encoding/binary.ts';
 import { type Digest, isSameDigest, RunningDigest } from '../encoding/digest.ts';
-import { struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { type Change, decodeRecord, encodeRecord, recordKey } from '../encoding/record.ts';
 import { SlabPool } from '../encoding/slab-pool.ts';

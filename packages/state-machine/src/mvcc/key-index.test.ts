@@ -1,8 +1,8 @@
 // Tests `KeyTable`, `OrderedKeys` and `sortKeys` together, with enough keys to split buckets and grow shards.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fromLatin1 } from '@conclave/formats';
 import * as fc from 'fast-check';
-import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { runToCompletion } from '../steps.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys } from './ordered-keys.ts';

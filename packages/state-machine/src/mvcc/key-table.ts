@@ -1,4 +1,4 @@
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+import { fromLatin1, toLatin1 } from '@conclave/formats';
 import { type Column, ColumnTable } from './column-table.ts';
 import { halfSipHash } from './sip-hash.ts';
 import type { Version } from './version.ts';

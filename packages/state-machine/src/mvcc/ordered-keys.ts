@@ -1,4 +1,5 @@
-import { partitionPoint, type Range } from '@conclave/protocol';
+import { partitionPoint } from '@conclave/formats';
+import type { Range } from '@conclave/protocol';
 import type { Span } from '../encoding/key-bytes.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
 import type { KeyId } from './key-table.ts';

@@ -1,5 +1,5 @@
+import { int32, list, struct, uint } from '@conclave/formats/fields';
 import { read64 } from '../encoding/binary.ts';
-import { int32, list, struct, uint } from '../encoding/fields.ts';
 import { type Change, decodeRecord, encodeRecord, recordKey } from '../encoding/record.ts';
 import { Block } from './block.ts';
 import { historyTables } from './history-tables.ts';

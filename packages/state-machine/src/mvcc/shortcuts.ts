@@ -1,4 +1,5 @@
-import { partitionPoint, type Revision } from '@conclave/protocol';
+import { partitionPoint } from '@conclave/formats';
+import type { Revision } from '@conclave/protocol';
 import type { Column } from './column-table.ts';
 import type { KeyId } from './key-table.ts';
 import type { Version } from './version.ts';

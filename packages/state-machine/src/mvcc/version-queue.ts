@@ -1,4 +1,5 @@
-import { partitionPoint, type Revision } from '@conclave/protocol';
+import { partitionPoint } from '@conclave/formats';
+import type { Revision } from '@conclave/protocol';
 import type { Version } from './version.ts';
 
 const pageLength = 4_096;

@@ -13,9 +13,11 @@
 //
 // A version is a row of numbers in typed arrays, not an object. Values and authors exist only in the blocks. Rows never
 // move: compaction frees the oldest rows of a key, and later writes reuse them.
+
+import { fromLatin1 } from '@conclave/formats';
 import type { KeyValue, LeaseId, Revision } from '@conclave/protocol';
 import type { RunningDigest } from '../encoding/digest.ts';
-import { fromLatin1, type Span } from '../encoding/key-bytes.ts';
+import type { Span } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
 import { NamespaceIndex } from '../keys/namespaces-in-use.ts';

@@ -2,7 +2,7 @@
 // application is a prefix: a namespace, or else a folder that has a quarter of all keys' bytes. The remaining keys
 // count as one application, with the empty prefix.
 
-import { configKeys } from '@conclave/protocol';
+import { configKeys } from '@conclave/formats';
 import { itemBytes } from '../item-bytes.ts';
 import type { State } from '../state.ts';
 

@@ -1,6 +1,6 @@
+import { struct, uint } from '@conclave/formats/fields';
 import { type ClusterLimit, type ClusterResource, clusterQuotas } from '@conclave/protocol';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 
 /** The limits on the size of one request. They are one record, stored on first use. */

@@ -1,6 +1,7 @@
 // A namespace is a prefix with roles, whose usage is always counted and whose documents have their own history.
+
+import { findNamespaceProblem, fromLatin1, toLatin1 } from '@conclave/formats';
 import {
-  findNamespaceProblem,
   limits,
   type NamespaceListResult,
   type NamespaceSet,
@@ -11,7 +12,6 @@ import { addNamespaceRoles, deleteNamespaceRoles } from '../access/rules-set.ts'
 import { invalid } from '../access/validation.ts';
 import type { ApplyContext } from '../apply-context.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import { deleteIncidents } from '../incidents.ts';
 import { clearHistory, overlapsClearedPrefix } from '../keys/cleared-history.ts';

@@ -1,8 +1,9 @@
 // Setting and reading quotas. See docs/decisions/quotas.md.
+
+import { isReservedKey, toLatin1 } from '@conclave/formats';
 import {
   type ClusterResource,
   clusterQuotas,
-  isReservedKey,
   limits,
   printable,
   type QuotaSet,
@@ -15,7 +16,6 @@ import { requirePrincipal } from '../access/rules-set.ts';
 import { checkSubject, invalid } from '../access/validation.ts';
 import type { ApplyContext } from '../apply-context.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import type { State } from '../state.ts';
 import { everyPrincipal, principalResources } from './principal-quotas.ts';

@@ -2,22 +2,14 @@
 // once would stall the log, so a new quota counts them over several entries. Its cursor is replicated, so all members
 // reject the same writes in the meantime.
 
-import {
-  canBeNamespace,
-  configKeys,
-  insertSorted,
-  type PrefixLimit,
-  type PrefixResource,
-  type PrefixUsage,
-  ProtocolError,
-  printable,
-} from '@conclave/protocol';
+import { canBeNamespace, configKeys, fromLatin1, insertSorted, toLatin1 } from '@conclave/formats';
+import { boolean, latin1, list, nullable, struct, uint } from '@conclave/formats/fields';
+import { type PrefixLimit, type PrefixResource, type PrefixUsage, ProtocolError, printable } from '@conclave/protocol';
 import { emergencyOverdraft } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { boolean, latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { allUserKeys, prefixEnd, type Span } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import { type SortedMap, sortedMap } from '../sorted-map.ts';

@@ -1,8 +1,8 @@
+import { list, nullable, oneOf, struct, text, uint } from '@conclave/formats/fields';
 import { type PrincipalLimit, type PrincipalResource, ProtocolError } from '@conclave/protocol';
 import { isHostAdmin } from '../access/host-admin.ts';
 import { leaseAdvice } from '../bounds.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
-import { list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import type { QuotaGauge } from './gauge.ts';
 

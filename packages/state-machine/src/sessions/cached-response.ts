@@ -1,5 +1,6 @@
 // The form in which responses are cached for duplicate commands.
 
+import { bytes as byteField, converted, type Field, nullable, oneOf, uint, union } from '@conclave/formats/fields';
 import {
   type ActiveLockState,
   decodeResult,
@@ -15,7 +16,6 @@ import {
 } from '@conclave/protocol';
 import { maxCachedResponseBytes, maxIdempotentResponseBytes, smallResponseBytes } from '../bounds.ts';
 import type { StoredRecord } from '../checkpoint/table.ts';
-import { bytes as byteField, converted, type Field, nullable, oneOf, uint, union } from '../encoding/fields.ts';
 import type { ErrorResponse, Response } from '../errors.ts';
 
 export type CachedResponse =

@@ -1,12 +1,12 @@
 // Deduplicates commands that have no session. The response for each idempotency key is cached for
 // `limits.idempotencyTtlMs`.
 
+import { type FairShare, FlowShare, toLatin1 } from '@conclave/formats';
+import { boolean, int32, latin1, struct, uint } from '@conclave/formats/fields';
 import {
   type Command,
   decodeOperation,
-  type FairShare,
   type Flow,
-  FlowShare,
   type Identity,
   isEmergencyWrite,
   limits,
@@ -19,9 +19,8 @@ import { checkShare, reservedIdempotencyKeys, unknownFlow } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import type { Counters } from '../counters.ts';
-import { boolean, flow as flowField, int32, latin1, struct, uint } from '../encoding/fields.ts';
 import { type Hash64, hashInto } from '../encoding/hash.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
+import { flow as flowField } from '../encoding/record.ts';
 import type { Response } from '../errors.ts';
 import { itemBytes } from '../item-bytes.ts';
 import { type CachedResponse, cachedResponse, prepareForKey, replayResponse } from './cached-response.ts';

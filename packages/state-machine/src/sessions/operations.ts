@@ -1,6 +1,7 @@
 // Creating, resuming and querying sessions and leases. `session-expiry.ts` ends them.
+
+import { electionKey, fromLatin1, toLatin1 } from '@conclave/formats';
 import {
-  electionKey,
   encodeMetadata,
   type LeaseCheckpoint,
   type LeaseDescription,
@@ -26,7 +27,6 @@ import {
 import { checkOwner, isForeign } from '../access/checks.ts';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { checkShare, leaseAdvice, overheadBytes } from '../bounds.ts';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
 import { bytesOfLease, isSession, Lease, type SessionFields } from './lease.ts';

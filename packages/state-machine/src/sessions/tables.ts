@@ -1,5 +1,6 @@
+import { bytes, latin1, list, nullable, struct, text, uint } from '@conclave/formats/fields';
 import { defineTable, type Table } from '../checkpoint/table.ts';
-import { bytes, flow, latin1, list, nullable, struct, text, uint } from '../encoding/fields.ts';
+import { flow } from '../encoding/record.ts';
 import { checkIntact } from '../errors.ts';
 import { attachToLease } from '../keys/write.ts';
 import type { State } from '../state.ts';

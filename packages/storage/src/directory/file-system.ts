@@ -1,6 +1,6 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { resolveDestination } from '@conclave/trust/files';
+import { resolveDestination } from '@conclave/files/output';
 import { isErrno, StorageError } from '../storage-error.ts';
 
 /** Owner only. LevelDB may create world-readable files, so the directory has to protect them. */

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
-import type { LevelOptions } from '../leveldb/open-level.ts';
+import type { DatabaseOptions } from '../leveldb/database.ts';
 import type { QuarantineCause, StoreIdentity } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
 import { nullIfMissing } from './file-system.ts';
@@ -27,7 +27,7 @@ export interface Layout {
   readonly key: string;
   readonly anchor: string;
   readonly reserve: string;
-  readonly log: LevelOptions;
+  readonly log: DatabaseOptions;
   /** See `OpenOptions`. */
   readonly bufferScale: number;
 }
@@ -42,7 +42,7 @@ export function isStateName(name: string): boolean {
 }
 
 /** Locates a state database. Initialization creates generation 0, and each received snapshot creates the next. */
-export function stateDatabase({ bufferScale, directory }: Layout, generation: number): LevelOptions {
+export function stateDatabase({ bufferScale, directory }: Layout, generation: number): DatabaseOptions {
   const name = generation === 0 ? 'state' : `state-${generation}`;
   return {
     directory: join(directory, name),

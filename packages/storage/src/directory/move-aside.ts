@@ -1,7 +1,7 @@
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { renameDurably } from '@conclave/trust/files';
-import { assertUnlocked } from '../leveldb/open-level.ts';
+import { renameDurably } from '@conclave/files/output';
+import { assertUnlocked } from '../leveldb/database.ts';
 import { asStorageError } from '../storage-error.ts';
 import { assertOwnDirectory, exists, lockDirectory } from './file-system.ts';
 import { classifyDirectory, layoutOf } from './layout.ts';

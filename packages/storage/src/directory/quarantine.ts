@@ -1,6 +1,6 @@
 import { open, readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import { syncDirectory } from '@conclave/trust/files';
+import { syncDirectory } from '@conclave/files/output';
 import type { Quarantine, QuarantineCause } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 import { fileMode, nullIfMissing } from './file-system.ts';

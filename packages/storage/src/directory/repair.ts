@@ -2,7 +2,7 @@
 // directory, because it is often a mount point.
 import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { makeDirectory, replaceDataFile, syncDirectory } from '@conclave/trust/files';
+import { makeDirectory, replaceDataFile, syncDirectory } from '@conclave/files/output';
 import { crc32 } from '@node-rs/crc32';
 import { defaultLowSpaceBytes, defaultReserveBytes, minKeptCopyAgeMs } from '../bounds.ts';
 import type { RepairMarker, RepairStore, Roster } from '../storage.ts';

@@ -39,7 +39,7 @@ const sequenceBytes = 8;
 export const batchHeaderBytes = 12;
 
 /** Inspects a closed database. See `readBlockLog` for `marker`. */
-export async function inspectLevel(database: Database, marker: Buffer): Promise<Inspection> {
+export async function inspectDatabase(database: Database, marker: Buffer): Promise<Inspection> {
   const version = await readVersion(database);
   if ('damage' in version) return damaged(version.damage);
   // The readers share one iterator, so that each table goes to one of them.
@@ -50,8 +50,8 @@ export async function inspectLevel(database: Database, marker: Buffer): Promise<
   return inspectLogs(database, version, marker);
 }
 
-/** Like `inspectLevel`, for a database that is in use. Returns the first damage, or `null`. */
-export async function scrubLevel(database: Database, marker: Buffer, pace: Pace): Promise<string | null> {
+/** Like `inspectDatabase`, for a database that is in use. Returns the first damage, or `null`. */
+export async function scrubDatabase(database: Database, marker: Buffer, pace: Pace): Promise<string | null> {
   const { directory, name } = database;
   const version = await readVersion(database, pace);
   const deleted: number[] = [];

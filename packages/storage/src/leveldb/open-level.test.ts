@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { bytes, entries, founders, job, member, position } from '../../testing/conformance/fixtures.ts';
 import { newDirectory, reopen } from '../../testing/torture/directories.ts';
-import { staggerWriteBuffer } from './open-level.ts';
+import { staggerWriteBuffer } from './database.ts';
 
 test('consecutive member IDs get clearly different write buffers, within the size limit', () => {
   const options = { directory: 'log', name: 'log', writeBufferBytes: 1_000, cacheBytes: 0 };

@@ -7,7 +7,7 @@ import { entry, founders, index, job, plain, position } from '../../testing/conf
 import { newDirectory, reopen, temporaryDirectory } from '../../testing/torture/directories.ts';
 import { logGarbageBytes, stateGarbageBytes, sweptRecordsPerBatch } from '../bounds.ts';
 import type { StateChange, Storage } from '../storage.ts';
-import { createLevel } from './open-level.ts';
+import { createDatabase } from './database.ts';
 import { SpaceReclaimer } from './space-reclaimer.ts';
 
 const value = new Uint8Array(1_048_576).fill(7);
@@ -49,10 +49,10 @@ async function waitFor(condition: () => boolean, describe: () => string): Promis
 }
 
 /** Waits until tables have reached their last level. A compaction misses a level that comes into use while it runs. */
-async function waitForLevel(directory: string, prefix: string, level: number): Promise<void> {
+async function waitForLevel(directory: string, prefix: string, db: number): Promise<void> {
   const database = readdirSync(directory).find((name) => name.startsWith(prefix))!;
   const messages = (): string => readFileSync(join(directory, database, 'LOG'), 'latin1');
-  await waitFor(() => new RegExp(`files\\[( \\d+){${level}} [1-9]`).test(messages()), messages);
+  await waitFor(() => new RegExp(`files\\[( \\d+){${db}} [1-9]`).test(messages()), messages);
 }
 
 async function waitUntilReclaimed(directory: string): Promise<void> {
@@ -104,11 +104,11 @@ test('a compacted log leaves the disk, even if deleting its records takes severa
 
 test('an empty write-ahead log is never followed by another, which would look like corruption', async (context) => {
   const directory = await temporaryDirectory(context);
-  const level = await createLevel({ directory, name: 'test', writeBufferBytes: value.length, cacheBytes: 0 });
+  const db = await createDatabase({ directory, name: 'test', writeBufferBytes: value.length, cacheBytes: 0 });
   const files = readdirSync(directory);
-  const reclaimer = new SpaceReclaimer(level, 1);
+  const reclaimer = new SpaceReclaimer(db, 1);
   reclaimer.addGarbage(1, retainedKey);
   await reclaimer.stop();
   assert.deepEqual(readdirSync(directory), files);
-  await level.close();
+  await db.close();
 });

@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Level } from './open-level.ts';
+import type { Database } from './database.ts';
 
 /** Sorts before every key of our databases. */
 const firstKey = Buffer.of(0);
@@ -12,7 +12,7 @@ const firstKey = Buffer.of(0);
  * not return to the deletions at the other end, so the files grow without limit. An idle database compacts nothing.
  */
 export class SpaceReclaimer {
-  readonly #level: Level;
+  readonly #db: Database;
   readonly #minGarbageBytes: number;
   #garbageBytes = 0;
   /** The greatest key that has garbage. */
@@ -22,8 +22,8 @@ export class SpaceReclaimer {
   readonly #pauses = new Set<object>();
   #running: Promise<void> | null = null;
 
-  constructor(level: Level, minGarbageBytes: number) {
-    this.#level = level;
+  constructor(db: Database, minGarbageBytes: number) {
+    this.#db = db;
     this.#minGarbageBytes = minGarbageBytes;
   }
 
@@ -68,19 +68,19 @@ export class SpaceReclaimer {
 
   async #reclaim(): Promise<void> {
     // A compaction starts a new write-ahead log. After a crash, an empty one before it would count as corruption.
-    while (this.#isDue && (await writeAheadLogBytes(this.#level)) > 0) {
+    while (this.#isDue && (await writeAheadLogBytes(this.#db)) > 0) {
       const lastKey = this.#lastKey;
       this.#garbageBytes = 0;
       this.#lastKey = firstKey;
       // Starting at the first key also frees what an earlier compaction or process left behind.
-      await this.#level.compactRange(firstKey, lastKey);
-      this.#keptBytes = await this.#level.approximateSize(firstKey, lastKey);
+      await this.#db.compactRange(firstKey, lastKey);
+      this.#keptBytes = await this.#db.approximateSize(firstKey, lastKey);
     }
   }
 }
 
 /** Returns the size of the write-ahead log that is in use. */
-async function writeAheadLogBytes({ location }: Level): Promise<number> {
+async function writeAheadLogBytes({ location }: Database): Promise<number> {
   const logs = (await readdir(location)).filter((name) => /^\d+\.log$/.test(name));
   const [newest] = logs.toSorted((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10));
   return newest === undefined ? 0 : (await stat(join(location, newest))).size;

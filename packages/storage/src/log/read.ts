@@ -3,8 +3,7 @@ import type { Entry, Index, TermRun } from '@conclave/core';
 import type { ClassicLevel } from 'classic-level';
 import { scanBatchBytes } from '../bounds.ts';
 import { asBuffer } from '../encoding.ts';
-import type { Level } from '../leveldb/open-level.ts';
-import { readRange } from '../leveldb/read-range.ts';
+import { type Database, readRange } from '../leveldb/database.ts';
 import { StorageError } from '../storage-error.ts';
 import { runsWith } from './changes.ts';
 import { decodeMeta, type LogMeta } from './meta.ts';
@@ -22,14 +21,14 @@ const recordsPerFetch = 64;
 
 /** Yields the records whose first index is between `from` and `to`, inclusive. */
 async function* recordsBetween(
-  level: Level,
+  db: Database,
   from: Index,
   to: Index,
   snapshot?: Snapshot,
 ): AsyncGenerator<StoredRecord, void, void> {
   for (let next = from; next <= to;) {
     const range = { gte: recordKey(next), lte: recordKey(to), highWaterMarkBytes: scanBatchBytes, snapshot };
-    const batch = await readRange(level, range, recordsPerFetch);
+    const batch = await readRange(db, range, recordsPerFetch);
     if (batch.length === 0) return;
     for (const [key, value] of batch) {
       const record = decodeRecord(key, value);
@@ -40,16 +39,16 @@ async function* recordsBetween(
 }
 
 /** Returns the last record that starts at or before `index`, or `null`. */
-export async function recordAtOrBefore(level: Level, index: Index, snapshot?: Snapshot): Promise<StoredRecord | null> {
+export async function recordAtOrBefore(db: Database, index: Index, snapshot?: Snapshot): Promise<StoredRecord | null> {
   const range = { gte: recordKey(0 as Index), lte: recordKey(index), reverse: true, snapshot };
-  const [pair] = await readRange(level, range, 1);
+  const [pair] = await readRange(db, range, 1);
   return pair === undefined ? null : decodeRecord(...pair);
 }
 
 /** Returns the record that starts with entry `first`, or `null`. Unlike a search, it reads no other record. */
-export async function readRecord(level: Level, first: Index): Promise<StoredRecord | null> {
+export async function readRecord(db: Database, first: Index): Promise<StoredRecord | null> {
   const key = recordKey(first);
-  const value = await level.get(key, { fillCache: false });
+  const value = await db.get(key, { fillCache: false });
   return value === undefined ? null : decodeRecord(key, value);
 }
 
@@ -71,11 +70,11 @@ function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
  * Reads entries `from` to `to`, up to `maxBytes` of data but at least one. A LevelDB snapshot isolates the read from
  * concurrent truncation.
  */
-export async function readEntries(level: Level, from: Index, to: Index, maxBytes: number): Promise<readonly Entry[]> {
-  await using snapshot = level.snapshot();
+export async function readEntries(db: Database, from: Index, to: Index, maxBytes: number): Promise<readonly Entry[]> {
+  await using snapshot = db.snapshot();
   const entries: Entry[] = [];
   let bytesLeft = maxBytes;
-  for await (const record of chainedRecords(level, from, to, snapshot)) {
+  for await (const record of chainedRecords(db, from, to, snapshot)) {
     for (const entry of record.entries.slice(Math.max(0, from - record.first))) {
       bytesLeft -= entry.data.length;
       if (bytesLeft < 0 && entries.length > 0) return entries;
@@ -87,11 +86,11 @@ export async function readEntries(level: Level, from: Index, to: Index, maxBytes
 }
 
 /** Yields the records that hold entries `from` to `to`, and verifies that each one continues the previous one. */
-async function* chainedRecords(level: Level, from: Index, to: Index, snapshot: Snapshot): AsyncGenerator<StoredRecord> {
-  let previous = await recordAtOrBefore(level, from, snapshot);
+async function* chainedRecords(db: Database, from: Index, to: Index, snapshot: Snapshot): AsyncGenerator<StoredRecord> {
+  let previous = await recordAtOrBefore(db, from, snapshot);
   if (previous === null || previous.first + previous.entries.length <= from) throw missingEntry(from);
   yield previous;
-  for await (const record of recordsBetween(level, (previous.first + 1) as Index, to, snapshot)) {
+  for await (const record of recordsBetween(db, (previous.first + 1) as Index, to, snapshot)) {
     const expected = (previous.first + previous.entries.length) as Index;
     if (record.first !== expected) throw missingEntry(expected);
     const continues =
@@ -106,8 +105,8 @@ export function missingEntry(index: Index): StorageError {
   return corrupt(`entry ${index} is missing`);
 }
 
-export async function readMeta(level: Level): Promise<LogMeta> {
-  const value = await level.get(metaKey);
+export async function readMeta(db: Database): Promise<LogMeta> {
+  const value = await db.get(metaKey);
   if (value === undefined) throw corrupt('it has no meta record');
   return decodeMeta(value);
 }
@@ -119,15 +118,15 @@ export interface VerifiedLog {
 }
 
 /** Verifies at startup that the log holds exactly the entries its meta record describes. Reads the log once. */
-export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLog> {
+export async function verifyLog(db: Database, meta: LogMeta): Promise<VerifiedLog> {
   const { base } = meta;
-  const startIndex = await firstNeeded(level, base.index);
+  const startIndex = await firstNeeded(db, base.index);
   // Compacted records are never read again, so they are listed but not verified.
-  const firstIndexes = await listRecordsBefore(level, startIndex);
+  const firstIndexes = await listRecordsBefore(db, startIndex);
   let next: number = base.index + 1;
   let chain = meta.chainAtBase;
   let terms: readonly TermRun[] = [];
-  for await (const record of recordsBetween(level, startIndex, Number.MAX_SAFE_INTEGER as Index)) {
+  for await (const record of recordsBetween(db, startIndex, Number.MAX_SAFE_INTEGER as Index)) {
     firstIndexes.push(record.first);
     const end = record.first + record.entries.length;
     if (end <= base.index + 1) continue;
@@ -151,20 +150,20 @@ export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLo
   const lastTerm = terms.at(-1)?.term ?? base.term;
   if (lastTerm > meta.hardState.term)
     throw corrupt(`entry term ${lastTerm} exceeds the current term ${meta.hardState.term}`);
-  await assertNoForeignKeys(level);
+  await assertNoForeignKeys(db);
   return { terms, firstIndexes };
 }
 
 /** Returns the first index of the last record that starts at or before `base + 1`, or 0 if there is none. */
-async function firstNeeded(level: Level, base: Index): Promise<Index> {
+async function firstNeeded(db: Database, base: Index): Promise<Index> {
   const range = { gte: recordKey(0 as Index), lte: recordKey((base + 1) as Index), reverse: true };
-  const key = (await readRange(level, range, 1))[0]?.[0];
+  const key = (await readRange(db, range, 1))[0]?.[0];
   return (key === undefined ? null : parseRecordKey(key)) ?? (0 as Index);
 }
 
-async function listRecordsBefore(level: Level, startIndex: Index): Promise<Index[]> {
+async function listRecordsBefore(db: Database, startIndex: Index): Promise<Index[]> {
   const firstIndexes: Index[] = [];
-  for await (const key of level.keys({ gte: recordKey(0 as Index), lt: recordKey(startIndex) })) {
+  for await (const key of db.keys({ gte: recordKey(0 as Index), lt: recordKey(startIndex) })) {
     const first = parseRecordKey(key);
     if (first === null) throw corrupt(`unexpected key ${key.toHex()}`);
     firstIndexes.push(first);
@@ -173,9 +172,9 @@ async function listRecordsBefore(level: Level, startIndex: Index): Promise<Index
 }
 
 /** The meta record must be the only key outside the range of record keys. */
-async function assertNoForeignKeys(level: Level): Promise<void> {
-  const before = await level.keys({ lt: recordKey(0 as Index), limit: 1 }).all();
-  const after = await level.keys({ gt: recordKey(Number.MAX_SAFE_INTEGER as Index), limit: 2 }).all();
+async function assertNoForeignKeys(db: Database): Promise<void> {
+  const before = await db.keys({ lt: recordKey(0 as Index), limit: 1 }).all();
+  const after = await db.keys({ gt: recordKey(Number.MAX_SAFE_INTEGER as Index), limit: 2 }).all();
   if (before.length > 0 || after.length > 1) throw corrupt('it contains unexpected keys');
 }
 

@@ -1,5 +1,6 @@
 import type { Index, LogPosition } from '@conclave/core';
-import type { Level } from '../leveldb/open-level.ts';
+import { partitionPoint } from '@conclave/formats';
+import type { Database } from '../leveldb/database.ts';
 import type { LogMeta } from './meta.ts';
 import { corrupt, missingEntry, readRecord, recordAtOrBefore } from './read.ts';
 import { cutRecord, type PackedRecord } from './record.ts';
@@ -17,11 +18,11 @@ export interface Truncation {
  * Plans the removal of all entries from `from` on. No record may extend past the tail, or a replaced entry could
  * reappear when the log grows again.
  */
-export async function truncate(level: Level, records: RecordIndex, meta: LogMeta, from: Index): Promise<Truncation> {
+export async function truncate(db: Database, records: RecordIndex, meta: LogMeta, from: Index): Promise<Truncation> {
   const last = (from - 1) as Index;
   if (last === meta.base.index) return { remove: takeRecordsPast(records, last), rewrite: [], chain: meta.chainAtBase };
   const remove = records.takeFrom(from);
-  const record = await recordAtOrBefore(level, last);
+  const record = await recordAtOrBefore(db, last);
   const end = record === null ? 0 : record.first + record.entries.length;
   if (record === null || end < from) throw missingEntry(last);
   if (end === from) return { remove, rewrite: [], chain: record.chain.at(-1)! };
@@ -35,9 +36,9 @@ export function takeRecordsPast(records: RecordIndex, base: Index): Index[] {
 }
 
 /** Reads the CRC of the entry that is about to become the base, and verifies its term. */
-export async function chainAt(level: Level, records: RecordIndex, base: LogPosition): Promise<number> {
+export async function chainAt(db: Database, records: RecordIndex, base: LogPosition): Promise<number> {
   const first = records.atOrBefore(base.index);
-  const record = first === null ? null : await readRecord(level, first);
+  const record = first === null ? null : await readRecord(db, first);
   const position = record === null ? -1 : base.index - record.first;
   const entry = record?.entries[position];
   if (record === null || entry === undefined) throw missingEntry(base.index);
@@ -95,13 +96,6 @@ export class RecordIndex {
 
   /** Returns the array position after the last record that starts at or before `index`. */
   #countTo(index: Index): number {
-    let low = this.#released;
-    let high = this.#firstIndexes.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#firstIndexes[middle]! <= index) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#released, this.#firstIndexes.length, (i) => this.#firstIndexes[i]! <= index);
   }
 }

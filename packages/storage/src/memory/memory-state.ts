@@ -1,8 +1,9 @@
+import { compareBytes, partitionPoint } from '@conclave/formats';
 import { scanBatchBytes, scanBatchRecords } from '../bounds.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { CheckpointView, StateGeneration } from '../snapshot/snapshots.ts';
 import { assertCheckpoint } from '../state/checkpoint-rules.ts';
-import { type Checkpoint, compareBytes, type StateChange, type StateRecord } from '../storage.ts';
+import type { Checkpoint, StateChange, StateRecord } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { fromBinaryString, type MemoryDisk, type StateImage, toBinaryString } from './memory-disk.ts';
 
@@ -123,14 +124,7 @@ export class MemoryState implements StateGeneration {
 
 /** Returns the position of the first record at or after `from`. The records must be sorted. */
 function indexOf(records: readonly StateRecord[], from: Uint8Array): number {
-  let low = 0;
-  let high = records.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(records[middle]!.key, from) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(0, records.length, (index) => compareBytes(records[index]!.key, from) < 0);
 }
 
 function sizeOf(records: readonly StateRecord[]): number {

@@ -11,7 +11,7 @@ import { MemoryLog } from './memory-log.ts';
 import { memoryBackend } from './memory-snapshots.ts';
 import { MemoryState } from './memory-state.ts';
 
-export { type Cut, MemoryDisk, type MemoryDiskOptions, type PendingWrite, type StoreName } from './memory-disk.ts';
+export { MemoryDisk, type PendingWrite } from './memory-disk.ts';
 
 export interface MemoryInitOptions extends Identity {
   /** Supplied by the caller, so that simulations stay deterministic. */

@@ -14,7 +14,7 @@ test('the memory storage imports no Node.js module, directly or indirectly', () 
     for (const [, erased, specifier] of source.matchAll(/^(?:import|export)\s+(type\s)?[^'";]*?from\s+'([^']+)'/gm)) {
       if (erased !== undefined) continue;
       if (specifier!.startsWith('.')) visit(join(dirname(file), specifier!));
-      else foreign.push(`${file}: ${specifier}`);
+      else if (specifier !== '@conclave/formats') foreign.push(`${file}: ${specifier}`);
     }
   };
   visit(join(import.meta.dirname, 'memory.ts'));

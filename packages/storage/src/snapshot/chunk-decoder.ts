@@ -1,5 +1,6 @@
+import { compareBytes } from '@conclave/formats';
 import { maxKeyBytes, maxValueBytes } from '../bounds.ts';
-import { compareBytes, type StateRecord } from '../storage.ts';
+import type { StateRecord } from '../storage.ts';
 import {
   badChunk,
   ChunkKind,
@@ -8,6 +9,7 @@ import {
   decodeTrailer,
   type ExpectedSnapshot,
   readChunk,
+  recordHeaderBytes,
   type SnapshotHead,
   type SnapshotTrailer,
   viewOf,
@@ -26,8 +28,6 @@ interface Progress {
   readonly lastKey: Uint8Array | null;
   readonly partial: PartialValue | null;
 }
-
-const recordHeaderBytes = 8;
 
 /** Decodes the chunks produced by `ChunkedExport`. A rejected chunk leaves the decoder unchanged. */
 export class ChunkDecoder {

@@ -12,6 +12,8 @@ import { isClusterId, isMemberId } from '../identity.ts';
 import type { Checkpoint } from '../storage.ts';
 import { assertUse, checkFormat, StorageError } from '../storage-error.ts';
 
+/** The lengths of a record's key and value. */
+export const recordHeaderBytes = 8;
 /** `zlib.crc32` or a portable equivalent. Injected so that this code also runs in browsers. */
 export type Crc32 = (bytes: Uint8Array, seed: number) => number;
 

@@ -8,6 +8,7 @@ import {
   chunkHeaderBytes,
   encodeHead,
   encodeTrailer,
+  recordHeaderBytes,
   type SnapshotHead,
   type SnapshotTrailer,
   sealChunk,
@@ -37,7 +38,6 @@ interface Cursor {
 
 /** Size of the `rest` field. */
 const restBytes = 4;
-const recordHeaderBytes = 8;
 const firstRecordOffset: number = chunkHeaderBytes + restBytes;
 const emptyKey: Uint8Array = new Uint8Array(0);
 

@@ -1,6 +1,6 @@
 // A snapshot file is the concatenation of a stream's chunks. It is read and written one chunk at a time.
 import { type FileHandle, open } from 'node:fs/promises';
-import { type OutputFile, openOutputFile } from '@conclave/trust/files';
+import { type OutputFile, openOutputFile } from '@conclave/files/output';
 import { crc32 } from '@node-rs/crc32';
 import { maxSnapshotChunkBytes } from '../bounds.ts';
 import type { StateRecord } from '../storage.ts';

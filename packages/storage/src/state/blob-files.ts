@@ -1,11 +1,11 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { open, readdir, readFile, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { syncDirectory } from '@conclave/trust/files';
+import { syncDirectory } from '@conclave/files/output';
 import { crc32 } from '@node-rs/crc32';
 import { maxBlobFileBytes, minBlobBytes, minBlobFileBytes, stateGarbageBytes } from '../bounds.ts';
 import { fileMode } from '../directory/file-system.ts';
-import type { Level } from '../leveldb/open-level.ts';
+import type { Database } from '../leveldb/database.ts';
 import type { Pace, StateChange, StateRecord } from '../storage.ts';
 import { isErrno, StorageError } from '../storage-error.ts';
 import {
@@ -32,7 +32,7 @@ const blobFileName = /^\d+\.blob$/;
  * after the batch that removes it, so a crash can only leave a file too many.
  */
 export class BlobFiles {
-  readonly #level: Level;
+  readonly #db: Database;
   readonly #seed: number;
   readonly #files = new Map<number, Summary>();
   /** Files whose summary the next batch must write or delete. */
@@ -44,19 +44,19 @@ export class BlobFiles {
   #lastNumber = 0;
 
   /** The result has no files until `load`. `seed` is from `frameSeed`. */
-  constructor(level: Level, seed: number) {
-    this.#level = level;
+  constructor(db: Database, seed: number) {
+    this.#db = db;
     this.#seed = seed;
   }
 
   /** Reads the summaries, and deletes the files that a crash has left. `scrub` verifies the others. */
   async load(): Promise<void> {
-    for (const stored of await this.#level.values(summaryRange).all()) {
+    for (const stored of await this.#db.values(summaryRange).all()) {
       const summary = decodeSummary(stored);
       this.#files.set(summary.number, summary);
       this.#lastNumber = summary.number;
     }
-    const { location } = this.#level;
+    const { location } = this.#db;
     for (const name of await readdir(location))
       if (blobFileName.test(name) && !this.#files.has(Number.parseInt(name, 10))) await unlink(join(location, name));
   }
@@ -135,7 +135,7 @@ export class BlobFiles {
       this.#changed.add(file.summary);
       for (const [i, record] of records.entries()) pointers.set(record, file.pointers[i]!);
     }
-    await syncDirectory(this.#level.location);
+    await syncDirectory(this.#db.location);
     return pointers;
   }
 
@@ -150,7 +150,7 @@ export class BlobFiles {
     return true;
   }
 
-  addSummaries(batch: ReturnType<Level['batch']>): void {
+  addSummaries(batch: ReturnType<Database['batch']>): void {
     for (const summary of this.#changed) {
       if (summary.liveBytes === 0) batch.del(summaryKey(summary.number));
       else batch.put(summaryKey(summary.number), encodeSummary(summary));
@@ -213,7 +213,7 @@ export class BlobFiles {
   }
 
   #pointerOf(key: Uint8Array): Pointer | null {
-    const stored = this.#level.getSync(dataKey(key));
+    const stored = this.#db.getSync(dataKey(key));
     return stored === undefined ? null : decodePointer(stored);
   }
 
@@ -232,12 +232,12 @@ export class BlobFiles {
   }
 
   #damaged(number: number, problem: string): StorageError {
-    const name = `${basename(this.#level.location)}/${basename(this.#pathOf(number))}`;
+    const name = `${basename(this.#db.location)}/${basename(this.#pathOf(number))}`;
     return new StorageError('corrupt', `The state is damaged: ${name} ${problem}`);
   }
 
   #pathOf(number: number): string {
-    return join(this.#level.location, `${String(number).padStart(6, '0')}.blob`);
+    return join(this.#db.location, `${String(number).padStart(6, '0')}.blob`);
   }
 }
 

@@ -1,6 +1,5 @@
 import { maxSnapshotChunkBytes, scanBatchBytes, scanBatchRecords } from '../bounds.ts';
-import type { Level } from '../leveldb/open-level.ts';
-import { type Range, readRange, type StoredPair } from '../leveldb/read-range.ts';
+import { type Database, type Range, readRange, type StoredPair } from '../leveldb/database.ts';
 import type { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import type { RecordSource } from '../snapshot/chunked-export.ts';
 import type { StateRecord } from '../storage.ts';
@@ -25,16 +24,16 @@ const exportReadRecords = 1024;
 
 /** A point-in-time view of all records in key order. */
 export class StateView implements RecordSource {
-  readonly #level: Level;
+  readonly #db: Database;
   readonly #options: ViewOptions;
-  readonly #snapshot: ReturnType<Level['snapshot']>;
+  readonly #snapshot: ReturnType<Database['snapshot']>;
   readonly #resumeReclaimer: () => void;
   readonly #unpinBlobs: () => Promise<void>;
 
-  constructor(level: Level, options: ViewOptions) {
-    this.#level = level;
+  constructor(db: Database, options: ViewOptions) {
+    this.#db = db;
     this.#options = options;
-    this.#snapshot = level.snapshot();
+    this.#snapshot = db.snapshot();
     this.#resumeReclaimer = options.reclaimer.pause();
     this.#unpinBlobs = options.blobs.pin();
   }
@@ -44,7 +43,7 @@ export class StateView implements RecordSource {
    * read may show only at the end, so the caller must not use the records before then.
    */
   async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
-    await using iterator = this.#level.iterator(this.#rangeFrom(new Uint8Array(0), scanBatchBytes));
+    await using iterator = this.#db.iterator(this.#rangeFrom(new Uint8Array(0), scanBatchBytes));
     for (let next = iterator.nextv(scanBatchRecords); ;) {
       const batch = await next.catch(throwReadError);
       if (batch.length === 0) return;
@@ -58,13 +57,13 @@ export class StateView implements RecordSource {
   /** Uses a new iterator each time, because an export may stop at any point, and an open one blocks closing. */
   async read(from: Uint8Array): Promise<readonly StateRecord[]> {
     const range = this.#rangeFrom(from, maxSnapshotChunkBytes);
-    const stored = await readRange(this.#level, range, exportReadRecords).catch(throwReadError);
+    const stored = await readRange(this.#db, range, exportReadRecords).catch(throwReadError);
     return (await this.#decode(stored).next()).value ?? [];
   }
 
   async sizeFrom(key: Uint8Array): Promise<number> {
     const { gte, lt } = storedRange(key);
-    return (await this.#level.approximateSize(gte, lt)) + this.#options.blobs.sizeFrom(key);
+    return (await this.#db.approximateSize(gte, lt)) + this.#options.blobs.sizeFrom(key);
   }
 
   async release(): Promise<void> {

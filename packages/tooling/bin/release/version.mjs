@@ -33,7 +33,7 @@ export function stageVersion(previous, version, destination) {
     edit(path, (text) => replaceVersion(replacePlaceholders(text, destination), previous, version));
   }
   edit('deploy/helm/conclave/Chart.yaml', (text) => text.replaceAll(/^(version|appVersion): .*/gm, `$1: ${version}`));
-  edit('packages/client/src/platform/version.ts', (text) => text.replace(/= '.*'/, `= '${version}'`));
+  edit('packages/formats/src/version.ts', (text) => text.replace(/= '.*'/, `= '${version}'`));
   if (isStable(version)) rmSync('.changeset/pre.json', { force: true });
   run('git', 'add', '--all');
 }

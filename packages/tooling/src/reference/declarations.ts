@@ -63,8 +63,9 @@ export function reachedFrom(roots: readonly Declaration[], known: ReadonlySet<De
  * Returns the text of a declaration. The SDK shares numbers and sets of names with the wire protocol, and these are
  * spelled out. It must not share a structure, or a new field on the wire would become public API.
  */
-export function textOf({ file, name, text }: Declaration): string {
-  const source = file.startsWith(protocolFolder) ? /typeof (\w+)/.exec(text)?.[1] : undefined;
+export function textOf(declaration: Declaration): string {
+  const { name, text } = declaration;
+  const source = isOnWire(declaration) ? /typeof (\w+)/.exec(text)?.[1] : undefined;
   if (source === undefined) return text;
   const shape = definitions.find((definition) => definition.name === source)?.schema.shape;
   if (shape?.kind === 'integer') return `export type ${name} = number;`;
@@ -74,6 +75,10 @@ export function textOf({ file, name, text }: Declaration): string {
   return `export type ${name} =\n${names.map((one) => `  | '${one}'`).join('\n')};`;
 }
 
+function isOnWire({ file, name }: Declaration): boolean {
+  return file.startsWith(protocolFolder) || name === 'ErrorCode';
+}
+
 export function withoutComments(text: string): string {
   return text.replaceAll(/^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm, '');
 }
@@ -81,8 +86,9 @@ export function withoutComments(text: string): string {
 /** Matches a type, a namespace, a value after `typeof`, or an inline import. Strings match without a name. */
 const reference = /(?:import\(["'](?<from>[^"']+)["']\)\.|typeof |\b(?=[A-Z]|\w+\.[A-Z]))(?<name>\w+)|'[^']*'|"[^"]*"/g;
 
-function referencesOf({ file, text }: Declaration): readonly Declaration[] {
-  if (file.startsWith(protocolFolder)) return [];
+function referencesOf(declaration: Declaration): readonly Declaration[] {
+  if (isOnWire(declaration)) return [];
+  const { file, text } = declaration;
   return [...withoutComments(text).matchAll(reference)].flatMap(({ groups: { from, name } = {} }) => {
     const source = from === undefined ? file : fileOf(from, file);
     return source === null || name === undefined ? [] : resolve(source, name);

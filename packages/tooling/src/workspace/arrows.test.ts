@@ -1,5 +1,5 @@
-// Enforces the package dependencies of docs/internals/architecture.md, including rules that the compiler cannot
-// express: type-only dependencies, and no Node.js modules in portable code.
+// Enforces the dependencies between packages, and between the folders of the two largest, including rules that the
+// compiler cannot express: type-only dependencies, and no Node.js modules in portable code.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,26 +8,30 @@ import { importStatements, root, type SourceFile, type WorkspacePackage, workspa
 
 const everything = '*';
 
-/** Workspace packages that each package may import. The prefix `types:` allows only `import type`. */
+/** Packages that do not even import `formats`, which lies below all others. */
+const standalone = new Set(['core', 'files']);
+
+/** The other workspace packages that each package may import. The prefix `types:` allows only `import type`. */
 const mayImport: Readonly<Record<string, readonly string[] | typeof everything>> = {
+  formats: [],
   core: [],
   protocol: [],
-  trust: [],
-  storage: ['types:core', 'trust'],
+  files: [],
+  storage: ['types:core', 'files'],
   'state-machine': ['protocol'],
   member: ['core', 'protocol', 'state-machine', 'types:storage'],
   config: ['client', 'protocol'],
   'config-server': ['client', 'config', 'member', 'protocol'],
-  operator: ['client', 'config', 'protocol'],
-  openfeature: ['client'],
-  react: ['client'],
+  'admin-tasks': ['client', 'config', 'protocol'],
+  openfeature: ['client', 'protocol'],
+  react: ['client', 'protocol'],
   testing: ['client', 'config-server', 'member'],
   etcd: ['member', 'protocol'],
-  migration: ['client', 'config', 'core', 'member', 'protocol', 'state-machine', 'storage', 'trust'],
-  server: ['client', 'config-server', 'etcd', 'member', 'migration', 'storage', 'protocol', 'trust'],
-  client: ['protocol', 'trust'],
-  cli: ['client', 'config', 'config-server', 'etcd', 'trust', 'server', 'operator', 'storage'],
-  dashboard: ['client', 'config', 'operator'],
+  migration: ['client', 'config', 'core', 'member', 'protocol', 'state-machine', 'storage', 'files'],
+  server: ['config-server', 'etcd', 'member', 'migration', 'storage', 'protocol', 'files'],
+  client: ['protocol', 'files'],
+  cli: ['client', 'config', 'config-server', 'etcd', 'protocol', 'files', 'server', 'admin-tasks', 'storage'],
+  dashboard: ['client', 'config', 'protocol', 'admin-tasks'],
   playground: ['client', 'core', 'member', 'protocol', 'testing'],
   sim: [
     'member',
@@ -53,8 +57,44 @@ const entryMayImport: Readonly<Record<string, readonly string[]>> = {
   'packages/member/src/in-memory/': ['storage'],
 };
 
+/** The files and folders of a package's `src`, lowest layer first. Those in one string may not import each other. */
+const layers: Readonly<Record<string, readonly string[]>> = {
+  client: [
+    'bounds.ts platform',
+    'call',
+    'entries link',
+    'exchange',
+    'session watch',
+    'client-core.ts',
+    'announcement keys lock mirror',
+    'config election',
+    'client.ts',
+    'client-handle.ts',
+    'bulk connect.ts leases.ts',
+    'admin',
+    'jobs',
+    'postgres',
+    'admin.ts file-cache.ts index.ts internal.ts jobs.ts postgres.ts',
+  ],
+  member: [
+    'copy-views.ts decode-known.ts environment.ts meters.ts min-heap.ts tuning.ts',
+    'settings.ts',
+    'component.ts',
+    'errors.ts',
+    'peers',
+    'replication',
+    'access admission leader',
+    'repair watch',
+    'service',
+    'gateway stats',
+    'member.ts',
+    'index.ts in-memory',
+  ],
+};
+
 /** Packages that run unchanged in a browser. */
 const portable = new Set([
+  'formats',
   'core',
   'protocol',
   'state-machine',
@@ -64,7 +104,7 @@ const portable = new Set([
   'config-server',
   'openfeature',
   'react',
-  'operator',
+  'admin-tasks',
   'testing',
 ]);
 const nodeOnlyFiles = new Set([
@@ -114,6 +154,30 @@ for (const pkg of packages) {
   });
 }
 
+for (const pkg of packages.filter(({ name }) => name in layers)) {
+  test(`the folders of ${pkg.name} import only from lower layers, even types`, () => {
+    const source = `packages/${pkg.name}/src/`;
+    const partOf = (path: string): string => path.slice(source.length).split('/')[0] ?? '';
+    const layerOf = (path: string): number => {
+      const layer = layers[pkg.name]?.findIndex((parts) => parts.split(' ').includes(partOf(path))) ?? -1;
+      assert.ok(layer >= 0, `${path} is missing from the list of layers`);
+      return layer;
+    };
+    const arrows = pkg.files
+      .filter(({ isTest, path }) => !isTest && path.startsWith(source))
+      .flatMap(({ imports, path }) =>
+        imports
+          .filter(({ specifier }) => specifier.startsWith('.'))
+          .map(({ specifier }) => ({ path, target: join(dirname(path), specifier) })),
+      );
+    assert.ok(arrows.length > 0, 'no imports were found');
+    assert.deepEqual(
+      arrows.filter(({ path, target }) => partOf(target) !== partOf(path) && layerOf(target) >= layerOf(path)),
+      [],
+    );
+  });
+}
+
 test('portable packages import no Node.js modules', () => {
   const wrong = packages
     .filter((pkg) => portable.has(pkg.name))
@@ -157,9 +221,9 @@ test('only code that runs at the start of a command loads modules on demand', ()
     "packages/cli/src/commands/config/render.ts './rendered-file.ts'",
     "packages/cli/src/commands/import-etcd.ts '@conclave/etcd/reader'",
     "packages/cli/src/environment.ts './commands/server-configuration.ts'",
-    "packages/client/src/admin/load-join-keys.ts './join-keys.ts'",
     "packages/config/src/secrets/encryption.ts 'age-encryption'",
     "packages/config/src/secrets/encryption.ts 'age-encryption'",
+    "packages/protocol/src/load-join-keys.ts './join-keys.ts'",
     "packages/server/src/start-member.ts '@conclave/etcd'",
   ]);
 });
@@ -237,6 +301,7 @@ function workspaceImports(file: SourceFile): { name: string; typeOnly: boolean }
 function isAllowed(file: SourceFile, name: string, typeOnly: boolean): boolean {
   const own = packageOf(file).name;
   if (name === own) return false;
+  if (name === 'formats') return !standalone.has(own);
   const entry = Object.entries(entryMayImport).find(([folder]) => file.path.startsWith(folder));
   if (entry?.[1].includes(name)) return true;
   const rule = mayImport[own];

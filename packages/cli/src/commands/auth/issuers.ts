@@ -1,13 +1,15 @@
 import { createPublicKey } from 'node:crypto';
 import { deleteIssuer, setIssuer } from '@conclave/client/admin';
-import { getAccessRules, limits } from '@conclave/client/internal';
-import { pemFile } from '@conclave/trust/input';
+import { getAccessRules } from '@conclave/client/internal';
+import { pemFile } from '@conclave/files/input';
+import { messageOf } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import { clientFlags, parseCaFile, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, parsed, repeatable, required, text } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { parseJson, readFlagFile } from '../../input.ts';
-import { formatError, report, reportRemoved } from '../../output.ts';
+import { report, reportRemoved } from '../../output.ts';
 import { warnIfResembling } from '../../unknown-names.ts';
 import { formatRule, parseRule } from './claim-rules.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
@@ -106,6 +108,6 @@ function readKeySet(label: string, path: string): string {
   try {
     return JSON.stringify({ keys: blocks.map((block) => createPublicKey(block).export({ format: 'jwk' })) });
   } catch (error) {
-    throw new UsageError(`cannot read ${label} ${path}: ${formatError(error)}`);
+    throw new UsageError(`cannot read ${label} ${path}: ${messageOf(error)}`);
   }
 }

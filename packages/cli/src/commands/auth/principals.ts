@@ -1,5 +1,7 @@
 import { blockPrincipal, deletePrincipal, setPrincipal, unblockPrincipal } from '@conclave/client/admin';
-import { foldSubject, getAccessRules, suggestName } from '@conclave/client/internal';
+import { getAccessRules } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
+import { foldSubject } from '@conclave/protocol';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { repeatable, required, text } from '../../command-line/flag.ts';

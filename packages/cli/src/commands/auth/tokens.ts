@@ -1,7 +1,8 @@
 import { stat } from 'node:fs/promises';
 import { createToken, revokeToken } from '@conclave/client/admin';
 import { getAccessRules } from '@conclave/client/internal';
-import { type OutputFile, openOutputFile } from '@conclave/trust/files';
+import { type OutputFile, openOutputFile } from '@conclave/files/output';
+import { dayMs } from '@conclave/formats';
 import {
   type ClientFlags,
   type Connection,
@@ -18,7 +19,6 @@ import { warnIfResembling } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 import { formatTime } from './tables.ts';
 
-const dayMs = 86_400_000;
 const ttl = withDefault(duration('lifetime of the token, or "never"', 60_000, 3_650 * dayMs), 90 * dayMs);
 
 interface TokenFlags extends ClientFlags {

@@ -1,6 +1,6 @@
 // Writes the new documents and policies of `config apply` with few transactions.
 import { ConclaveError, type TxnCompare } from '@conclave/client';
-import { limits } from '@conclave/client/internal';
+import { limits } from '@conclave/protocol';
 import { NegativeResult } from '../../exit.ts';
 
 /** The write of a new document, of a policy, or of both. */

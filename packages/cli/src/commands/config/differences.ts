@@ -1,4 +1,3 @@
-import { stringifyJson } from '@conclave/client/internal';
 import type { Difference } from '@conclave/config';
 import {
   abbreviateSecrets,
@@ -7,6 +6,7 @@ import {
   hasRightToLeft,
   type ShownChange,
 } from '@conclave/config/internal';
+import { stringifyJson } from '@conclave/formats';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
-import { suggestName } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { printError, warnOnce } from '../../output.ts';
 

@@ -1,7 +1,8 @@
 // Reads and writes documents, schemas and policies, which may be JSON or YAML. The cluster gets only JSON.
-import { stringifyJson } from '@conclave/client/internal';
+
 import { differences, isJson, mayBeRounded, rolloutDefaults } from '@conclave/config/internal';
-import { InputError, readText, readTextSync } from '@conclave/trust/input';
+import { InputError, readText, readTextSync } from '@conclave/files/input';
+import { stringifyJson } from '@conclave/formats';
 import { UsageError } from '../../exit.ts';
 import { type JsonInput, parseJson, readInput, readInputSync, valueInput } from '../../input.ts';
 

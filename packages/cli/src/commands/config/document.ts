@@ -2,8 +2,8 @@
 
 import { ConclaveError, type Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { documentKey, suggestName, unwrap } from '@conclave/client/internal';
-import { configKeys } from '@conclave/config/internal';
+import { unwrap } from '@conclave/client/internal';
+import { configKeys, documentKey, suggestName } from '@conclave/formats';
 import { type ClientFlags, type Connection, clientFlags, type WriteConnection, withClient } from '../../client.ts';
 import type { FlagTable } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';

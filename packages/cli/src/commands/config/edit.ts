@@ -4,14 +4,14 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ConclaveError } from '@conclave/client';
-import { documentKey } from '@conclave/client/internal';
-import { readText } from '@conclave/trust/input';
+import { readText } from '@conclave/files/input';
+import { documentKey, messageOf } from '@conclave/formats';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { confirm, yes } from '../../confirm.ts';
 import { LimitExceeded, NegativeResult, UsageError } from '../../exit.ts';
 import { parseJson, readInput, valueInput } from '../../input.ts';
-import { escapeControls, formatError, printError, quoteForShell, report } from '../../output.ts';
+import { escapeControls, printError, quoteForShell, report } from '../../output.ts';
 import { isWindows } from '../../platform.ts';
 import { forwardSignals } from '../../signals.ts';
 import { formatChanges } from './differences.ts';
@@ -67,7 +67,7 @@ async function editUntilSaved<T>(
     } catch (error) {
       const isFixable =
         error instanceof UsageError || error instanceof LimitExceeded || ConclaveError.is(error, 'POLICY_VIOLATION');
-      if (!isFixable || !(await confirm(`${escapeControls(formatError(error))}\nEdit again?`))) throw error;
+      if (!isFixable || !(await confirm(`${escapeControls(messageOf(error))}\nEdit again?`))) throw error;
     }
   }
 }

@@ -1,5 +1,5 @@
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import { parseJson, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import {
   abbreviateSecrets,
   type DocumentRevision,
@@ -13,6 +13,7 @@ import {
   reveal,
   summarizeChanges,
 } from '@conclave/config/internal';
+import { parseJson } from '@conclave/formats';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';

@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { workDefaults } from '@conclave/config/internal';
+import { formatDuration } from '@conclave/formats';
 import { NegativeResult } from '../../exit.ts';
 import { type NamespaceFlags, namespaceEnvironment } from '../../namespace.ts';
 import { isWindows } from '../../platform.ts';
@@ -34,7 +35,7 @@ export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health',
     ([code, killedBy]) => (code === 0 ? null : `exited with ${code ?? killedBy}`),
     () => {
       killTree(child.pid as number);
-      return `took more than ${timeoutMs} ms (see --command-timeout)`;
+      return `took more than ${formatDuration(timeoutMs)} (see --command-timeout)`;
     },
   );
   if (problem === null) return;

@@ -2,10 +2,11 @@
 import { dirname, join } from 'node:path';
 import type { Entry } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { listGroups, stringifyJson, unwrap } from '@conclave/client/internal';
+import { listGroups, unwrap } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
-import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
-import { makeDirectory, openOutputFile } from '@conclave/trust/files';
+import { policyKey, releaseKey } from '@conclave/config/internal';
+import { makeDirectory, openOutputFile } from '@conclave/files/output';
+import { configKeys, stringifyJson } from '@conclave/formats';
 import type { Connection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import type { NamespaceFlags } from '../../namespace.ts';

@@ -1,14 +1,16 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
 
-import { limits, stringifyJson, suggestName, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import type { Difference, Policy, StoredDocument } from '@conclave/config';
 import { checkLoadable, differences, isOpen, keyOf, readAllStored, requiresRelease } from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
+import { messageOf, stringifyJson, suggestName } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
-import { formatError, printError, warnOnce } from '../../output.ts';
+import { printError, warnOnce } from '../../output.ts';
 import { type Folder, fileOf, findFile, namesToApply } from './directory.ts';
 import { exactValue, readDocumentFile, withPolicyDefaults } from './document-files.ts';
 import { checkPolicyNames, warnOfUncheckedNames } from './policy-names.ts';
@@ -72,7 +74,7 @@ export async function makePlan(
       if (policyPath !== null && (text ?? stored.text) === null) checkUnusedPolicy(policyPath, name, stored, names);
       wanted.push({ name, stored, policy, text });
     } catch (error) {
-      problems.set(name, formatError(error));
+      problems.set(name, messageOf(error));
     }
   }
   const texts = new Map(wanted.map(({ stored, text }) => [stored.key, text]));
@@ -87,7 +89,7 @@ export async function makePlan(
       if (!dryRun && change.obstacle !== null) throw new Error(change.obstacle);
       if (change.policy !== null || change.value !== null) changes.push(change);
     } catch (error) {
-      problems.set(document.name, formatError(error));
+      problems.set(document.name, messageOf(error));
     }
   }
   const lines = all.filter((name) => problems.has(name)).map((name) => `${name}: ${problems.get(name)}`);

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { stringifyJson } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
   configLimits,
@@ -7,9 +6,8 @@ import {
   type PolicyResult,
   policyKey,
   rolloutDefaults,
-  secretPaths,
 } from '@conclave/config/internal';
-import { formatDuration } from '@conclave/server/units';
+import { formatDuration, secretPaths, stringifyJson } from '@conclave/formats';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
@@ -165,7 +163,7 @@ function policyRows(shown: Policy): Cell[][] {
     ['approval', approval === undefined ? 'none' : describeApprover(shown)],
     ...allowedAuthors.map((author) => ['allowed author', author]),
     ['steps', rollout?.steps.join(',') ?? 'none'],
-    ...(rollout === undefined ? [] : [['bake time', `${rollout.bakeMs} ms`]]),
+    ...(rollout === undefined ? [] : [['bake time', formatDuration(rollout.bakeMs)]]),
     ...(rollout === undefined ? [] : [['max failed', `${rollout.maxFailedPercent}%`]]),
     ...secretPaths(stored).map((path) => ['secret field', path || '/']),
     ...recipients.map((recipient) => ['recipient', recipient]),

@@ -1,8 +1,9 @@
 import { whoami } from '@conclave/client/admin';
-import { listNamespaces, suggestName } from '@conclave/client/internal';
+import { listNamespaces } from '@conclave/client/internal';
 import type { Policy, StoredDocument } from '@conclave/config';
 import { checkApprovers, checkLabels } from '@conclave/config/internal';
-import { namespaceRoles } from '@conclave/operator';
+import { suggestName } from '@conclave/formats';
+import { namespaceRoles } from '@conclave/protocol';
 import type { Connection } from '../../client.ts';
 import { UsageError } from '../../exit.ts';
 import { warnOnce } from '../../output.ts';

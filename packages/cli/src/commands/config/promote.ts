@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
-import { documentKey, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { inspectConfig, type StoredDocument } from '@conclave/config';
 import { differences, policyKey, secretsIn } from '@conclave/config/internal';
+import { documentKey } from '@conclave/formats';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { parsed, required } from '../../command-line/flag.ts';

@@ -1,20 +1,21 @@
 import { once } from 'node:events';
 import { hostname } from 'node:os';
 import type { StandardSchema } from '@conclave/client';
+import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
 import {
   decrypts,
   documentKey,
+  messageOf,
   parseDocument,
   parseJson,
   refusalError,
   withoutByteOrderMark,
-} from '@conclave/client/internal';
-import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
+} from '@conclave/formats';
 import { defaultTimeoutMs } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { formatError, printError, printOrSkip } from '../../output.ts';
+import { printError, printOrSkip } from '../../output.ts';
 import { sessionTtl } from '../../session-ttl.ts';
 import { interruption } from '../../signals.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
@@ -93,7 +94,7 @@ export const render: Command = command({
     // A crash may have left a candidate in the file, and that candidate may be why the cluster is unreachable.
     await file.restore().catch((error: unknown) => {
       if (!(error instanceof NegativeResult)) throw error;
-      printError(`conclave config: ${formatError(error)}`);
+      printError(`conclave config: ${messageOf(error)}`);
     });
     await withDocument(flags, name, async ({ call, client }) => {
       // Without this linearizable read, a member that is cut off could take the file back to an older value.

@@ -2,13 +2,12 @@ import { constants, type Stats } from 'node:fs';
 import { link, lstat, lutimes, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { moveOver, resolveDestination } from '@conclave/trust/files';
+import { moveOver, resolveDestination } from '@conclave/files/output';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { quoteForShell, warnOnce } from '../../output.ts';
 import { isWindows } from '../../platform.ts';
-import { tryLock } from './file-lock.ts';
 import { type Hooks, runHook } from './hooks.ts';
-import { hasCode, isReplaceable, overwrite, replaceFile, siblingOf } from './replace-file.ts';
+import { hasCode, isReplaceable, overwrite, replaceFile, siblingOf, tryLock } from './replace-file.ts';
 
 /** How many stable values are remembered, to recognize a rollback. */
 const maxProvenValues = 8;

@@ -1,7 +1,8 @@
 import type { Revision, Rollout } from '@conclave/client';
 import type { RolloutGuest, RolloutHost, ValidDocument } from '@conclave/client/internal';
 import { type InstanceOptions, instance } from '@conclave/config';
-import { formatError, printError } from '../../output.ts';
+import { messageOf } from '@conclave/formats';
+import { printError } from '../../output.ts';
 
 /** A value of the document, with its exact text. */
 export interface Version {
@@ -87,10 +88,10 @@ export class Renderer implements Rollout {
         () => null,
         (thrown: unknown) => thrown,
       );
-      if (error !== null) printError(`conclave config: ${formatError(error)}`);
+      if (error !== null) printError(`conclave config: ${messageOf(error)}`);
       if (version.isCandidate) return error;
-      this.#issues = error === null ? null : [{ message: formatError(error) }];
-      this.#host?.refuse(0, version.revision, error === null ? null : formatError(error));
+      this.#issues = error === null ? null : [{ message: messageOf(error) }];
+      this.#host?.refuse(0, version.revision, error === null ? null : messageOf(error));
       this.#guest?.validated();
       if (error !== null) setTimeout(() => this.#enqueue(version, Math.min(2 * retryMs, maxRetryMs)), retryMs);
       return error;

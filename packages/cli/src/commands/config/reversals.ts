@@ -1,8 +1,9 @@
 // A directory lags behind what people do in an emergency. Applying it must not bring the bad value back.
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import { findRepeatedField, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { type Difference, listConfigHistory, type StoredDocument } from '@conclave/config';
 import { differences, isOpen, policyKey, readReleased } from '@conclave/config/internal';
+import { findRepeatedField } from '@conclave/formats';
 import type { Connection } from '../../client.ts';
 
 /**

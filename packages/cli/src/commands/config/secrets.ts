@@ -1,23 +1,22 @@
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
-import { stringifyJson, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema } from '@conclave/config';
 import {
   createDecrypt,
   type Decrypt,
   encryptSecret,
-  isEncrypted,
   isEncryptedFor,
   isRecipient,
   replaceStrings,
-  secretPaths,
   storePolicyAndEncrypt,
   withoutLineEnd,
   withString,
 } from '@conclave/config/internal';
-import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
-import { readText } from '@conclave/trust/input';
+import { readText } from '@conclave/files/input';
+import { makeDirectory, writeOutputFile } from '@conclave/files/output';
+import { isEncrypted, secretPaths, stringifyJson } from '@conclave/formats';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { required, text } from '../../command-line/flag.ts';

@@ -1,12 +1,13 @@
-import { documentKey, toExactText, unwrap, withoutByteOrderMark } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { type DocumentChange, deleteConfig, inspectRelease, setConfigs } from '@conclave/config';
 import { differences, isOpen, keyOf, policyKey, readVersions, releaseKey, toRelease } from '@conclave/config/internal';
+import { documentKey, messageOf, toExactText, withoutByteOrderMark } from '@conclave/formats';
 import { type Connection, reason, type WriteConnection } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
 import { NegativeResult } from '../../exit.ts';
 import { parseJson } from '../../input.ts';
-import { formatError, jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
+import { jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
 import { printChanges } from './differences.ts';
 import {
   type DocumentFlags,
@@ -161,6 +162,6 @@ export async function reportWrite(
       printLine(`to undo: ${formatCommand(flags, 'rollback', name, '--to', from)}`);
   } catch (error) {
     // The write succeeded, even if this principal may not read the document.
-    printError(`conclave config: cannot show the changes: ${formatError(error)}`);
+    printError(`conclave config: cannot show the changes: ${messageOf(error)}`);
   }
 }

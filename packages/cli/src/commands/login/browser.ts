@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process';
 import { on, once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { finished } from 'node:stream/promises';
-import { beginSignIn, finishSignIn, type Login, type Provider } from '@conclave/operator/sign-in';
+import { beginSignIn, finishSignIn, type Login, type Provider } from '@conclave/admin-tasks/sign-in';
+import { formatDuration, messageOf } from '@conclave/formats';
 import { AccessDenied } from '../../exit.ts';
-import { formatError, printError } from '../../output.ts';
+import { printError } from '../../output.ts';
 
 interface BrowserFlags {
   readonly callbackPort: number;
@@ -20,7 +21,7 @@ export async function signInWithBrowser(provider: Provider, { callbackPort, noBr
   const redirectUri = `http://127.0.0.1:${callbackPort}${path}`;
   const server = createServer();
   await once(server.listen(callbackPort, '127.0.0.1'), 'listening').catch((error: unknown) => {
-    throw new Error(`cannot receive the redirect: ${formatError(error)}. Is another \`conclave login\` running?`);
+    throw new Error(`cannot receive the redirect: ${messageOf(error)}. Is another \`conclave login\` running?`);
   });
   const signal = AbortSignal.timeout(maxWaitMs);
   const requests = on(server, 'request', { signal }) as AsyncIterable<[IncomingMessage, ServerResponse]>;
@@ -37,8 +38,8 @@ export async function signInWithBrowser(provider: Provider, { callbackPort, noBr
         continue;
       }
       const login = await finishSignIn(attempt, query).catch(async (error: unknown) => {
-        await reply(response, 403, `Conclave ${formatError(error)}`);
-        throw new AccessDenied(formatError(error));
+        await reply(response, 403, `Conclave ${messageOf(error)}`);
+        throw new AccessDenied(messageOf(error));
       });
       if (login.refreshToken !== null || !mayAskAgain) {
         await reply(response, 200, 'You can close this tab and return to your terminal.');
@@ -55,7 +56,7 @@ export async function signInWithBrowser(provider: Provider, { callbackPort, noBr
   } finally {
     server.close().closeAllConnections();
   }
-  throw new Error(`the browser did not return to ${redirectUri} within ${maxWaitMs} ms`);
+  throw new Error(`the browser did not return to ${redirectUri} within ${formatDuration(maxWaitMs)}`);
 }
 
 async function reply(response: ServerResponse, status: number, text: string): Promise<void> {

@@ -1,11 +1,11 @@
 // Asks a cluster how people sign in. The cluster is not trusted yet.
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
-import type { Provider } from '@conclave/operator/sign-in';
-import { checkServerIdentity, trustOptions } from '@conclave/trust';
+import type { Provider } from '@conclave/admin-tasks/sign-in';
+import { checkServerIdentity, trustOptions } from '@conclave/files/certificates';
+import { formatDuration, messageOf } from '@conclave/formats';
 import { defaultTimeoutMs } from '../../client.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { formatError } from '../../output.ts';
 
 const maxResponseBytes = 1_048_576;
 
@@ -46,7 +46,7 @@ async function listProviders(endpoint: string, ca: string | undefined): Promise<
     }
     return (JSON.parse(body) as { providers: Record<string, unknown>[] }).providers.map(toProvider);
   } catch (cause) {
-    const problem = signal.aborted ? `no response within ${defaultTimeoutMs} ms` : formatError(cause);
+    const problem = signal.aborted ? `no response within ${formatDuration(defaultTimeoutMs)}` : messageOf(cause);
     throw new Error(`GET ${url}: ${problem}`, { cause });
   }
 }

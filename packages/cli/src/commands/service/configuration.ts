@@ -4,6 +4,7 @@ import { createServer, isIP, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '@conclave/formats';
 import {
   CertificateChain,
   checkPlace,
@@ -19,7 +20,6 @@ import {
 } from '@conclave/server';
 import { certificateName } from '../../certificate-directory.ts';
 import { UsageError } from '../../exit.ts';
-import { formatError } from '../../output.ts';
 
 const clientPort = 7400;
 const peerPort = 7500;
@@ -153,7 +153,7 @@ export async function withValidCertificate(fields: Fields, host: string, directo
       if (problem === null) return candidate;
       problems.add(`the certificate in ${cert} ${problem}`);
     } catch (error) {
-      problems.add(formatError(error));
+      problems.add(messageOf(error));
     }
   }
   throw new UsageError(`${[...problems].join(', and ')}. Copy the files from \`conclave cert create\` to ${directory}`);

@@ -4,10 +4,10 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { makeDirectory, writeOutputFile } from '@conclave/files/output';
+import { messageOf } from '@conclave/formats';
 import { readConfigurationFile } from '@conclave/server';
-import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
-import { formatError } from '../../output.ts';
 import {
   assertCanStart,
   assertFitsData,
@@ -52,7 +52,7 @@ async function assertServiceRunsThisRelease(): Promise<void> {
   const { version } = JSON.parse(await readFile(packageFile, 'utf8')) as { version: string };
   const [uid, gid] = [Number(await run('id', ['-u', user])), Number(await run('id', ['-g', user]))];
   const output = await run('conclave', ['version'], { uid, gid, cwd: '/', env: { PATH: servicePath } }).catch(
-    formatError,
+    messageOf,
   );
   if (output === version) return;
   throw new UsageError(

@@ -6,7 +6,8 @@ import {
   setPrincipal,
   unblockPrincipal,
 } from '@conclave/client/admin';
-import { type AccessRules, type RuleChangeOptions, suggestName } from '@conclave/client/internal';
+import type { AccessRules, RuleChangeOptions } from '@conclave/client/internal';
+import { hourMs, suggestName } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
@@ -80,7 +81,6 @@ export function PrincipalDialog({ action, name, token, ...dialog }: Choice & Rul
   );
 }
 
-const hourMs = 3_600_000;
 /** By number of hours. */
 const lifetimes = { '12': '12 hours', '168': '7 days', '2160': '90 days', '8760': '1 year' } as const;
 

@@ -1,4 +1,5 @@
-import { type ClientDetails, inspectMember, type MemberDetails } from '@conclave/client/internal';
+import { inspectMember } from '@conclave/client/internal';
+import type { ClientDetails, MemberDetails } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';

@@ -1,4 +1,4 @@
-import { assessUpgrade } from '@conclave/client/internal';
+import { assessUpgrade } from '@conclave/admin-tasks';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';

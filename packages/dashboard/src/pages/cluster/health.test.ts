@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type AlarmKind, alarmSeverities, type Problem } from '@conclave/client/internal';
+import type { Problem } from '@conclave/admin-tasks';
+import { type AlarmKind, alarmSeverities } from '@conclave/protocol';
 import type { MemberStatus } from '../../cluster/status.ts';
 import { assessCluster, assessHealth, assessVoters, computeLag, describeLag, summarizeSamples } from './health.ts';
 

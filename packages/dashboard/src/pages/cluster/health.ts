@@ -1,4 +1,5 @@
-import { countVoters, describeAlarm, type MemberSample, type Problem } from '@conclave/client/internal';
+import type { Problem } from '@conclave/admin-tasks';
+import { countVoters, describeAlarm, type MemberSample } from '@conclave/protocol';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
 import { formatCount } from '../../design/format.ts';
 

@@ -1,5 +1,6 @@
 import { listMembers } from '@conclave/client/admin';
-import { inspectMember, memberMay, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/internal';
+import { inspectMember, snapshotDeliveries } from '@conclave/client/internal';
+import { memberMay, type SnapshotDelivery } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';

@@ -1,4 +1,5 @@
-import { describeAlarm, type Problem } from '@conclave/client/internal';
+import type { Problem } from '@conclave/admin-tasks';
+import { describeAlarm } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { connectedTo } from '../../cluster/freshness.ts';
 import { latestSamples } from '../../cluster/stats.ts';

@@ -1,21 +1,23 @@
-import type { Policy } from '@conclave/config';
-import { describeApprover, isOpen, type ReleaseRecord } from '@conclave/config/internal';
+import type { Policy, Release } from '@conclave/config';
+import { abbreviateSecrets, describeApprover, isOpen, type ReleaseRecord } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { MissingGrant } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatDuration } from '../../design/format.ts';
+import { formatCount, formatDuration } from '../../design/format.ts';
+import { Ago } from '../../design/time.tsx';
 import { choiceOf } from '../../router.ts';
 import { drafts, startDraft } from '../keys/drafts.ts';
+import { NotFound, ValueText } from '../keys/key-detail.tsx';
 import { KeyEditor } from '../keys/key-editor.tsx';
 import { KeyHistory } from '../keys/key-history.tsx';
 import { KeyPanel } from '../keys/key-panel.tsx';
 import { type LiveEntry, useEntry } from '../keys/queries.ts';
 import { describeOpenRelease } from '../keys/saving.tsx';
+import { detectView, formatValue } from '../keys/value.ts';
 import type { Document } from './document.ts';
-import { DocumentValue } from './document-value.tsx';
 import { fromPolicy } from './policy-settings.ts';
 import { LatestRelease, useReleaseStatus } from './release.tsx';
 import { SecretFields } from './secret-fields.tsx';
@@ -145,6 +147,33 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
         </dd>
       </dl>
       <DocumentValue live={live} />
+    </>
+  );
+}
+
+export interface DocumentValueProps {
+  readonly live: LiveEntry;
+  /** The release whose completion wrote the value. The author of that write is the leader. */
+  readonly release?: Release | null;
+}
+
+/** Shows a document or a policy with its latest change. The Keys page has its bytes and its lease. */
+export function DocumentValue({ live, release }: DocumentValueProps): JSX.Element {
+  const { entry, time } = live;
+  const { author, reason } = release ?? live;
+  if (entry === null) return <NotFound title="Document not found" author={author} />;
+  return (
+    <>
+      <ValueText
+        revision={entry.modRevision}
+        text={abbreviateSecrets(formatValue(entry.value, detectView(entry.value)))}
+      />
+      <p class="muted byline">
+        Changed {time === null ? null : <Ago timeMs={time.getTime()} />} in revision {formatCount(entry.modRevision)}
+        {author === null ? null : ` by ${author}`}
+        {release?.approver === undefined ? null : `, approved by ${release.approver}`}
+        {reason === null ? null : `: ${reason}`}
+      </p>
     </>
   );
 }

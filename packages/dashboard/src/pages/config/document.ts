@@ -1,4 +1,4 @@
-import { configKeys } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { formatKey, nameOfText, parseKey, textOfName } from '../keys/key-name.ts';
 
 /** A configuration document, whether it exists or not. Its keys are in the form that `formatKey` returns. */

@@ -1,7 +1,9 @@
 import { type KeyRevision, listKeyHistory } from '@conclave/client/admin';
-import { ConclaveError, listNamespacesInUse, wireLimits } from '@conclave/client/internal';
+import { listNamespacesInUse } from '@conclave/client/internal';
 import type { Release } from '@conclave/config';
-import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
+import type { ReleaseRecord } from '@conclave/config/internal';
+import { ConclaveError, configKeys } from '@conclave/formats';
+import { wireLimits } from '@conclave/protocol';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { inGroups, watchKeys } from '../../cluster/watch-keys.ts';

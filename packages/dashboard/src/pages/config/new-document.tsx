@@ -1,4 +1,4 @@
-import { configKeys } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';

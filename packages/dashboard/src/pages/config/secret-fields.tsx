@@ -1,14 +1,7 @@
 import type { Entry } from '@conclave/client';
 import type { Policy } from '@conclave/config';
-import {
-  configKeys,
-  encryptSecret,
-  isEncryptedFor,
-  secretPaths,
-  secretsIn,
-  withoutLineEnd,
-  withString,
-} from '@conclave/config/internal';
+import { encryptSecret, isEncryptedFor, secretsIn, withoutLineEnd, withString } from '@conclave/config/internal';
+import { configKeys, secretPaths } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';

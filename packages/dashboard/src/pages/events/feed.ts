@@ -1,5 +1,5 @@
 import type { EventsBatch, KeyEntry, WatchEvent } from '@conclave/client';
-import { configKeys } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { matchesSearch } from '../../router.ts';
 import { formatKey } from '../keys/key-name.ts';
 

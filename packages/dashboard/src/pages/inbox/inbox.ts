@@ -1,12 +1,13 @@
+import { type FailedElection, groupFailures } from '@conclave/admin-tasks';
+import { findFailure } from '@conclave/formats';
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { Reading } from '../../cluster/polling.ts';
 import type { Findings } from '../../cluster/watch-keys.ts';
-import { jobList, maxDetailsPerKind } from '../jobs/job-list.ts';
+import { hrefTo } from '../../router.ts';
+import { jobList, type ListedJob, maxDetailsPerKind } from '../jobs/job-list.ts';
 import { failingElections } from '../locks/failing-leaders.tsx';
-import { toItem } from './jobs.ts';
-import { toLeaderItems } from './leaders.ts';
 import { releases } from './releases.ts';
-import type { Item } from './scan.ts';
+import { type Item, isRecent, maxErrorLength } from './scan.ts';
 
 const storageKey = 'conclave.dismissed';
 const maxDismissed = 2_000;
@@ -42,3 +43,39 @@ export const inbox: ReadonlySignal<Findings<Item> & Reading> = computed(() => {
     error: released.error ?? listed.error ?? failing.error,
   };
 });
+
+/** Returns an item if the job's latest run has failed, or if the job hangs or is overdue. */
+export function toItem({ details, id }: ListedJob): Item | null {
+  if (details === undefined) return null;
+  const { job, revision, status } = details;
+  // A job stays failing while it runs again.
+  const failure = job && findFailure(job);
+  const line = failure?.error.slice(0, maxErrorLength) ?? status.advice;
+  if (line === undefined) return null;
+  const { kind, name, namespace } = id;
+  const causes = [job?.running?.startedAt, job?.cron?.requestedAt, job?.cron?.next, job?.runs[0]?.endedAt];
+  const item: Item = {
+    section: 'jobs',
+    revision,
+    timeMs: (failure?.endedAt ?? causes.find((time) => time && time.getTime() <= Date.now()))?.getTime() ?? null,
+    title: namespace + name,
+    href: hrefTo('jobs', { show: kind, prefix: namespace, job: name }),
+    badge: failure === null ? status : { tone: 'bad', text: 'Failed' },
+    lines: [line],
+  };
+  return kind === 'cron' || failure === null || isRecent(item) ? item : null;
+}
+
+/** Shards that have the same error share an item. */
+export function toLeaderItems(failing: readonly FailedElection[]): Item[] {
+  return groupFailures(failing).map(({ elections: [first, ...others] }) => ({
+    section: 'leaders',
+    // The record changes with each failure, so a dismissal lasts for the whole series.
+    revision: 0,
+    timeMs: first.since.getTime(),
+    title: others.length === 0 ? first.name : `${first.name} and ${others.length} more`,
+    href: hrefTo('locks', { kind: 'election', lock: first.name }),
+    badge: { tone: 'bad', text: 'Failing' },
+    lines: [first.error.slice(0, maxErrorLength)],
+  }));
+}

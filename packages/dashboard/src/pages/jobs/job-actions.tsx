@@ -1,6 +1,7 @@
+import { controlJob, deleteJob, type JobActionResult, requestRun, stopRun } from '@conclave/admin-tasks';
 import type { WriteOptions } from '@conclave/client';
-import { type Job, type JobCheck, type JobId, wholeJobKey } from '@conclave/client/internal';
-import { controlJob, deleteJob, type JobActionResult, requestRun, stopRun } from '@conclave/operator';
+import { type JobCheck, type JobId, wholeJobKey } from '@conclave/client/internal';
+import type { Job } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';

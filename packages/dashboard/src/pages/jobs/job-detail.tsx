@@ -1,4 +1,5 @@
-import { type Job, type JobId, type JobStatus, skipCauses, skipsNext, stringifyJson } from '@conclave/client/internal';
+import type { JobId } from '@conclave/client/internal';
+import { type Job, type JobStatus, skipCauses, skipsNext, stringifyJson } from '@conclave/formats';
 import type { ComponentChildren, JSX } from 'preact';
 import { useQuery } from '../../cluster/polling.ts';
 import { sessionText } from '../../cluster/sessions.tsx';

@@ -1,4 +1,5 @@
-import { assessJob, type JobId, type JobStatus, readJobs, type StoredJob } from '@conclave/client/internal';
+import { type JobId, readJobs, type StoredJob } from '@conclave/client/internal';
+import { assessJob, type JobStatus } from '@conclave/formats';
 import type { ReadonlySignal } from '@preact/signals';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';

@@ -1,4 +1,6 @@
-import { type JobId, limits, parseJobName } from '@conclave/client/internal';
+import type { JobId } from '@conclave/client/internal';
+import { parseJobName } from '@conclave/formats';
+import { limits } from '@conclave/protocol';
 
 /** The inverse of `wholeJobKey`. Returns `null` for any other key. */
 export function parseJobKey(key: string): JobId | null {

@@ -1,4 +1,5 @@
-import { type Job, type JobId, lastOutcome, wholeJobKey } from '@conclave/client/internal';
+import { type JobId, wholeJobKey } from '@conclave/client/internal';
+import { type Job, lastOutcome } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';

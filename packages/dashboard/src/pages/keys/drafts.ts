@@ -1,7 +1,7 @@
 // Unsaved edits live outside the editor, so they survive a visit to another key or page. Those of documents and
 // policies also survive a sign-in. Others are never stored in the browser, because their values can be secrets.
 import type { Entry } from '@conclave/client';
-import { configKeys } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { areEditsKept, edits, restored } from '../../auth/kept-edits.ts';
 import { client } from '../../cluster/connection.ts';

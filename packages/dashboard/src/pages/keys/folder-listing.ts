@@ -1,5 +1,5 @@
 import type { KeyEntry } from '@conclave/client';
-import { compareBytes } from '@conclave/client/internal';
+import { compareBytes } from '@conclave/formats';
 
 /** A direct child of a prefix: a key, or a folder that groups keys up to the next `/`. */
 export interface Item {

@@ -1,5 +1,5 @@
 import type { Entry } from '@conclave/client';
-import { configKeys, secretPaths } from '@conclave/config/internal';
+import { configKeys, secretPaths } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { Conflict } from '../../change-dialog.tsx';

@@ -1,7 +1,6 @@
-const encoder = new TextEncoder();
-const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-const lenient = new TextDecoder('utf-8', { ignoreBOM: true });
+import { toExactText, toText } from '@conclave/formats';
 
+const encoder = new TextEncoder();
 const hexPrefix = '0x';
 /** A name in hexadecimal, within any number of quotes. Text that looks like this is shown with one more pair. */
 const hexName = /^("*)0x(?:[\da-f]{2})*\1$/;
@@ -26,7 +25,7 @@ export function nameOfText(text: string): string {
 
 /** Returns the key with this name as text. Invalid UTF-8 becomes U+FFFD. */
 export function textOfName(name: string): string {
-  return lenient.decode(parseKey(name));
+  return toText(parseKey(name));
 }
 
 export function parseKey(name: string): Uint8Array {
@@ -37,10 +36,6 @@ export function parseKey(name: string): Uint8Array {
 
 /** Returns `null` if the bytes are not UTF-8 or could be mistaken for another key. */
 function readableText(bytes: Uint8Array): string | null {
-  try {
-    const text = strict.decode(bytes);
-    return ambiguous.test(text) || text.normalize() !== text ? null : text;
-  } catch {
-    return null;
-  }
+  const text = toExactText(bytes);
+  return text === null || ambiguous.test(text) || text.normalize() !== text ? null : text;
 }

@@ -1,6 +1,8 @@
 import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/admin';
-import { compareBytes, getCore, limits, rangeQuery } from '@conclave/client/internal';
+import { getCore } from '@conclave/client/internal';
+import { compareBytes } from '@conclave/formats';
+import { limits, rangeQuery } from '@conclave/protocol';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';

@@ -2,7 +2,6 @@ import type { Entry, WriteOptions } from '@conclave/client';
 import { pickCallOptions } from '@conclave/client/internal';
 import type { Policy, Release, SetResult } from '@conclave/config';
 import {
-  configKeys,
   describeApprover,
   isOpen,
   readStored,
@@ -10,6 +9,7 @@ import {
   requiresRelease,
   storePolicyAndEncrypt,
 } from '@conclave/config/internal';
+import { configKeys } from '@conclave/formats';
 import { signal } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';

@@ -1,4 +1,4 @@
-import { suggestName } from '@conclave/client/internal';
+import { suggestName } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
 import { outage } from '../../cluster/freshness.ts';

@@ -1,3 +1,5 @@
+import { messageOf } from '@conclave/formats';
+
 export type View = 'json' | 'text' | 'hex';
 
 const strict = new TextDecoder('utf-8', { fatal: true });
@@ -83,6 +85,6 @@ export function validateJson(value: Uint8Array): string | null {
     JSON.parse(strict.decode(value));
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }

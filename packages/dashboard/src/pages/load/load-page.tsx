@@ -1,4 +1,5 @@
-import { memberStats, type StatsSpan, statsSpans } from '@conclave/client/internal';
+import { memberStats } from '@conclave/client/internal';
+import { type MemberSample, type StatsSpan, statsSpans, type Timings } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -8,13 +9,13 @@ import { status } from '../../cluster/status.ts';
 import { Loading } from '../../connection-status.tsx';
 import { Segments } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';
+import { formatBytes, formatCompact, formatLatency } from '../../design/format.ts';
 import { SortHeader, useSort } from '../../design/sortable.tsx';
 import { formatTime } from '../../design/time.tsx';
 import { MemberLabel, memberColor } from '../../member-label.tsx';
 import { PageHead, Panel } from '../../panel.tsx';
 import { choiceOf, route, setParameter } from '../../router.ts';
 import { Chart } from './chart.tsx';
-import { type Measure, measures } from './measures.ts';
 import { buildPlot, findLeaderChanges, mergeSamples, type PlotRow, type Samples, toTableRows } from './samples.ts';
 
 const spans: Readonly<Record<StatsSpan, string>> = { minutes: '5 minutes', hours: '6 hours', day: '24 hours' };
@@ -198,3 +199,40 @@ function useSamples(span: StatsSpan, members: readonly number[]): Samples {
   }, [span, connectedMember, ids]);
   return samples;
 }
+
+/** Defines one chart on the Load page. */
+export interface Measure {
+  readonly title: string;
+  readonly select: (sample: MemberSample) => number | null;
+  /** An optional p50 series, drawn as a dotted line. */
+  readonly median?: (sample: MemberSample) => number | null;
+  readonly format: (value: number) => string;
+}
+
+type TimingName = 'writes' | 'reads' | 'syncs';
+
+function rate(count: (sample: MemberSample) => number): Measure['select'] {
+  return (sample) => (count(sample) * 1_000) / sample.periodMs;
+}
+
+function perSecond(value: number): string {
+  return `${formatCompact(value)}/s`;
+}
+
+function latency(name: TimingName): Pick<Measure, 'select' | 'median' | 'format'> {
+  const part = (field: keyof Timings) => (sample: MemberSample) => sample[name][field];
+  return { select: part('p99Us'), median: part('p50Us'), format: formatLatency };
+}
+
+export const measures: readonly Measure[] = [
+  { title: 'Writes', select: rate(({ writes }) => writes.count), format: perSecond },
+  { title: 'Write latency', ...latency('writes') },
+  { title: 'Reads', select: rate(({ reads }) => reads.count), format: perSecond },
+  { title: 'Read latency', ...latency('reads') },
+  { title: 'Disk sync', ...latency('syncs') },
+  { title: 'Events delivered', select: rate(({ events }) => events), format: perSecond },
+  { title: 'Requests rejected', select: rate(({ refused }) => refused), format: perSecond },
+  { title: 'Event loop lag', select: ({ loopLagUs }) => loopLagUs, format: formatLatency },
+  { title: 'Memory', select: ({ memoryBytes }) => memoryBytes, format: formatBytes },
+  { title: 'Connections', select: ({ connections }) => connections, format: formatCompact },
+];

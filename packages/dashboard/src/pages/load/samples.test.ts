@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberSample } from '@conclave/client/internal';
+import type { MemberSample } from '@conclave/protocol';
 import { buildPlot, findLeaderChanges, mergeSamples, toTableRows } from './samples.ts';
 
 function sample(atMs: number, events = 0): MemberSample {

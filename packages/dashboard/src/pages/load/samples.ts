@@ -1,4 +1,4 @@
-import type { MemberSample } from '@conclave/client/internal';
+import type { MemberSample } from '@conclave/protocol';
 
 export type Samples = ReadonlyMap<number, readonly MemberSample[]>;
 

@@ -1,4 +1,5 @@
-import { type LockFigures, type LockSpan, topLocks } from '@conclave/client/internal';
+import { topLocks } from '@conclave/client/internal';
+import type { LockFigures, LockSpan } from '@conclave/protocol';
 import type { ComponentChildren, JSX } from 'preact';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';

@@ -1,5 +1,6 @@
-import { isFailing, jobFolders, listEach } from '@conclave/client/internal';
-import { describeFailures, type FailedElection, groupFailures, parseFailedElection } from '@conclave/operator';
+import { describeFailures, type FailedElection, groupFailures, parseFailedElection } from '@conclave/admin-tasks';
+import { listEach } from '@conclave/client/internal';
+import { isFailing, jobFolders } from '@conclave/formats';
 import type { ReadonlySignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';

@@ -1,5 +1,5 @@
 import type { LockListing, LockRequestInfo } from '@conclave/client/admin';
-import { isJobLock } from '@conclave/client/internal';
+import { isJobLock } from '@conclave/formats';
 import type { JSX } from 'preact';
 import { linkToSession, ProcessName, sanitizeLabel } from '../../cluster/sessions.tsx';
 import { RowName } from '../../design/row-name.tsx';

@@ -1,6 +1,7 @@
+import { describeEpisode } from '@conclave/admin-tasks';
 import { inspectLock } from '@conclave/client/admin';
-import { inspectLockActivity, type LockActivity, type LockFigures, lockStatsLimits } from '@conclave/client/internal';
-import { describeEpisode } from '@conclave/operator';
+import { inspectLockActivity, type LockActivity } from '@conclave/client/internal';
+import { type LockFigures, lockStatsLimits } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';

@@ -1,6 +1,7 @@
 import type { CallOptions } from '@conclave/client';
 import { inspectLock, type LeaseInfo, type LockListing, listLocks } from '@conclave/client/admin';
-import { compareBytes, inspectLockActivity, leaseTimesLeft, listLostLocks } from '@conclave/client/internal';
+import { inspectLockActivity, leaseTimesLeft, listLostLocks } from '@conclave/client/internal';
+import { compareBytes } from '@conclave/formats';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { maxMatches, type Scan, useScan } from '../../cluster/polling.ts';

@@ -1,4 +1,4 @@
-import type { LockSpan } from '@conclave/client/internal';
+import type { LockSpan } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { Segments } from '../../design/controls.tsx';
 import { Clock, useNow } from '../../design/time.tsx';

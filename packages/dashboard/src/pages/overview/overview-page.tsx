@@ -1,7 +1,7 @@
+import { keepFairShares } from '@conclave/admin-tasks';
 import { listAuditEntries } from '@conclave/client/admin';
-import { initialRevision } from '@conclave/client/internal';
-import { configKeys } from '@conclave/config/internal';
-import { keepFairShares } from '@conclave/operator';
+import { configKeys } from '@conclave/formats';
+import { initialRevision } from '@conclave/protocol';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
 import { client, firstEndpoint } from '../../cluster/connection.ts';

@@ -1,5 +1,5 @@
 import { type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
-import { limits } from '@conclave/client/internal';
+import { limits } from '@conclave/protocol';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { isCovered } from '../../namespaces/coverage.ts';

@@ -1,4 +1,4 @@
-import type { TimelineEntry } from '@conclave/operator';
+import type { TimelineEntry } from '@conclave/admin-tasks';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { NoneFound } from '../../auth/no-permission.tsx';

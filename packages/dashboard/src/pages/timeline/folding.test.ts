@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { TimelineEntry } from '@conclave/operator';
+import type { TimelineEntry } from '@conclave/admin-tasks';
 import { type Fold, foldIncidents, foldSimilar } from './folding.ts';
 
 function lost(name: string, timeMs: number): TimelineEntry {

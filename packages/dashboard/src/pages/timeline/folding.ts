@@ -1,4 +1,4 @@
-import type { TimelineEntry } from '@conclave/operator';
+import type { TimelineEntry } from '@conclave/admin-tasks';
 
 /** Similar entries, newest first. */
 export type Fold = [newest: TimelineEntry, ...older: TimelineEntry[]];

@@ -1,5 +1,5 @@
+import { describeIncident, openTimeline, type Timeline } from '@conclave/admin-tasks';
 import { listIncidents } from '@conclave/client/internal';
-import { describeIncident, openTimeline, type Timeline } from '@conclave/operator';
 import { useRef } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';

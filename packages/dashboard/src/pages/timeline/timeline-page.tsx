@@ -1,4 +1,4 @@
-import { keepFairShares } from '@conclave/operator';
+import { keepFairShares } from '@conclave/admin-tasks';
 import type { JSX } from 'preact';
 import { Segments } from '../../design/controls.tsx';
 import { Cut } from '../../design/feedback.tsx';

@@ -1,5 +1,6 @@
 // Fills a cluster with one of everything that the dashboard can show or change.
 import { generateKeyPairSync } from 'node:crypto';
+import { createNamespace, requestRun } from '@conclave/admin-tasks';
 import { type Client, grantLease } from '@conclave/client';
 import {
   addMember,
@@ -21,7 +22,6 @@ import {
   updatePolicy,
 } from '@conclave/config';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import { createNamespace, requestRun } from '@conclave/operator';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { waitTimeoutMs } from '../team.ts';
 

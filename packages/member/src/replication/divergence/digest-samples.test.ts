@@ -80,9 +80,9 @@ test('digests after entries of different terms are not compared', () => {
 });
 
 test('a report with malformed or too many digests is rejected', () => {
-  const check = (samples: unknown) => () => packedMessages.report.digests(samples, 'digests');
+  const check = (samples: unknown) => () => packedMessages.report.digests.read(samples, 'digests');
   const sample = { index: 1, term: 1, digest: '0'.repeat(24) };
   assert.throws(check(Array.from({ length: 9 }, () => sample)), /digests has 9 items, the limit is 8/);
   assert.throws(check([{ ...sample, digest: '0'.repeat(1e6) }]), /digest must be 24 hexadecimal digits/);
-  assert.throws(check([{ ...sample, index: -1 }]), /index must be a non-negative safe integer, got -1/);
+  assert.throws(check([{ ...sample, index: -1 }]), /index must be an unsigned integer, got -1/);
 });

@@ -4,6 +4,7 @@ import {
   encodeOperation,
   fromErrorBody,
   type KeyRange,
+  type KeyValue,
   limits,
   type Mutate,
   ProtocolError,
@@ -15,7 +16,6 @@ import { admissionLimits } from '../../admission/limits.ts';
 import type { Call, CallOf, QueryCall, Reply, ResultReply } from '../calls.ts';
 import type { ServiceClient } from '../service-client.ts';
 import type { AsyncClient, ServingMember, WatchNotice } from './async-client.ts';
-import { sizeOfResult } from './result-size.ts';
 
 type ResultOf<Operation extends ClientOperation> = Extract<Result, { readonly type: Operation['type'] }>;
 
@@ -271,3 +271,20 @@ export class RequestScope {
 
 /** The service checks the size against the cluster's quota. */
 const encode = (operation: ClientOperation): Uint8Array => encodeOperation(operation, limits.maxRaisedOperationBytes);
+
+/** The memory that an entry takes besides its key and value. */
+export const entryOverheadBytes = 256;
+
+export const sizeOfEntry = ({ key, value }: KeyValue): number => entryOverheadBytes + key.length + (value?.length ?? 0);
+
+export function sizeOfEntries(entries: readonly KeyValue[]): number {
+  return entries.reduce((bytes, entry) => bytes + sizeOfEntry(entry), 0);
+}
+
+/** Returns the memory of the entries in a result. */
+export function sizeOfResult(result: Result): number {
+  if (result.type === 'txn') return result.results.reduce((bytes, each) => bytes + sizeOfResult(each), 0);
+  if (result.type === 'range') return sizeOfEntries(result.entries);
+  if (result.type === 'delete') return sizeOfEntries(result.previous);
+  return result.type === 'put' && result.previous !== null ? sizeOfEntry(result.previous) : 0;
+}

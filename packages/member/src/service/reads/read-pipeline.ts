@@ -1,4 +1,5 @@
-import { IdMap, ProtocolError } from '@conclave/protocol';
+import { IdMap } from '@conclave/formats';
+import { ProtocolError } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
 import { bounds } from '../../settings.ts';

@@ -1,5 +1,6 @@
 import type { MemberId } from '@conclave/core';
-import { type HoldRef, IdMap, type LeaseId } from '@conclave/protocol';
+import { IdMap } from '@conclave/formats';
+import type { HoldRef, LeaseId } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { Leadership, LocalLeader, MemberContext, TtlCallback } from '../../component.ts';
 import type { Cancel, Channel, Timers } from '../../environment.ts';

@@ -1,7 +1,7 @@
 import type { Entry, Index, Term } from '@conclave/core';
-import { IdMap } from '@conclave/protocol';
+import { IdMap } from '@conclave/formats';
 import type { Applied } from '@conclave/state-machine';
-import { broken } from '../../invariant.ts';
+import { broken } from '../../errors.ts';
 import type { RequestTrace } from '../request-trace.ts';
 import type { Completion, Mutation } from './mutation.ts';
 import type { Ending, LogPlace } from './pending-writes.ts';

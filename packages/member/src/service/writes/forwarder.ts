@@ -1,5 +1,6 @@
 import type { MemberId } from '@conclave/core';
-import { encodeCommand, IdMap, limits } from '@conclave/protocol';
+import { IdMap } from '@conclave/formats';
+import { encodeCommand, limits } from '@conclave/protocol';
 import type { MemberContext } from '../../component.ts';
 import type { Cancel } from '../../environment.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';

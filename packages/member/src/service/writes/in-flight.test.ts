@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stubContext } from '../../../testing/stubs.ts';
-import { InvariantError } from '../../invariant.ts';
+import { InvariantError } from '../../errors.ts';
 import { defaultTuning } from '../../tuning.ts';
 import { InFlight } from './in-flight.ts';
 

@@ -1,5 +1,5 @@
 import type { MemberContext } from '../../component.ts';
-import { broken } from '../../invariant.ts';
+import { broken } from '../../errors.ts';
 import type { Mutation } from './mutation.ts';
 
 type Load = Pick<Mutation, 'bytes' | 'worstCost'>;
@@ -139,8 +139,8 @@ export class InFlight {
   }
 
   /**
-   * Call it for the last of the entries that were just applied. The worst cost is only a formula, and the machine may be
-   * slow or busy. If committed entries wait for longer than estimated, there is less room for a while.
+   * Call it for the last of the entries that were just applied. The worst cost is only a formula, and the machine may
+   * be slow or busy. If committed entries wait for longer than estimated, there is less room for a while.
    */
   measureApplying({ backlogMs, deliveredMs }: Flight): void {
     const atMs = this.#context.clock.nowMs();

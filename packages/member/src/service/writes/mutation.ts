@@ -3,7 +3,7 @@ import type { Command, Flow, Operation, Outcome, ProtocolError } from '@conclave
 import type { Response } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import { copyViews } from '../../copy-views.ts';
-import { broken } from '../../invariant.ts';
+import { broken } from '../../errors.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { RequestTrace } from '../request-trace.ts';
 import type { Cost } from './worst-cost.ts';

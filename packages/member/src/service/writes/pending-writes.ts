@@ -2,9 +2,8 @@ import type { Index, MemberId, Term } from '@conclave/core';
 import { type ErrorCode, limits, ProtocolError } from '@conclave/protocol';
 import type { MemberContext } from '../../component.ts';
 import type { Clock } from '../../environment.ts';
-import { broken } from '../../invariant.ts';
+import { broken, reportUnexpected } from '../../errors.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
-import { reportUnexpected } from '../../request-error.ts';
 import type { ShareOfRoom } from './in-flight.ts';
 import type { Completion, Mutation } from './mutation.ts';
 import { worstCostOf } from './worst-cost.ts';
@@ -104,7 +103,7 @@ export class PendingWrites {
     return { code: 'DEADLINE_EXCEEDED', message: `the write did not complete before its deadline${cause}` };
   }
 
-  /** Logs a bug that keeps a write out of the log. If the member stopped instead, the write would go to the next one. */
+  /** Logs a bug that keeps a write out of the log. If the member stopped instead, the next one would get it. */
   reportBug(thrown: unknown): Refusal {
     reportUnexpected(this.#context, thrown, 'not-applied');
     return refusals.bug;

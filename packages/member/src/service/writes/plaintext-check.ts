@@ -1,19 +1,18 @@
 // Keeps plaintext secrets out of the log. The review of a write comes too late for that, because it follows a commit.
 // This check reads the policies of this member, which may lag. The review therefore repeats it.
+
 import {
-  type ClientOperation,
   configKeys,
   fieldOf,
   findPlaintext,
-  limits,
+  fromLatin1,
   marksOf,
   type Plaintext,
-  ProtocolError,
   parseUnambiguous,
-  printable,
-  type Txn,
-} from '@conclave/protocol';
-import { fromLatin1, mayBeManaged, type StateMachine, toLatin1 } from '@conclave/state-machine';
+  toLatin1,
+} from '@conclave/formats';
+import { type ClientOperation, limits, ProtocolError, printable, type Txn } from '@conclave/protocol';
+import { mayBeManaged, type StateMachine } from '@conclave/state-machine';
 import { encodeUtf8 } from '../../peers/wire.ts';
 
 type Keys = Pick<StateMachine, 'storedValue'>;

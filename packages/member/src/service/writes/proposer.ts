@@ -1,4 +1,5 @@
 import type { Failure, Index, MemberId, Proposal, ProposalId, Term } from '@conclave/core';
+import { IdMap } from '@conclave/formats';
 import {
   assertMutationEnabled,
   canShareEntry,
@@ -6,14 +7,13 @@ import {
   decodeGuarded,
   encodeEntryPayload,
   encodeOperation,
-  IdMap,
   isLeaderOperation,
   maxEntryCommands,
   type Operation,
   supportedLevels,
 } from '@conclave/protocol';
 import type { InternalProposer, LocalLeader, MemberContext, Timestamps } from '../../component.ts';
-import { broken } from '../../invariant.ts';
+import { broken } from '../../errors.ts';
 import type { Packed } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import type { Checkpointer } from '../../replication/checkpointer.ts';

@@ -11,7 +11,7 @@ import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
-import { toRequestError } from '../../request-error.ts';
+import { toRequestError } from '../../errors.ts';
 import { clientOf, type Mutation } from './mutation.ts';
 
 /** Receives a write with its verdict, with `null` if it no longer needs one, or with the error that ends it. */

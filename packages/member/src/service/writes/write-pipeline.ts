@@ -9,7 +9,7 @@ import {
 import type { Admission } from '../../admission/admission.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
 import type { Channel } from '../../environment.ts';
-import { broken } from '../../invariant.ts';
+import { broken } from '../../errors.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';

@@ -1,7 +1,7 @@
 import type { MemberId } from '@conclave/core';
 import type { Flow } from '@conclave/protocol';
 import { FairQueue } from '../../admission/fair-queue.ts';
-import { broken } from '../../invariant.ts';
+import { broken } from '../../errors.ts';
 import type { Tuning } from '../../tuning.ts';
 import type { Mutation, Origin, Writer } from './mutation.ts';
 

@@ -1,5 +1,6 @@
+import { fromLatin1 } from '@conclave/formats';
 import { type EpisodeHolder, lockStatsLimits } from '@conclave/protocol';
-import { fromLatin1, type LockTransition, lockKey, processIn } from '@conclave/state-machine';
+import { type LockTransition, lockKey, processIn } from '@conclave/state-machine';
 import type { InternalProposer, MemberContext } from '../../component.ts';
 import { endsHold, isTimeout } from './figures.ts';
 import { isLonger, OpenEpisode, patternKeyOf } from './open-episode.ts';

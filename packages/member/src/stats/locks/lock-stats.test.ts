@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index } from '@conclave/core';
+import { toLatin1 } from '@conclave/formats';
 import {
   encodeMetadata,
   type Grant,
@@ -12,7 +13,6 @@ import {
   type RankedLock,
   type TopLocksResult,
 } from '@conclave/protocol';
-import { toLatin1 } from '@conclave/state-machine';
 import { type Header, MachineMember } from '@conclave/state-machine/testing/member.ts';
 import {
   acquire,

@@ -1,10 +1,9 @@
 import type { Entry } from '@conclave/core';
+import { endOfPrefix, inFairOrder, toLatin1 } from '@conclave/formats';
 import {
   type ContentionEpisode,
   type EpisodesQuery,
   type EpisodesResult,
-  endOfPrefix,
-  inFairOrder,
   type LockActivityQuery,
   type LockActivityResult,
   type LockFigures,
@@ -19,16 +18,16 @@ import {
 import {
   type Applied,
   type Backlog,
+  isElection,
   isStandby,
   type LockTransition,
   lockKey,
   processIn,
-  toLatin1,
 } from '@conclave/state-machine';
 import { seesLock, type Viewer, visibleRequester } from '../../access/visibility.ts';
 import type { Component, MemberContext } from '../../component.ts';
-import { type Figures, isHarmful } from './figures.ts';
-import { LockMeters } from './lock-meters.ts';
+import { Histogram } from '../../meters.ts';
+import { endsHold, endsWait, type Figures, isHarmful, isLoss, isSameStep, isTimeout } from './figures.ts';
 import { patternKeyOf } from './open-episode.ts';
 import { patternOf, prefixOfPattern, widestPattern } from './pattern.ts';
 import { startOf } from './periods.ts';
@@ -242,4 +241,24 @@ function describe(viewer: Viewer, { figures, scope: { end, start } }: Summary): 
       visibleRequester(viewer, start, { ...holder, process: processIn(metadata) }, end),
     );
   return { grants: Math.max(0, grants), ...totals, holders: longest };
+}
+
+/** The lock metrics of one namespace, since the start of the member. */
+export class LockMeters {
+  readonly waits: Histogram = new Histogram();
+  readonly holds: Histogram = new Histogram();
+  timeouts = 0;
+  losses = 0;
+  #last: LockTransition | null = null;
+
+  count(transition: LockTransition, isOfStandby: boolean): void {
+    if (isSameStep(this.#last, transition)) return;
+    this.#last = transition;
+    if (isLoss(transition) && (!isOfStandby || isElection(transition.key))) this.losses++;
+    if (isOfStandby) return;
+    const ms = transition.atMs - transition.sinceMs;
+    if (isTimeout(transition)) this.timeouts++;
+    if (endsHold(transition)) this.holds.record(ms);
+    else if (transition.type === 'taken' || endsWait(transition)) this.waits.record(ms);
+  }
 }

@@ -1,5 +1,6 @@
+import { fromLatin1 } from '@conclave/formats';
 import type { ContentionEpisode, EpisodeHolder, LockName } from '@conclave/protocol';
-import { fromLatin1, lockKey, parseLockKey } from '@conclave/state-machine';
+import { lockKey, parseLockKey } from '@conclave/state-machine';
 
 /** Locks among which an episode looks for the one that suffers most. */
 const maxCandidates = 16;

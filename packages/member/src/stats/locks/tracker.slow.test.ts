@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { toLatin1 } from '@conclave/formats';
 import { encodeMetadata } from '@conclave/protocol';
-import { isStandby, type LockTransition, toLatin1 } from '@conclave/state-machine';
+import { isStandby, type LockTransition } from '@conclave/state-machine';
 import { Tracker } from './tracker.ts';
 
 setFlagsFromString('--expose-gc');

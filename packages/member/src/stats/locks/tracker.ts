@@ -1,4 +1,5 @@
-import { fromLatin1, isElection, type LockTransition, toLatin1 } from '@conclave/state-machine';
+import { fromLatin1, toLatin1 } from '@conclave/formats';
+import { isElection, type LockTransition } from '@conclave/state-machine';
 import { BoundedTable } from './bounded-table.ts';
 import { patternOf } from './pattern.ts';
 import { hourMs, startOf } from './periods.ts';

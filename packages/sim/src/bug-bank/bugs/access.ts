@@ -106,4 +106,4 @@ const planted: readonly Bug[] = [
 ];
 
 /** Bugs in access control, which show only while the rules change. */
-export const accessBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'changing rules' }));
+export const accessBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'changing rules' }));

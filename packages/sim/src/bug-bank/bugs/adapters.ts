@@ -69,6 +69,6 @@ const planted: readonly Bug[] = [
 
 export const adapterBugs: readonly Bug[] = planted.map((bug) => ({
   ...bug,
-  level: 'whole members',
+  mode: 'whole members',
   onlyWith: 'adapters',
 }));

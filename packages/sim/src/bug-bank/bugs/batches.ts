@@ -9,7 +9,7 @@ export const batchBugs: readonly Bug[] = [
     name: 'positions-reversed',
     what: 'a client gets the response of another command in the same entry',
     seenIn,
-    level: 'whole members',
+    mode: 'whole members',
     edits: [
       {
         file: proposer,
@@ -22,7 +22,7 @@ export const batchBugs: readonly Bug[] = [
     name: 'forwarded-position-lost',
     what: 'a forwarded write gets the response of the first command in its entry',
     seenIn,
-    level: 'whole members',
+    mode: 'whole members',
     edits: [
       {
         file: proposer,
@@ -35,7 +35,7 @@ export const batchBugs: readonly Bug[] = [
     name: 'waiters-dropped-with-first-response',
     what: 'only one write of a shared entry is completed',
     seenIn,
-    level: 'whole members',
+    mode: 'whole members',
     edits: [
       {
         file: 'member/src/service/writes/commit-waiters.ts',
@@ -48,7 +48,7 @@ export const batchBugs: readonly Bug[] = [
     name: 'events-of-first-command-only',
     what: 'watches miss all but the first put of a shared entry',
     seenIn,
-    level: 'whole members',
+    mode: 'whole members',
     edits: [
       {
         file: 'member/src/replication/applier.ts',
@@ -61,7 +61,7 @@ export const batchBugs: readonly Bug[] = [
     name: 'revocation-checked-once-per-entry',
     what: 'a revoked write takes effect if it is not the first command of its entry',
     seenIn,
-    level: 'changing rules',
+    mode: 'changing rules',
     edits: [
       {
         file: 'state-machine/src/apply.ts',

@@ -162,4 +162,4 @@ const planted: readonly Bug[] = [
 ];
 
 /** Bugs in reviews, releases and instances. Each invariant of a `--config` run catches at least one. */
-export const configBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'configuration' }));
+export const configBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'configuration' }));

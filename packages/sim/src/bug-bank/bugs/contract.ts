@@ -33,7 +33,7 @@ const planted: readonly Bug[] = [
     onlyWith: 'tasks',
     edits: [
       {
-        file: 'client/src/call/error.ts',
+        file: 'formats/src/errors.ts',
         find: "(code === 'LOCK_LOST' ? 'unknown' : 'not-applied')",
         replace: "'not-applied'",
       },
@@ -118,4 +118,4 @@ const planted: readonly Bug[] = [
   },
 ];
 
-export const contractBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));
+export const contractBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'whole members' }));

@@ -79,4 +79,4 @@ const planted: readonly Bug[] = [
   },
 ];
 
-export const divergenceBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));
+export const divergenceBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'whole members' }));

@@ -70,4 +70,4 @@ const planted: readonly Bug[] = [
   },
 ];
 
-export const leaderBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));
+export const leaderBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'whole members' }));

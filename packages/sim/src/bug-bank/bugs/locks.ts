@@ -112,7 +112,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/queue.ts',
-        find: 'findIndex((level) => level.priority <= priority)',
+        find: 'findIndex((tier) => tier.priority <= priority)',
         replace: 'findIndex(() => true)',
       },
     ],
@@ -275,8 +275,8 @@ const planted: readonly Bug[] = [
       },
       {
         file: 'client/src/session/hold.ts',
-        find: 'import type { SessionTtl }',
-        replace: 'import { SessionTtl }',
+        find: 'type SessionTtl }',
+        replace: 'SessionTtl }',
       },
     ],
   },
@@ -294,4 +294,4 @@ const planted: readonly Bug[] = [
   },
 ];
 
-export const lockBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));
+export const lockBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'whole members' }));

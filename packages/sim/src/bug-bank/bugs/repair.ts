@@ -89,4 +89,4 @@ const planted: readonly Bug[] = [
   },
 ];
 
-export const repairBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'repairs' }));
+export const repairBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'repairs' }));

@@ -30,6 +30,6 @@ const planted: readonly Bug[] = [
 /** Bugs that show only if a disk stalls for longer than a TTL. */
 export const stalledDiskBugs: readonly Bug[] = planted.map((bug) => ({
   ...bug,
-  level: 'whole members',
+  mode: 'whole members',
   onlyWith: 'disks that stall for good',
 }));

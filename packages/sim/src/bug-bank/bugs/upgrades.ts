@@ -51,6 +51,6 @@ const planted: readonly Bug[] = [
 
 export const upgradeBugs: readonly Bug[] = planted.map((bug) => ({
   ...bug,
-  level: 'whole members',
+  mode: 'whole members',
   onlyWith: 'upgrades',
 }));

@@ -281,4 +281,4 @@ const planted: readonly Bug[] = [
   },
 ];
 
-export const wholeBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));
+export const wholeBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, mode: 'whole members' }));

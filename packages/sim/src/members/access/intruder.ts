@@ -1,7 +1,7 @@
+import { electionKey } from '@conclave/formats';
 import {
   auditKey,
   type ClientMutation,
-  electionKey,
   encodeMetadata,
   encodeOperation,
   type KeyRange,

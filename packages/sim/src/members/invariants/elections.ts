@@ -1,4 +1,4 @@
-import { electionKey } from '@conclave/protocol';
+import { electionKey } from '@conclave/formats';
 import { assertInvariant } from '../../violation.ts';
 import type { LockEntry, LockHistory } from '../lock-history.ts';
 import type { LeaderRecord, MemberObserver, ObservedLeader } from '../observer.ts';

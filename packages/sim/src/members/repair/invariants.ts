@@ -1,6 +1,7 @@
 import { type Configuration, type MemberId, votersOf } from '@conclave/core';
+import { compareBytes } from '@conclave/formats';
 import type { Member } from '@conclave/member';
-import { compareBytes, hashJoinSecret, type MemberRepair } from '@conclave/protocol';
+import { hashJoinSecret, type MemberRepair } from '@conclave/protocol';
 import { assertInvariant } from '../../violation.ts';
 import type { MemberHost } from '../host.ts';
 import { joinCrypto } from '../join-crypto.ts';

@@ -1,2 +1,0 @@
-export { parsePemCertificates } from './pem.ts';
-export { checkServerIdentity, trustOptions } from './tls-client.ts';
