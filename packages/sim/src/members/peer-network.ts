@@ -61,6 +61,8 @@ export interface PeerWorld {
 /** TCP-like connections between members. Each channel is ordered, and a break loses the frames in flight. */
 export class PeerNetwork {
   readonly counts = { frames: 0, broken: 0, dropped: 0, admitted: 0, rejected: 0, clogged: 0 };
+  /** When the last stall of a bulk channel ends, which can be seconds after the faults have stopped. */
+  stalledUntilMs = 0;
   readonly #world: PeerWorld;
   readonly #links: NetworkPath[] = [];
   /** Keyed by `from * maxMembers + to`. */
@@ -173,6 +175,7 @@ export class PeerNetwork {
       this.counts.clogged++;
       const { arrivesAt } = random.pick(link.sides);
       arrivesAt.bulk = Math.max(arrivesAt.bulk, scheduler.now + random.between(0, maxBulkStallMs));
+      this.stalledUntilMs = Math.max(this.stalledUntilMs, arrivesAt.bulk);
     });
   }
 

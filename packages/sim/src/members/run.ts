@@ -374,7 +374,7 @@ export class MemberRun {
 
   /** Checks liveness: every client can write and read, all locks drain, and all watchers and members catch up. */
   heal(): void {
-    this.#shards.finish(this.runUntil);
+    this.#shards.finish(this.runUntil, this.#network.stalledUntilMs);
     const repair = this.#repair;
     if (repair !== undefined) {
       const unfinished = (): string[] => repair.unfinished;

@@ -49,8 +49,8 @@ export class Shards implements MemberObserver {
   /** Sessions whose permit an operator has taken, which does not end their shards at the same moment. */
   readonly #withoutPermit = new Set<number>();
   #isStopped = false;
-  /** A new leader starts every TTL anew, so an election counts as the last fault. */
-  #electedMs = 0;
+  /** A new leader starts every TTL anew, so an election counts as a fault. So does a link while it is stalled. */
+  #lastFaultMs = 0;
 
   constructor(world: World) {
     const { access, clients, config, repair } = world.settings;
@@ -76,7 +76,7 @@ export class Shards implements MemberObserver {
   }
 
   onApply({ atMs, entry }: AppliedCommand): void {
-    if (entry.kind === EntryKind.Noop) this.#electedMs = atMs;
+    if (entry.kind === EntryKind.Noop) this.#lastFaultMs = Math.max(this.#lastFaultMs, atMs);
   }
 
   onLockChange({ steps }: LockEntry): void {
@@ -123,8 +123,9 @@ export class Shards implements MemberObserver {
   }
 
   /** Checks that the shards spread evenly, and that they move within a TTL when an owner freezes. Then stops them. */
-  finish(runUntil: (timeMs: number) => void): void {
+  finish(runUntil: (timeMs: number) => void, stalledUntilMs: number): void {
     if (this.#count === 0) return;
+    this.#lastFaultMs = Math.max(this.#lastFaultMs, stalledUntilMs);
     this.#isStopped = true;
     const alive = this.#instances.filter(({ client }) => client.process.isAlive);
     this.#await(runUntil, healingMs, alive);
@@ -151,7 +152,7 @@ export class Shards implements MemberObserver {
       instances.map((each) => `${each.client.name} has ${shareOf(each)} of ${each.count}`).join(', ');
     for (const startMs = scheduler.now; !instances.some(isSpread); runUntil(scheduler.now + checkMs))
       assertInvariant(
-        scheduler.now < Math.max(startMs, this.#electedMs) + limitMs,
+        scheduler.now < Math.max(startMs, this.#lastFaultMs) + limitMs,
         'every shard has an owner',
         () => `after ${limitMs} ms, ${describe()}`,
       );
