@@ -43,6 +43,6 @@ test('a flag accepts every duration that is printed, and reads about the same ti
   for (let ms = 0.7; ms < 1e12; ms *= 1.07) {
     const text = formatElapsed(ms);
     assert.ok(Math.abs(parseDuration(text) - ms) <= Math.max(0.5, ms / 10), `${ms} was printed as ${text}`);
-    assert.equal(parseDuration(formatDuration(Math.round(ms))), Math.round(ms));
+    assert.equal(parseDuration(formatDuration(ms)), Math.round(ms));
   }
 });

@@ -14,7 +14,8 @@ export function parseDuration(text: string): number {
 }
 
 /** The inverse of `parseDuration`. */
-export function formatDuration(ms: number): string {
+export function formatDuration(exactMs: number): string {
+  const ms = Math.round(exactMs);
   const [unit, unitMs] = Object.entries(unitsMs).find(([, size]) => size <= ms) ?? [];
   if (unitMs === undefined) return '0';
   return `${Math.floor(ms / unitMs)}${unit}${ms % unitMs === 0 ? '' : formatDuration(ms % unitMs)}`;

@@ -1,7 +1,7 @@
 import { grantLease, renewLease } from '@conclave/client';
 import { type LeaseInfo, listLeaseKeys, listLeases } from '@conclave/client/admin';
 import { leaseTimesLeft } from '@conclave/client/internal';
-import { formatDuration } from '@conclave/formats';
+import { formatDuration, formatElapsed } from '@conclave/formats';
 import { limits } from '@conclave/protocol';
 import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
@@ -53,8 +53,13 @@ const list = command({
         return remainingMs === null ? [] : { id, ttlMs, remainingMs, keys };
       });
     });
-    const rows = leases.map(({ id, keys, remainingMs, ttlMs }) => [id, ttlMs, remainingMs, keys]);
-    report(flags, { leases }, [['ID', 'TTL MS', 'REMAINING MS', 'KEYS'], ...rows]);
+    const rows = leases.map(({ id, keys, remainingMs, ttlMs }) => [
+      id,
+      formatDuration(ttlMs),
+      formatElapsed(remainingMs),
+      keys,
+    ]);
+    report(flags, { leases }, [['ID', 'TTL', 'REMAINING', 'KEYS'], ...rows]);
   },
 });
 
@@ -73,7 +78,7 @@ const inspect = command({
       report(flags, { id, ttlMs, remainingMs, keys, attached: attached.map(jsonKey) }, [
         ['lease', id],
         ['ttl', formatDuration(ttlMs)],
-        ['remaining', formatDuration(remainingMs)],
+        ['remaining', formatElapsed(remainingMs)],
         ['keys', keys],
         ...attached.map((key) => ['', formatKey(key)]),
       ]);

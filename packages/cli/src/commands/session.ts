@@ -17,9 +17,9 @@ const list = command({
   async run(flags) {
     const sessions = await withClient(flags, async ({ call, client }) => Array.fromAsync(listSessions(client, call)));
     const rows = sessions.map(({ holds, id, keys, metadata, owner, ttlMs }) => {
-      return [id, ttlMs, keys, holds, owner, formatMetadata(metadata)];
+      return [id, formatDuration(ttlMs), keys, holds, owner, formatMetadata(metadata)];
     });
-    const header = ['ID', 'TTL MS', 'KEYS', 'HOLDS', 'PRINCIPAL', 'CLIENT'];
+    const header = ['ID', 'TTL', 'KEYS', 'HOLDS', 'PRINCIPAL', 'CLIENT'];
     report(flags, { sessions: sessions.map(jsonSession) }, [header, ...rows]);
   },
 });

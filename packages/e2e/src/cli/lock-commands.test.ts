@@ -66,7 +66,7 @@ test('session list and inspect print the metadata, and session revoke notifies t
     (sessions as (typeof shown)[]).find(({ id }) => id === session.id),
     shown,
   );
-  assert.match((await run('session', 'list')).stdout, new RegExp(`^${session.id} +60000 +1 +1 +- +app=billing$`, 'm'));
+  assert.match((await run('session', 'list')).stdout, new RegExp(`^${session.id} +1m +1 +1 +- +app=billing$`, 'm'));
   const ended = await json('session', 'revoke', `${session.id}`, '--reason', 'stuck');
   assert.deepEqual(ended, { id: session.id, revoked: true });
   await waitFor(

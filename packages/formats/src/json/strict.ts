@@ -6,12 +6,21 @@ import { parseJson } from './exact.ts';
 /** Its message completes a sentence about the text, and never quotes a value. */
 export class JsonError extends SyntaxError {
   readonly problem: 'limit' | 'syntax' | 'repeated';
+  readonly #detail: string;
 
-  constructor(problem: JsonError['problem'], message: string) {
+  constructor(problem: JsonError['problem'], message: string, detail = '') {
     super(message);
     this.problem = problem;
+    this.#detail = detail;
+  }
+
+  /** Adds the parser's own words, which can quote the text. Show it only to whoever has sent that. */
+  get detailedMessage(): string {
+    return this.#detail === '' ? this.message : `${this.message}: ${this.#detail}`;
   }
 }
+
+const maxShownCharacters = 64;
 
 interface JsonRules {
   /** Array items and fields. Default: no limit. */
@@ -37,11 +46,12 @@ export function parseStrictJson(json: Uint8Array, rules: JsonRules = {}): unknow
     // V8 gives either a position or an excerpt, which may be secret.
     const position = /^[^"]* at position (\d+)/.exec((error as Error).message)?.[1];
     const line = position === undefined ? '' : ` in line ${text.slice(0, Number(position)).split('\n').length}`;
-    throw new JsonError('syntax', `is not valid JSON${line}`);
+    throw new JsonError('syntax', `is not valid JSON${line}`, (error as Error).message);
   }
   const repeated = allowsRepeats ? null : findRepeatedField(text);
-  if (repeated !== null) throw new JsonError('repeated', `has the field ${JSON.stringify(repeated)} twice`);
-  return value;
+  if (repeated === null) return value;
+  const shown = repeated.length > maxShownCharacters ? `${repeated.slice(0, maxShownCharacters)}…` : repeated;
+  throw new JsonError('repeated', `has the field ${JSON.stringify(shown)} twice`);
 }
 
 const [quote, backslash, comma, openArray, closeArray, openObject, closeObject] = Array.from('"\\,[]{}', (character) =>

@@ -66,6 +66,8 @@ test('an idempotency key that is given twice, empty, or too long is an error', (
 test('an invalid body is an error that names the problem', () => {
   for (const [json, message] of [
     ['', /^the body is not valid JSON/],
+    ['{"value":x}', /^the body is not valid JSON: Unexpected token 'x'/],
+    [`{"${'a'.repeat(5_000)}":1,"${'a'.repeat(5_000)}":1}`, /^the body has the field "a{64}…" twice$/],
     ['"a"', /^the body must be a JSON object, got "a"/],
     ['[]', /^the body must be a JSON object/],
     ['null', /^the body must be a JSON object, got null/],

@@ -1,7 +1,7 @@
 // Parses the parts of an API request. Parsing is strict, because a lenient parser could turn a typo into a request for
 // other keys. All functions throw ProtocolError.
 
-import { isObject, parseStrictJson } from '@conclave/formats';
+import { isObject, type JsonError, parseStrictJson } from '@conclave/formats';
 import { ProtocolError } from '@conclave/protocol';
 import type * as z from 'zod';
 import type { HttpExchange } from './exchange.ts';
@@ -48,7 +48,7 @@ export function parseBody<Schema extends z.ZodObject>(schema: Schema, json: Uint
   try {
     body = parseStrictJson(json, { maxItems: maxJsonValues, keepsDigits: false });
   } catch (error) {
-    throw invalid(`the body ${(error as Error).message}`);
+    throw invalid(`the body ${(error as JsonError).detailedMessage}`);
   }
   if (isObject(body)) return validate(schema, body);
   throw invalid(`the body must be a JSON object, got ${formatValue(body)}`);

@@ -1,6 +1,7 @@
 // Clients that run `runShards` throughout the faults. Some of them have another count.
 import { runShards, type ShardContext } from '@conclave/client/jobs';
 import { EntryKind } from '@conclave/core';
+import { defaultTuning } from '@conclave/member';
 import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import { expectedError } from './calls.ts';
@@ -133,7 +134,9 @@ export class Shards implements MemberObserver {
     const peers = alive.filter((each) => each !== victim && each.count === victim.count);
     if (peers.length > 0) {
       victim.client.pause(Number.POSITIVE_INFINITY);
-      this.#await(runUntil, victim.client.ttlMs + takeoverMs, peers);
+      // Some runs allow only one expiry for each heartbeat, so the victim's can wait for all others.
+      const isThrottled = this.#world.settings.tuning.maxLeasesPerSecond < defaultTuning.maxLeasesPerSecond;
+      this.#await(runUntil, isThrottled ? healingMs : victim.client.ttlMs + takeoverMs, peers);
       this.counts.shardTakeovers++;
       victim.client.process.resume();
     }

@@ -26,7 +26,7 @@ interface WriteDependencies extends ProposerDependencies {
 }
 
 /**
- * The path of a write, and each place where it can wait. A member that leads takes the right half for its own clients.
+ * The path of a write, and each place where it can wait.
  *
  * ```text
  *     the member that has the client                   the leader
@@ -35,16 +35,18 @@ interface WriteDependencies extends ProposerDependencies {
  *                                 │ PendingWrites.submit
  *                                 ▼
  *     ┌─────────────────────► (3) queued               (5) queued ◄── the leader's own commands
- *     │                           │ Forwarder           ▲    │ Proposer
- *     │                           ▼                     │    ▼
- *     ├──── lost or declined  (4) forwarded ── forward ─┘  proposing ─► Raft ─► a majority's disks
- *     │                           │ ◄──────── proposed ──────┘                           │
+ *     │                           │ Forwarder           ▲    │ ▲ Raft cannot take it now
+ *     │                           ▼                     │    ▼ │
+ *     ├── lost, another leader (4) forwarded ─ forward ─┘  proposing ─► Raft ─► a majority's disks
+ *     │                           │ ◄──────── proposed ──────┘ Proposer                  │
  *     │                           ▼ ClientWrites                                         │
  *     ├── overwritten, revoked (6) logged ◄──────────── committed, then applied ─────────┘
  *     │                           │    │
  *     └────────── (7) reviewing ◄─┘    ▼ PendingWrites.end
  *                                  (8) Outbox ─► socket
  * ```
+ *
+ * Each member has one queue. For a client of the leader, 3 and 5 are therefore the same place, and 4 is skipped.
  *
  * | Place | Waits for | So that |
  * |---|---|---|
@@ -57,7 +59,8 @@ interface WriteDependencies extends ProposerDependencies {
  * | 7 | Its client's turn at the validator | Managed configuration enters the log with a verdict |
  * | 8 | The client to read | A slow reader costs only its own share of the memory |
  *
- * A write in 3 to 7 fails at its deadline. `Mutation.moveTo` checks every step.
+ * A write in 3 to 7 fails at its deadline. It also fails if the leader refuses it, or if it is lost and a retry could
+ * apply it twice. `Mutation.moveTo` checks every step.
  */
 export class WritePipeline implements ProposalSource {
   readonly pending: PendingWrites;
