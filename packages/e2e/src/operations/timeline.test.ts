@@ -145,7 +145,7 @@ test('a run that holds up a firing is in the timeline while it hangs, and afterw
   ]);
   await cluster.sleep(8_000);
   assert.deepEqual(await linesOf(client), [
-    '|warn|A run of the job rollup held up the next one|On web, where it took 12 s.',
+    '|warn|A run of the job rollup held up the next one|On web, where it took 12s.',
   ]);
 });
 
