@@ -84,7 +84,7 @@ test('a stack trace names the original functions, and with source maps their Typ
   const trace = (...flags: string[]): string =>
     run(process.execPath, [...flags, '--input-type=module', '--eval', program], project);
   assert.match(trace(), /at checkOptions .*client\/bundle\//);
-  assert.match(trace('--enable-source-maps'), /at checkOptions .*client\/src\/call\/argument\.ts:\d+/);
+  assert.match(trace('--enable-source-maps'), /at checkOptions .*formats\/src\/arguments\/rules\.ts:\d+/);
 });
 
 test('every entry point of every package can be imported and required', () => {
