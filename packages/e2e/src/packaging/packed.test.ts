@@ -161,6 +161,7 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
       module: 'node16',
       types: ['node'],
       typeRoots: [join(root, 'node_modules/@types')],
+      paths: { 'drizzle-orm/*': [join(root, 'packages/e2e/node_modules/drizzle-orm/*/index.d.ts')] },
       files: ['uses.ts', 'all.ts', ...new Set(writeSamples())],
     },
     bundler: { module: 'esnext', moduleResolution: 'bundler', types: [], files: ['uses.ts'] },
@@ -173,8 +174,8 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
       encoding: 'utf8',
     });
     assert.deepEqual({ signal, stderr }, { signal: null, stderr: '' });
-    // OpenFeature's own declarations do not compile with those of Node.js 26.
-    assert.equal(stdout.replace(/^node_modules\/@openfeature\/server-sdk\/.*\n( .*\n)*/m, ''), '');
+    // The declarations of OpenFeature and Drizzle have errors of their own.
+    assert.equal(stdout.replaceAll(/^\S*node_modules\/(@openfeature\/server-sdk|drizzle-orm)\/.*\n( .*\n)*/gm, ''), '');
   }
 });
 
