@@ -1,4 +1,5 @@
-// What `conclave check` finds in applications. With `isWaiting` it is only a note, which holds up no member's restart.
+// Checks documents, elections and locks for `conclave check`. With `isWaiting`, each finding is only a note, because a
+// problem in an application must not hold up the restart of a member.
 import { groupFailures, listFailingElections } from '@conclave/admin-tasks';
 import { inspectLock, whoami } from '@conclave/client/admin';
 import { type Episode, listEpisodes, listNamespaces } from '@conclave/client/internal';

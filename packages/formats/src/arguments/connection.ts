@@ -1,4 +1,4 @@
-// What the SDK and the command line check before they connect.
+// Checks the options of a connection, for the SDK and the command line.
 import { ConclaveError } from '../errors.ts';
 import { sizeLimits } from '../size-limits.ts';
 import { type Rule, textRecord } from './rules.ts';

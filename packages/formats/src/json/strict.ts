@@ -14,7 +14,7 @@ export class JsonError extends SyntaxError {
     this.#detail = detail;
   }
 
-  /** Adds the parser's own words, which can quote the text. Show it only to whoever has sent that. */
+  /** Includes the message of `JSON.parse`, which can quote the input. Show it only to the sender of the input. */
   get detailedMessage(): string {
     return this.#detail === '' ? this.message : `${this.message}: ${this.#detail}`;
   }

@@ -85,7 +85,7 @@ export class InFlight {
       Math.max(bytes / roomBytes, worstCost.workMs / roomMs, worstCost.memoryBytes / roomMemoryBytes);
   }
 
-  /** What the network delivers in one election timeout (docs/decisions/send-window.md). */
+  /** The bytes that the network can deliver in one election timeout (docs/decisions/send-window.md). */
   get #sendWindowBytes(): number {
     const { max, min } = this.#context.tuning.sendWindowBytes;
     return Math.min(min + this.#provenBytes, max);

@@ -119,7 +119,7 @@ export class Mutation {
     if (--this.#unresolvedAttempts < 0) broken('an attempt to write was ruled out twice');
   }
 
-  /** What a failure must tell the client. */
+  /** Tells the client of a failed write whether it may still have been applied. */
   get outcome(): Outcome {
     return this.#unresolvedAttempts > 0 ? 'unknown' : 'not-applied';
   }

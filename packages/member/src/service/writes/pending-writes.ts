@@ -22,7 +22,7 @@ interface Refusal {
   readonly details?: ProtocolError['details'];
 }
 
-/** A client's write ends with its response. Any other write ends with its place, because nobody waits for it here. */
+/** A local client's write ends once it is applied. Forwarded and internal writes end once they are in the log. */
 export type Ending = Completion | LogPlace | Refusal;
 
 export const refusals = {
