@@ -62,5 +62,6 @@ test('a refusal quotes the numbers of the schema as they are', async () => {
 test('a schema with too many divisors is refused only for a long number', async () => {
   const schema = JSON.stringify({ anyOf: Array.from({ length: 8 }, (_, i) => ({ multipleOf: i + 2 })) });
   assert.equal(await problemOf(schema, '4'), null);
+  assert.equal(await problemOf(schema, '"550e8400-e29b-41d4-a716-446655440000"'), null);
   assert.match(`${await problemOf(schema, '9007199254740994')}`, /more than 7 different multipleOf/);
 });

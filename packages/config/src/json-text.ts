@@ -121,8 +121,11 @@ export function stepsOf(path: string): string[] {
   return steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
-/** A number keeps its value in JavaScript, unless it has over 15 digits or is near the limits. */
-export const mayBeRounded: RegExp = /[\d.]{16}|\de[+-]?\d{3}/i;
+/**
+ * A number keeps its value in JavaScript, unless it has over 15 digits or is near the limits. This looks only where a
+ * number can start, because most UUIDs and hashes contain something like `1e234`.
+ */
+export const mayBeRounded: RegExp = /(?:^|[\s,:[])-?(?:[\d.]{16}|[\d.]{1,15}e[+-]?\d{3})/i;
 
 const numeral = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 

@@ -39,9 +39,10 @@ export function* fromJson(
 }
 
 function findEnds(body: Buffer, maxFields: number): Uint32Array {
-  const ends = scanJson(body, maxFields, maxJsonDepth);
-  if (ends === 'items') throw tooManyFields(maxFields);
-  if (ends === 'depth') throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
+  const scan = scanJson(body, maxFields, maxJsonDepth);
+  if (scan === 'items') throw tooManyFields(maxFields);
+  if (scan === 'depth') throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
+  const { ends } = scan;
   return Uint32Array.from(ends);
 }
 

@@ -48,33 +48,51 @@ export function parseStrictJson(json: Uint8Array, rules: JsonRules = {}): unknow
     const line = position === undefined ? '' : ` in line ${text.slice(0, Number(position)).split('\n').length}`;
     throw new JsonError('syntax', `is not valid JSON${line}`, (error as Error).message);
   }
-  const repeated = allowsRepeats ? null : findRepeatedField(text);
+  // Counting is several times faster than comparing the names.
+  const repeated = allowsRepeats || countFields(value) === scan.fields ? null : findRepeatedField(text);
   if (repeated === null) return value;
   const shown = repeated.length > maxShownCharacters ? `${repeated.slice(0, maxShownCharacters)}…` : repeated;
   throw new JsonError('repeated', `has the field ${JSON.stringify(shown)} twice`);
 }
 
-const [quote, backslash, comma, openArray, closeArray, openObject, closeObject] = Array.from('"\\,[]{}', (character) =>
-  character.charCodeAt(0),
+/** The depth of `value` must be limited. */
+function countFields(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  const parts: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
+  let count = parts === value ? 0 : parts.length;
+  for (const part of parts) count += countFields(part);
+  return count;
+}
+
+interface JsonScan {
+  /** The end of each top-level object or array. */
+  readonly ends: readonly number[];
+  readonly fields: number;
+}
+
+const [quote, backslash, colon, comma, openArray, closeArray, openObject, closeObject] = Array.from(
+  '"\\:,[]{}',
+  (character) => character.charCodeAt(0),
 );
 
 /**
  * Checks the size of UTF-8 JSON before `JSON.parse`, which cannot be interrupted, and takes far longer for brackets
- * than for a string. Returns the limit that the text exceeds, or else the end of each top-level object or array.
+ * than for a string. Returns the limit that the text exceeds, if any.
  */
-export function scanJson(json: Uint8Array, maxItems: number, maxDepth: number): number[] | 'items' | 'depth' {
+export function scanJson(json: Uint8Array, maxItems: number, maxDepth: number): JsonScan | 'items' | 'depth' {
   const ends: number[] = [];
-  let [depth, items, isInString] = [0, 0, false];
+  let [depth, items, fields, isInString] = [0, 0, 0, false];
   for (let i = 0; i < json.length; i++) {
     const byte = json[i];
     if (byte === quote) isInString = !isInString;
     else if (isInString) i += byte === backslash ? 1 : 0;
+    else if (byte === colon) fields++;
     else if (byte === openArray || byte === openObject || byte === comma) {
       if (++items > maxItems) return 'items';
       if (byte !== comma && ++depth > maxDepth) return 'depth';
     } else if ((byte === closeArray || byte === closeObject) && --depth === 0) ends.push(i + 1);
   }
-  return ends;
+  return { ends, fields };
 }
 
 /**
