@@ -17,10 +17,11 @@ export async function createNamespace(
   client: Client,
   namespace: string,
   { rolePrefix: chosen, ...write }: CreateNamespaceOptions = {},
-): Promise<{ readonly roles: NamespaceRoles; readonly changed: boolean }> {
+): Promise<{ readonly rolePrefix: string; readonly roles: NamespaceRoles; readonly changed: boolean }> {
   const problem = findNamespaceProblem(namespace);
   if (problem !== null) throw new ConclaveError('INVALID_ARGUMENT', `${problem}, got ${JSON.stringify(namespace)}`);
   const existing = (await listNamespaces(client, pickCallOptions(write))).find(({ prefix }) => prefix === namespace);
   const rolePrefix = chosen ?? existing?.rolePrefix ?? (namespace.match(/[\da-z]+/gi) ?? []).join('-');
-  return { roles: namespaceRoles(rolePrefix), changed: await setNamespace(client, namespace, rolePrefix, write) };
+  const changed = await setNamespace(client, namespace, rolePrefix, write);
+  return { rolePrefix, roles: namespaceRoles(rolePrefix), changed };
 }

@@ -14,7 +14,7 @@ export {
 export { connectedMember } from './admin/members.ts';
 export { listNamespaces, listNamespacesInUse, type NamespaceInfo, setNamespace } from './admin/namespaces.ts';
 export { perform } from './admin/perform.ts';
-export { type AccessRules, getAccessRules, type RuleChangeOptions } from './admin/rules.ts';
+export { type AccessRules, getAccessRules, listNamespaceRoles, type RuleChangeOptions } from './admin/rules.ts';
 export { clusterHealth, inspectMember, memberStats, snapshotDeliveries, watchStats } from './admin/stats.ts';
 export { compileGrants } from './admin/whoami.ts';
 export { CallGroup } from './bulk/call-group.ts';

@@ -1,6 +1,5 @@
 import { createNamespace } from '@conclave/admin-tasks';
-import { listRoles } from '@conclave/client/admin';
-import { listNamespaces, type NamespaceInfo, setNamespace } from '@conclave/client/internal';
+import { listNamespaceRoles, listNamespaces, type NamespaceInfo, setNamespace } from '@conclave/client/internal';
 import { configKeys, suggestName } from '@conclave/formats';
 import { namespaceRoles } from '@conclave/protocol';
 import { type Connection, clientFlags, reason, withClient } from '../client.ts';
@@ -27,7 +26,7 @@ const create = command({
   async run(flags, prefix) {
     const { changed, names, roles } = await withClient(flags, async ({ call, client, write }) => {
       const created = await createNamespace(client, prefix, { ...write, rolePrefix: flags.rolePrefix });
-      return { ...created, names: await keepDerived({ call, client }, Object.values(created.roles)) };
+      return { ...created, names: await listNamespaceRoles(client, created.rolePrefix, call) };
     });
     report(
       flags,
@@ -82,7 +81,7 @@ const remove = command({
   async run(flags, prefix) {
     await withClient(flags, async ({ call, client, write }) => {
       const { rolePrefix } = await findNamespace({ call, client }, prefix);
-      const deletedRoles = await keepDerived({ call, client }, Object.values(namespaceRoles(rolePrefix)));
+      const deletedRoles = await listNamespaceRoles(client, rolePrefix, call);
       const count = await countKeys({ call, client }, prefix);
       const [keys, loss] = [formatCount(count, 'key'), 'its quota and its history'];
       if (count > 0 && !flags.keepKeys)
@@ -108,12 +107,6 @@ async function findNamespace({ call, client }: Connection, prefix: string): Prom
   if (found !== undefined) return found;
   const known = all.map((info) => info.prefix);
   throw new NegativeResult(`there is no namespace ${prefix} that you may see${suggestName(prefix, known)}`);
-}
-
-/** A namespace has no reader at level 1, nor while a role that an admin defined at that level has the name. */
-async function keepDerived({ call, client }: Connection, names: readonly string[]): Promise<string[]> {
-  const roles = await listRoles(client, call);
-  return names.filter((name) => roles.some((role) => role.builtIn && role.name === name));
 }
 
 /** Includes the records of documents, because a document can have a proposal before it has a value. */

@@ -23,6 +23,7 @@ import {
 import {
   type AccessMode,
   builtInRoles,
+  deriveRoleNames,
   deriveRoles,
   type Issuer,
   limits,
@@ -191,6 +192,15 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
       return (roles ??= describeRoles(result.roles, result.namespaces, level));
     },
   };
+}
+
+/** Returns the names of the roles that a namespace has. Unlike `listRoles`, it derives those of no other namespace. */
+export async function listNamespaceRoles(client: Client, rolePrefix: string, options: CallOptions): Promise<string[]> {
+  const { result } = await getCore(client).query('listNamespaceRoles', { type: 'rules' }, options);
+  const { level } = await client.status(options);
+  const namespace = result.namespaces.find((each) => each.rolePrefix === rolePrefix);
+  const names = namespace === undefined ? [] : deriveRoleNames(namespace, level);
+  return names.filter((name) => !result.roles.some((role) => role.name === name));
 }
 
 /** A stored role hides a derived one with its name. */
