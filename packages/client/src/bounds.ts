@@ -101,6 +101,8 @@ export const bounds = {
   maxRememberedBlocks: 64,
   /** Default `maxBufferedBytes` of a watch. */
   watchBufferBytes: 1_048_576,
+  /** Large values that all watches of a client keep, so that the next ones can arrive as differences. */
+  maxWatchBaseBytes: 16_777_216,
   /** Default `progressMs` of a watch. */
   watchProgressMs: 5_000,
   /** Default `maxBytes` of a mirror. */

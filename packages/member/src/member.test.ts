@@ -21,6 +21,7 @@ test('a write through any member is read through any other, and a watch sees it'
   const clients = await clientsOf(context);
   clients[2].send({
     type: 'watchCreate',
+    isPacked: null,
     watch: 1,
     selectors: [{ key: bytes('k'), end: bytes('l') }],
     from: { at: 'revision', revision: 1 },

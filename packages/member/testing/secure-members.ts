@@ -23,7 +23,15 @@ export function grant(permission: Permission, text?: string): Grant {
 /** Builds a `watchCreate` for `RawClient.request`. */
 export function watch(...selectors: readonly KeyRange[]): (id: number) => WatchCreate {
   const options = { keysOnly: false, previous: false, events: 'all', progressMs: null, onCompaction: 'error' } as const;
-  return (id) => ({ type: 'watchCreate', watch: id, selectors, from: { at: 'now' }, creditBytes: 65_536, ...options });
+  return (id) => ({
+    type: 'watchCreate',
+    isPacked: null,
+    watch: id,
+    selectors,
+    from: { at: 'now' },
+    creditBytes: 65_536,
+    ...options,
+  });
 }
 
 /** Sends a request. Returns its error code, or the type of its response if it succeeds. */

@@ -98,6 +98,7 @@ export class WatchConnection {
   watch(id: number, options: Partial<WatchCreate> = {}): void {
     this.client.handle({
       type: 'watchCreate',
+      isPacked: null,
       watch: id,
       selectors: [{ key: key('a'), end: key('') }],
       from: { at: 'now' },

@@ -4,6 +4,7 @@
 
 import type { ErrorCode } from '@conclave/formats';
 import { Command, EntryPayload } from './command.ts';
+import { minCompressedBytes } from './compression.ts';
 import { ProtocolError } from './error.ts';
 import { supportedLevels } from './level.ts';
 import { limits, wireLimits } from './limits.ts';
@@ -11,12 +12,15 @@ import { RevisionEvents } from './messages/watches.ts';
 import { ClusterLevel, MemberRoleChange } from './operations/cluster.ts';
 import { KeyValue, Put } from './operations/keys.ts';
 import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
-import { list } from './schema/composites.ts';
+import { PackedOperation } from './operations/packed.ts';
+import { compressValues, restoreValues, savedBytesOf } from './packed-values.ts';
+import { list, union } from './schema/composites.ts';
 import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
 import { metadata, metadataFields, type SessionMetadata } from './session-metadata.ts';
 
+const packedOperation = /* @__PURE__ */ union('operation', [PackedOperation]);
 const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
@@ -26,10 +30,30 @@ export function encodeOperation(operation: Operation, maxBytes: number = limits.
   return messageSlabs.copy(view);
 }
 
-/** @throws INVALID_ARGUMENT or TOO_LARGE */
+/** Returns a valid encoded operation with its large values compressed, or unchanged if that gains nothing. */
+export function packOperation(encoded: Uint8Array): Uint8Array {
+  const packed = encoded.length < minCompressedBytes ? null : compressValues(decodeExact(Operation, encoded));
+  if (packed === null) return encoded;
+  const operation = encodeOperation(packed.operation);
+  return messageSlabs.copy(encodeToView(PackedOperation, { type: 'packed', lengths: packed.lengths, operation }));
+}
+
+/** Only the shortest form of its header and tag is a packed operation. `Operation` has no such tag. */
+export function isPackedOperation(encoded: Uint8Array): boolean {
+  return encoded[0] === 0x93 && encoded[1] === PackedOperation.shape.tag?.number;
+}
+
+/**
+ * Decodes a plain or a packed operation. It unpacks no value, so call `verifyValues` on what a client has sent.
+ * @throws INVALID_ARGUMENT or TOO_LARGE
+ */
 export function decodeOperation(input: Uint8Array): Operation {
   checkSize(input, limits.maxRaisedOperationBytes, 'operation');
-  return decode(Operation, input, 'INVALID_ARGUMENT', 'operation');
+  if (!isPackedOperation(input)) return decode(Operation, input, 'INVALID_ARGUMENT', 'operation');
+  const { lengths, operation } = decode(packedOperation, input, 'INVALID_ARGUMENT', 'operation');
+  const restored = restoreValues(decode(Operation, operation, 'INVALID_ARGUMENT', 'operation'), lengths);
+  checkSize({ length: operation.length + savedBytesOf(restored) }, limits.maxOperationBytes, 'operation');
+  return restored;
 }
 
 /** Like `decodeOperation`, but also rejects internal operations. */

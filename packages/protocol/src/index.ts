@@ -30,9 +30,12 @@ export {
   encodeMetadata,
   encodeOperation,
   encodeResult,
+  isPackedOperation,
+  packOperation,
 } from './codec.ts';
 export type * from './command.ts';
 export { maxEntryCommands, noConnection } from './command.ts';
+export { type Compressed, compress, decompress, isWorthCompressing } from './compression.ts';
 export { isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
 export type { Emergency } from './fields.ts';
@@ -40,7 +43,7 @@ export { type Fence, initialRevision, type LeaseId, type Revision } from './fiel
 export * from './frame.ts';
 export * from './join-secret.ts';
 export * from './join-token.ts';
-export { assertMutationEnabled, isMutationEnabled, type LevelRange, supportedLevels } from './level.ts';
+export { assertMutationEnabled, isMutationEnabled, type LevelRange, packedLevel, supportedLevels } from './level.ts';
 export * from './limits.ts';
 export type * from './lock-stats.ts';
 export { lockStatsLimits } from './lock-stats.ts';
@@ -73,6 +76,7 @@ export type * from './operations/quotas.ts';
 export type * from './operations/rule-changes.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
+export { putsOf, savedBytesOf, storedValueOf, verifyValues } from './packed-values.ts';
 export * from './protocol-version.ts';
 export type { Review } from './review.ts';
 export { maxMetadataFields, maxProcessCharacters, processName, type SessionMetadata } from './session-metadata.ts';

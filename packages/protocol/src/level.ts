@@ -6,7 +6,8 @@
 // 2 Every document has extended history, and a namespace that nobody created gets a budget of its own.
 //   A namespace has the role `reader`. A join secret is a private key, and a roster holds the level.
 // 3 A deletion records how its lease has ended, and a session its revoked holds. A change to the access rules ends the
-//   waits that it no longer allows. A new leader gives reprieves. The command `sessionExit`.
+//   waits that it no longer allows. A new leader gives reprieves. The command `sessionExit`. Large values
+//   are compressed, in the log and in history blocks.
 import { ProtocolError } from './error.ts';
 import type { Operation } from './operations/operation.ts';
 
@@ -18,6 +19,9 @@ export interface LevelRange {
 }
 
 export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 3 };
+
+/** The level from which the log may have packed operations. */
+export const packedLevel = 3;
 
 /** The level that introduced each mutation added after level 1. */
 const mutationLevels: Readonly<Partial<Record<Operation['type'], number>>> = { sessionExit: 3 };

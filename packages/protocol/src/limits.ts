@@ -154,6 +154,8 @@ export const wireLimits = {
   minProgressMs: 100,
   maxProgressMs: 600_000,
   maxEventFragmentBytes: 1_048_576,
+  /** Values from which one `watchPacked` is a difference. */
+  maxPackedBases: 32,
   /** The events of one revision for one watch. Only previous entries can exceed this, which ends the watch. */
   maxRevisionBytes: 37_748_736,
   maxBackupChunkBytes: 262_144,

@@ -6,9 +6,10 @@
 // 1 f1b941b0f1a1c2f2 Initial version.
 // 2 ef214beeb2e493f2 Adds the queries namespacesInUse and recentEpisodes.
 // 3 30e5e3a78ea05667 Adds leaseEnd to the event delete, the message exiting, and the cause exited.
+// 4 ed1148e36de89db0 Adds packed operations, level to welcome, isPacked to watchCreate, and the message watchPacked.
 import { ProtocolError } from './error.ts';
 
-export const protocolVersion = 3;
+export const protocolVersion = 4;
 
 /** The oldest version that this release still supports. */
 export const minProtocolVersion = 1;

@@ -1,5 +1,6 @@
 import {
   type AuditRecord,
+  type Compressed,
   type Emergency,
   type Fence,
   type Flow,
@@ -65,10 +66,10 @@ export type DeadlineChange =
     }
   | { readonly type: 'delayEnded'; readonly session: LeaseId; readonly sequence: number };
 
-/** A version that the command wrote. Its event uses `value` instead of reading it back. */
+/** A version that the command wrote. Its event uses `value` instead of reading it back, unless it is compressed. */
 export interface WrittenVersion {
   readonly version: Version;
-  readonly value: Uint8Array;
+  readonly value: Uint8Array | Compressed;
 }
 
 const noChanges: readonly WrittenVersion[] = [];

@@ -35,7 +35,6 @@ export {
   findPayer,
   type MemoryUse,
   maxInflatedResponseBytes,
-  putsOf,
   returnsEntries,
 } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';

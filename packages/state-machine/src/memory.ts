@@ -1,6 +1,6 @@
 // Estimates the memory that the state takes. Unlike the size of the heap, the estimate includes no garbage, and falls
 // as soon as data is removed. It leaves out the tables that are small even when full, such as the quotas.
-import { type Command, type Identity, type Operation, type Put, unnumbered } from '@conclave/protocol';
+import { type Command, type Identity, type Operation, putsOf, unnumbered } from '@conclave/protocol';
 import { maxCachedResponseBytes, maxIdempotentResponseBytes, unknownFlow } from './bounds.ts';
 import { itemBytes } from './item-bytes.ts';
 import { prepaidResponses } from './sessions/lease.ts';
@@ -67,11 +67,6 @@ export function estimateResponseMemory(counts: MemoryCounts, { identity }: Comma
       bytes += itemBytes.response + 2 * (sequence - start) * itemBytes.responseSlot;
   }
   return bytes;
-}
-
-/** Returns the puts of an operation, in both branches. */
-export function putsOf(operation: Operation): Put[] {
-  return stepsOf(operation).filter((step) => step.type === 'put');
 }
 
 /** Returns the most memory that the puts of an operation can add. */

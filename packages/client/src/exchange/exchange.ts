@@ -12,6 +12,7 @@ import {
   limits,
   type MemberMessage,
   ProtocolError,
+  packedLevel,
   type Query,
   type Result,
   type Revision,
@@ -19,6 +20,7 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
+import { compression } from '#process';
 import { bounds } from '../bounds.ts';
 import type { Deadline } from '../call/call.ts';
 import { canceledError, clientClosedError } from '../call/error.ts';
@@ -168,7 +170,7 @@ export class Exchange implements LinkListener {
    * without a session, by a random idempotency key.
    */
   mutate<T extends string>(
-    { bytes: operation, type }: Encoded<T>,
+    { bytes, type }: Encoded<T>,
     { deadline, emergency, key, label, reason, retryWhile }: MutateOptions,
     session?: MutationSession,
     slot: SequenceSlot = { sequence: null },
@@ -178,10 +180,13 @@ export class Exchange implements LinkListener {
       // Stop retrying well before the cluster forgets the key, or the mutation could apply twice.
       deadline = { ...deadline, atMs: Math.min(deadline.atMs, clock.nowMs() + limits.idempotencyTtlMs / 2) };
     }
+    // Every attempt must have the same bytes. A level never falls.
+    const operation =
+      compression && (this.#welcome?.level ?? 0) >= packedLevel ? compression.packOperation(bytes) : bytes;
     return this.#submit(deadline, {
       label,
       queue: session?.queue ?? this.#defaultQueue,
-      bytes: operation.length,
+      bytes: bytes.length,
       mutates: true,
       retry: true,
       resultType: type === 'sessionClose' ? 'leaseRevoke' : type,

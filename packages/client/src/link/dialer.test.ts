@@ -157,6 +157,7 @@ class Scenario {
   get #welcome(): Welcome {
     return {
       type: 'welcome',
+      level: null,
       version: protocolVersion,
       tracing: false,
       access: {

@@ -34,6 +34,7 @@ const linkDefaults = {
 
 const welcome: Welcome = {
   type: 'welcome',
+  level: null,
   version: protocolVersion,
   tracing: false,
   access: {

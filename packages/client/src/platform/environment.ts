@@ -1,7 +1,7 @@
 // The SDK gets all time, randomness and I/O from here, so that the simulator can run it deterministically.
 
 import type { ConclaveError } from '@conclave/formats';
-import type { SessionMetadata } from '@conclave/protocol';
+import type { decompress, isWorthCompressing, packOperation, SessionMetadata } from '@conclave/protocol';
 
 export interface Clock {
   /** Monotonic milliseconds since an arbitrary origin. All deadlines use this clock. */
@@ -27,6 +27,13 @@ export interface HostTimers {
   setTimeout(this: void, run: () => void, delayMs?: number): unknown;
   clearTimeout(this: void, timer: unknown): void;
   readonly setImmediate?: (run: () => void) => unknown;
+}
+
+/** What the client needs for large values. Browsers have no Zstandard, and send and get them whole. */
+export interface Compression {
+  readonly decompress: typeof decompress;
+  readonly isWorthCompressing: typeof isWorthCompressing;
+  readonly packOperation: typeof packOperation;
 }
 
 export interface Random {

@@ -1,9 +1,11 @@
 // A page or a Cloudflare Worker has no files, host name or process ID.
 
 import type { Credentials } from '@conclave/formats';
-import type { Environment, HostTimers, Timers } from './environment.ts';
+import type { Compression, Environment, HostTimers, Timers } from './environment.ts';
 
 export const hostTimers: HostTimers = globalThis;
+
+export const compression: Compression | undefined = undefined;
 
 export const everyTurn: Timers['everyTurn'] = undefined;
 

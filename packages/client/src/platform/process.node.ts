@@ -1,4 +1,4 @@
-// The timers, token file and identifying labels of a server-side process.
+// The timers, compression, token file and identifying labels of a server-side process.
 
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -7,10 +7,24 @@ import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { credentialFile, readText } from '@conclave/files/input';
 import { ConclaveError, type Credentials, check, metadataRule, type Rule, shortText, toToken } from '@conclave/formats';
-import { limits, maxMetadataFields, type SessionMetadata } from '@conclave/protocol';
-import type { Cancel, Environment, HostTimers, Timers } from './environment.ts';
+import {
+  decompress,
+  isWorthCompressing,
+  limits,
+  maxMetadataFields,
+  packOperation,
+  type SessionMetadata,
+} from '@conclave/protocol';
+import type { Cancel, Compression, Environment, HostTimers, Timers } from './environment.ts';
 
 export { onExit } from './exit.node.ts';
+
+const isImitation = 'bun' in process.versions || 'deno' in process.versions;
+
+/** Only Node.js compresses. The frames of Deno ask for a larger window than members allow. */
+export const compression: Compression | undefined = isImitation
+  ? undefined
+  : { decompress, isWorthCompressing, packOperation };
 
 /** Jest and jsdom replace the globals of these names, but not the modules. */
 export const hostTimers: HostTimers = { clearTimeout, performance, setImmediate, setTimeout };
@@ -24,8 +38,7 @@ function isFake(timer: { readonly name: string }): boolean {
 }
 
 /** Node.js runs an unreferenced immediate only when something else wakes the loop. Imitations of it may spin. */
-export const everyTurn: Timers['everyTurn'] =
-  'bun' in process.versions || 'deno' in process.versions || isFake(setTimeout) ? undefined : repeatImmediate;
+export const everyTurn: Timers['everyTurn'] = isImitation || isFake(setTimeout) ? undefined : repeatImmediate;
 
 function repeatImmediate(run: () => void): Cancel {
   let isActive = true;

@@ -88,6 +88,10 @@ export class ReceivedEvents {
     return this.#events.revision;
   }
 
+  get events(): readonly KeyEvent[] {
+    return this.#events.events;
+  }
+
   /** Returns a new batch each time, because its receiver may change it. */
   toBatch(space: KeySpace): EventsBatch {
     const { author, events, reason, revision, wallTimeMs } = this.#events;

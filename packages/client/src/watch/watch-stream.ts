@@ -7,6 +7,7 @@ import {
   type KeyValue,
   type Revision,
   type WatchedEvents,
+  type WatchPacked,
   type WatchStart,
   type Welcome,
   wireLimits,
@@ -14,6 +15,7 @@ import {
 import { toEntry } from '../entries/entry.ts';
 import type { KeySpace } from '../entries/key-space.ts';
 import type { Exchange } from '../exchange/exchange.ts';
+import type { Bases } from './bases.ts';
 import { ReceivedEvents, type SnapshotBatch } from './batch.ts';
 import { BatchBuffer } from './batch-buffer.ts';
 
@@ -69,6 +71,10 @@ export class WatchStream {
   #wasCreated = false;
   #incarnation = 0;
   #fragments: Uint8Array[] = [];
+  /** Set while the member may send differences. */
+  #bases: Bases | null = null;
+  /** Set after a failure to unpack. Otherwise a watch whose values exceed the budget would restart at every change. */
+  #needsWholeValues = false;
   #snapshotEntries: KeyValue[] = [];
   #snapshotBytes = 0;
   /** Set while a snapshot is expected or partly received. */
@@ -124,15 +130,18 @@ export class WatchStream {
     this.wireId = null;
     this.#moveProgress = null;
     this.#fragments = [];
+    this.#bases?.clear();
+    this.#bases = null;
     this.#snapshotEntries = [];
     this.#snapshotBytes = 0;
     this.#owedBytes = 0;
     if (this.#snapshot !== null) this.#snapshot = { ...this.#snapshot, revision: null, first: true };
   }
 
-  /** Creates the watch on the current connection, with the ID `watch`. */
-  create(watch: number): void {
+  /** Creates the watch on the current connection, with the ID `watch`. With `bases`, it may ask for differences. */
+  create(watch: number, bases: Bases | null = null): void {
     this.wireId = watch;
+    this.#bases = this.#needsWholeValues ? null : bases;
     const { events, keysOnly, maxBufferedBytes, onCompacted, previous, progressMs, selectors } = this.options;
     const onCompaction = onCompacted === 'resync' ? 'resync' : 'error';
     const creditBytes = Math.max(1, maxBufferedBytes - this.buffer.bytes - this.#snapshotBytes);
@@ -148,6 +157,7 @@ export class WatchStream {
       progressMs,
       onCompaction,
       creditBytes,
+      isPacked: this.#bases === null ? null : true,
     });
     if (this.#requestedProgress !== null) this.#sendProgressRequest(this.#requestedProgress);
   }
@@ -208,9 +218,23 @@ export class WatchStream {
     }
     const { atMs, revision } = received;
     this.#lastUpdateMs = atMs;
+    this.#bases?.apply(received.events);
     if (this.#position !== null && revision <= this.#position) return this.#returnCredit(bytes.length);
     this.#advance(revision);
     this.buffer.add(received.toBatch(this.options.space), bytes.length);
+  }
+
+  /** Returns the encoded events, or `null` if they cannot be rebuilt. */
+  unpack(message: WatchPacked): Uint8Array | null {
+    return this.#bases?.unpack(message) ?? null;
+  }
+
+  /** Prepares to create the watch again, so that it gets `revision` and all later ones as whole values. */
+  resumeUnpacked(revision: Revision): void {
+    this.#needsWholeValues = true;
+    // The position of a quiet watch may be compacted.
+    this.#advance(revision - 1);
+    this.disconnected();
   }
 
   /**
@@ -218,7 +242,10 @@ export class WatchStream {
    */
   snapshotChunk(bytes: Uint8Array, revision: Revision): void {
     this.#expectSnapshotOf(revision);
-    for (const entry of decodeEntries(bytes)) this.#snapshotEntries.push(entry);
+    for (const entry of decodeEntries(bytes)) {
+      this.#snapshotEntries.push(entry);
+      this.#bases?.put(entry);
+    }
     this.#snapshotBytes += bytes.length;
     if (this.#snapshotBytes >= this.options.maxBufferedBytes / 2) this.#deliverSnapshot(revision, false);
   }
@@ -227,6 +254,7 @@ export class WatchStream {
   #expectSnapshotOf(revision: Revision): void {
     const snapshot = this.#snapshot;
     if (snapshot?.revision === revision) return;
+    this.#bases?.clear();
     this.#minSnapshotRevision = revision;
     this.#wire.exchange.observeRevision(revision);
     const isFirst = snapshot !== null && snapshot.revision === null;
@@ -295,6 +323,7 @@ export class WatchStream {
     this.#isEnded = true;
     this.onEnded?.();
     this.#wire.cancel(this);
+    this.#bases?.clear();
     this.buffer.discard();
   }
 
@@ -303,6 +332,7 @@ export class WatchStream {
     this.#isEnded = true;
     this.onEnded?.();
     this.#wire.cancel(this);
+    this.#bases?.clear();
     this.buffer.finish(error);
     this.#started.resolve(error);
   }

@@ -6,19 +6,25 @@ import {
   type MemberMessage,
   type WatchCreated,
   type WatchEvents,
+  type WatchPacked,
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
+import { compression } from '#process';
 import { bounds } from '../bounds.ts';
 import { clientClosedError, fromBody } from '../call/error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import type { Environment } from '../platform/environment.ts';
+import { type BaseBudget, Bases } from './bases.ts';
 import { ReceivedEvents } from './batch.ts';
 import { type StreamOptions, type StreamWire, WatchStream } from './watch-stream.ts';
 
 const maxWatchId = 0xffff_ffff;
+
+/** The protocol version that has `watchPacked`. */
+const packedVersion = 4;
 
 /** All watches of a client. Routes their messages and recreates them on each new connection. */
 export class Watches implements LinkListener, StreamWire {
@@ -27,8 +33,10 @@ export class Watches implements LinkListener, StreamWire {
   readonly #link: Link;
   readonly #streams = new Set<WatchStream>();
   readonly #byWireId = new Map<number, WatchStream>();
+  readonly #baseBudget: BaseBudget = { usedBytes: 0 };
   #nextId = 1;
   #rejections = 0;
+  #canPack = false;
   #isClosed = false;
 
   constructor(environment: Environment, link: Link, exchange: Exchange) {
@@ -61,7 +69,7 @@ export class Watches implements LinkListener, StreamWire {
     this.#nextId = id === maxWatchId ? 1 : id + 1;
     this.#byWireId.set(id, stream);
     try {
-      stream.create(id);
+      stream.create(id, compression && this.#canPack ? new Bases(compression, this.#baseBudget) : null);
     } catch (error) {
       // Fail only this watch. Rethrowing would drop the connection every time the watch is recreated.
       stream.fail(asConclaveError(error));
@@ -86,6 +94,7 @@ export class Watches implements LinkListener, StreamWire {
   }
 
   connected(welcome: Welcome): void {
+    this.#canPack = welcome.version >= packedVersion;
     for (const stream of this.#streams) {
       stream.connected(welcome);
       this.create(stream);
@@ -101,12 +110,14 @@ export class Watches implements LinkListener, StreamWire {
   }
 
   disconnected(): void {
+    this.#canPack = false;
     this.#byWireId.clear();
     for (const stream of this.#streams) stream.disconnected();
   }
 
   handleMessage(message: MemberMessage): boolean {
     if (message.type === 'watchEvents') this.#handleEvents(message);
+    else if (message.type === 'watchPacked') this.#handlePacked(message);
     else if (message.type === 'watchProgress') {
       for (const id of message.watches) this.#byWireId.get(id)?.progress(message.revision);
     } else if (message.type === 'watchEnded') this.#ended(message.watch, message.error);
@@ -129,9 +140,26 @@ export class Watches implements LinkListener, StreamWire {
     stream?.created(revision);
   }
 
-  #handleEvents({ bytes, more, watches }: WatchEvents): void {
+  #handleEvents({ bytes, more, watches }: Omit<WatchEvents, 'type'>): void {
     const received = new ReceivedEvents(bytes, this.nowMs());
     for (const id of watches) this.#byWireId.get(id)?.events(bytes, more, received);
+  }
+
+  /** Each of the watches has been sent the same bases, so any that has kept them can unpack for all. */
+  #handlePacked(message: WatchPacked): void {
+    const { revision, watches } = message;
+    for (const id of watches) {
+      const bytes = this.#byWireId.get(id)?.unpack(message) ?? null;
+      if (bytes !== null) return this.#handleEvents({ bytes, more: false, watches });
+    }
+    for (const watch of watches) {
+      const stream = this.#byWireId.get(watch);
+      if (stream === undefined) continue;
+      this.#byWireId.delete(watch);
+      this.#link.send({ type: 'watchCancel', watch });
+      stream.resumeUnpacked(revision);
+      this.create(stream);
+    }
   }
 
   #ended(watch: number, error: ErrorBody | null): void {

@@ -1,7 +1,7 @@
 // The contents of the cluster that `npm run freeze` saves, and that the upgrade test carries along. A new kind of
 // stored data belongs here, with a command that shows it.
 
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { createNamespace } from '@conclave/admin-tasks';
 import { type Client, connect, grantLease } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
@@ -16,7 +16,7 @@ import type { Credentials } from './frozen-release.ts';
 
 export const password = 'correct horse';
 
-/** Large enough for a blob file. */
+/** Large enough for a blob file. From level 3 on, it is stored compressed. */
 export const largeValue: Uint8Array = new Uint8Array(262_144);
 
 /** The longest TTL of a session. It starts anew whenever a member runs on the frozen data. */
@@ -149,6 +149,8 @@ export async function storeKeysAndLocks(
 export async function storeBlob(cluster: ClusterAccess, token: string, backup: string): Promise<number> {
   await using client = await cluster.connect(token);
   const { revision } = await client.put('large', largeValue);
+  // Random bytes need a blob file at every level.
+  await client.put('large', randomBytes(largeValue.length));
   await client.delete('large');
   await cluster.run(token, ['snapshot', 'save', backup]);
   return revision;

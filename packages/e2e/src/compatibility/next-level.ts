@@ -96,17 +96,7 @@ const peerMessage: readonly Edit[] = [
 const additionsForClients: readonly Edit[] = [
   ['protocol/src/stats.ts', 'export const alarmSeverities = {', "$& sunspots: 'note',"],
   ['member/src/stats/alarm-monitor.ts', "this.#set('diskSlow'", "this.#set('sunspots', id, 'many'); $&"],
-  ['protocol/src/messages/connection.ts', /(variant\('welcome', .*?)\n}\)/s, '$1 motto: string(9) })'],
-  // The welcome of an older member lacks the field.
-  [
-    'protocol/src/schema/composites.ts',
-    'const added = length - this.#length;',
-    `if (this.#names.at(-1) === 'motto' && length < this.#length) {
-      const { motto, ...fields } = this.shape.fields;
-      return new Struct({ ...this.shape, fields }).readFields(reader, length);
-    }
-    $&`,
-  ],
+  ['protocol/src/messages/connection.ts', '}).withAdded(1)', 'motto: nullable(string(9)) }).withAdded(2)'],
   ['member/src/gateway/connection.ts', "type: 'welcome',", "$& motto: 'onward',"],
   ['protocol/src/messages/connection.ts', /$/, "export const Tip = variant('tip', 127, { text: string(9) });"],
   ['protocol/src/messages/message.ts', 'connection.Welcome,', '$& connection.Tip,'],

@@ -27,6 +27,7 @@ import {
   storeSettings,
 } from './frozen-contents.ts';
 import type { Answers } from './frozen-release.ts';
+import { LargeValuesLoad } from './large-values-load.ts';
 import { loadPreviousRelease, previousLevel } from './previous-release.ts';
 
 const newer: Release = conclaveArguments([]);
@@ -170,6 +171,23 @@ test('data of every kind stays whole through an upgrade, a rollback and a second
     .slice(delivered)
     .filter(({ id, type }) => type.startsWith('release.') && earlier.has(id));
   assert.deepEqual(repeated, []);
+  deployment.assertMembersAgreed();
+});
+
+test('large values reach the watches of both SDKs through an upgrade, a rollback and the new level', {
+  skip,
+  timeout: 300_000,
+}, async () => {
+  const previous = await loadPreviousRelease();
+  await using deployment = await Deployment.start(previous.command);
+  await using olderClient = await previous.connect({ endpoints: deployment.cluster.endpoints });
+  await using client = await deployment.cluster.connect();
+  await using load = new LargeValuesLoad([olderClient, client]);
+  for (const release of [newer, previous.command, newer]) await deployment.roll(load, release, 1, 2, 3);
+  await finalize(deployment);
+  // A client learns the level when it connects.
+  await deployment.roll(load, newer, 1, 2, 3);
+  await load.waitForProgress(writesBetweenSteps);
   deployment.assertMembersAgreed();
 });
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -11,6 +12,8 @@ import { Pace } from '@conclave/harness/workers/pace';
 /** The total size exceeds core's `keptLogBytes`, so the stopped member needs a snapshot. */
 const writes = 3_000;
 const valueBytes = 16_384;
+/** The SDK does not compress it. */
+const filler = randomBytes(valueBytes).toString('base64').slice(0, valueBytes);
 const outstanding = 128;
 const keys = 500;
 
@@ -29,7 +32,7 @@ test('a member behind the compacted log catches up from a snapshot under load an
   const write = async (until: () => boolean): Promise<void> => {
     while (!until()) {
       const n = next++;
-      await client.put(`k/${n % keys}`, `${n}`.padEnd(valueBytes));
+      await client.put(`k/${n % keys}`, `${n} ${filler}`);
       await pace.pause();
     }
   };

@@ -63,6 +63,7 @@ test('etcd #15271: installing a snapshot does not move a watch backward', async 
     await client.wait('welcome');
     client.send({
       type: 'watchCreate',
+      isPacked: null,
       watch: 1,
       selectors: [one('k')],
       ...from(revision),

@@ -1,8 +1,19 @@
 // Requests of the native protocol, derived from its schemas.
-import { decodeMemberFrame, decodeResult, isClientOperation, isQuery, type MemberMessage } from '@conclave/protocol';
+import { zstdCompressSync } from 'node:zlib';
+import {
+  decodeMemberFrame,
+  decodeResult,
+  isClientOperation,
+  isQuery,
+  limits,
+  type MemberMessage,
+} from '@conclave/protocol';
 import { ClientMessage } from '@conclave/protocol/src/messages/message.ts';
 import { Identity } from '@conclave/protocol/src/messages/requests.ts';
+import { Put } from '@conclave/protocol/src/operations/keys.ts';
 import { Operation } from '@conclave/protocol/src/operations/operation.ts';
+import { PackedOperation } from '@conclave/protocol/src/operations/packed.ts';
+import { Txn } from '@conclave/protocol/src/operations/txn.ts';
 import { decodeExact, type Schema, type StructShape } from '@conclave/protocol/src/schema/schema.ts';
 import { StatsQuery } from '@conclave/protocol/src/stats.ts';
 import { pack } from 'msgpackr';
@@ -88,6 +99,20 @@ function encode(values: FuzzValues, union: Schema, variant: Schema, presets: Pre
   return encode(values, union, variant, presets, attempts - 1);
 }
 
+/** Encodes a put or a transaction with one compressed value, whose frame and length may be wrong. */
+function encodePacked(values: FuzzValues): Buffer {
+  const { random } = values;
+  const size = random.pick([16_383, 16_384, 20_000, 20_000, limits.maxValueBytes]);
+  const plain = Buffer.alloc(size, values.text('value') || ' ');
+  const frame = values.corrupt('frame', zstdCompressSync(plain));
+  if (random.chance(0.2)) frame[random.integer(0, frame.length - 1)] = random.integer(0, 255);
+  const length = values.breaks('a wrong length') ? values.integer('length') : BigInt(size);
+  const put = (): unknown => generate(values, Put, '', { value: () => frame });
+  const operation = random.chance(0.7) ? put() : generate(values, Txn, '', { then: () => [put()], else: () => [] });
+  const presets = { lengths: () => [toWire(length)], operation: () => pack(operation) };
+  return values.corrupt('MessagePack', pack(generate(values, PackedOperation, '', presets)));
+}
+
 export function isValid(schema: Schema, bytes: Uint8Array): boolean {
   try {
     decodeExact(schema, bytes);
@@ -110,7 +135,10 @@ export async function visitNative(visit: Visit): Promise<void> {
     const example = { type: nameOf(operation) } as Operation;
     // Members must refuse their internal operations from a client, so those are sent too, but rarely.
     const isCarried = type === undefined && random.chance(isClientOperation(example) ? 0.9 : 0.05);
-    const encoded = isCarried ? encode(values, Operation, operation, {}, random.pick([1, 3, 10])) : null;
+    const isPacked = example.type === 'put' && random.chance(0.3);
+    const encodeOperation = (): Buffer =>
+      isPacked ? encodePacked(values) : encode(values, Operation, operation, {}, random.pick([1, 3, 10]));
+    const encoded = isCarried ? encodeOperation() : null;
     const carrier = isQuery(example) === values.breaks('the wrong message') ? 'mutate' : 'query';
     const message = messages.get(isCarried ? carrier : (type ?? '')) ?? random.pick(controls);
     const presets: Presets = {

@@ -1,5 +1,5 @@
 // Estimates the event loop time that a write costs each member, which bounds how many can be in flight.
-import type { ClientOperation } from '@conclave/protocol';
+import { type ClientOperation, savedBytesOf } from '@conclave/protocol';
 import { admissionLimits } from './limits.ts';
 
 /** Estimated costs in milliseconds. */
@@ -29,8 +29,13 @@ export const stepsPerDeletion = 0.15;
 /** Steps charged for each further lock of a request, which may notify 64 holders. */
 const stepsPerClaim = 8;
 
-/** Returns how much more work than a put it is to apply `operation`, in steps. */
+/** Returns how much more work than a put of its encoded size it is to apply `operation`, in steps. */
 export function stepsOf(operation: ClientOperation): number {
+  // A compressed value counts with its real size, because reviews and watches unpack it.
+  return countSteps(operation) + (savedBytesOf(operation) * costMs.writtenByte) / costMs.step;
+}
+
+function countSteps(operation: ClientOperation): number {
   if (operation.type === 'put' || operation.type === 'delete') return 0;
   if ('claims' in operation) return bookkeepingSteps + 1 + stepsPerClaim * (operation.claims.length - 1);
   if (operation.type !== 'txn') return bookkeepingSteps;
@@ -38,7 +43,7 @@ export function stepsOf(operation: ClientOperation): number {
 }
 
 function stepsOfBranch(branch: readonly ClientOperation[]): number {
-  return branch.reduce((sum, step) => sum + 1 + (step.type === 'txn' ? stepsOf(step) : 0), 0);
+  return branch.reduce((sum, step) => sum + 1 + (step.type === 'txn' ? countSteps(step) : 0), 0);
 }
 
 /** Returns what a write takes from the pool `writes`. Every member produces its response, so that counts as well. */

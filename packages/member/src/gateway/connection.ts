@@ -164,6 +164,7 @@ export class ClientConnection {
       maxFrameBytes: wireLimits.maxClientFrameBytes,
       sessions,
       access: this.client.caller.describe(),
+      level: context.machine.level,
     });
     for (const notice of this.#deferred.splice(0)) this.outbox.add(notice);
   }

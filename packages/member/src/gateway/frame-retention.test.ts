@@ -42,6 +42,7 @@ const waiting: Readonly<Record<string, ClientMessage>> = {
   },
   'a watch': {
     type: 'watchCreate',
+    isPacked: null,
     watch: 1,
     selectors: [{ key: bytes('k'), end: bytes('l') }],
     from: { at: 'now' },

@@ -5,6 +5,7 @@ import {
   type MemberMessage,
   maxFrameHeaderBytes,
   type WatchEvents,
+  type WatchPacked,
   wireLimits,
 } from '@conclave/protocol';
 import { admissionLimits } from '../admission/limits.ts';
@@ -65,7 +66,8 @@ export class Outbox {
 
   #encode(message: Outgoing): Uint8Array {
     if (message.type === 'result') return encodeResultMessage(message);
-    const isShared = message.type === 'watchEvents' && message.bytes.length >= minSharedEventBytes;
+    const isEvents = message.type === 'watchEvents' || message.type === 'watchPacked';
+    const isShared = isEvents && message.bytes.length >= minSharedEventBytes;
     return isShared ? this.#flusher.encodeOnce(message) : encodeMemberMessage(message);
   }
 
@@ -142,10 +144,10 @@ export class OutboxFlusher implements Corkable {
   }
 
   /** Clients with the same watch IDs share one encoding. Instances of one application usually have the same IDs. */
-  encodeOnce(message: WatchEvents): Uint8Array {
-    const { bytes, more, watches } = message;
+  encodeOnce(message: WatchEvents | WatchPacked): Uint8Array {
+    const { bytes, watches } = message;
     if (this.#encoded?.bytes !== bytes) this.#encoded = { bytes, messages: new Map() };
-    const key = `${more} ${watches.join()}`;
+    const key = `${message.type === 'watchEvents' && message.more} ${watches.join()}`;
     return this.#encoded.messages.getOrInsertComputed(key, () => encodeMemberMessage(message));
   }
 

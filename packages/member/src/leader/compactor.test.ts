@@ -19,6 +19,7 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   await client.call({ type: 'retentionSet', ageMs: 0, revisions: 32, ...same });
   client.send({
     type: 'watchCreate',
+    isPacked: null,
     watch: 1,
     selectors: [{ key: bytes('k'), end: null }],
     from: { at: 'now' },

@@ -1,6 +1,6 @@
 import { fromLatin1, toLatin1 } from '@conclave/formats';
-import { type Operation, printable } from '@conclave/protocol';
-import { Applications, type KeyResource, putsOf } from '@conclave/state-machine';
+import { type Operation, printable, putsOf, storedValueOf } from '@conclave/protocol';
+import { Applications, type KeyResource } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import { bounds } from '../settings.ts';
 
@@ -36,7 +36,8 @@ export class KeyShares {
   /** Returns words for the keys that the operation adds to although they exceed their share, or `null`. */
   findExcess(operation: Operation, roomBytes: number): string | null {
     const { keys } = this.#context.machine.memoryCounts;
-    for (const { key, value } of putsOf(operation)) {
+    for (const put of putsOf(operation)) {
+      const [{ key }, value] = [put, storedValueOf(put)];
       const current = keys.get(key);
       if (current !== null && (this.#resource === 'memory' || value.length <= keys.valueBytes(current))) continue;
       const applications = this.#measure();

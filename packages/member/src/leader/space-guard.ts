@@ -1,6 +1,6 @@
 import { type MemberId, reachedByQuorum, votersOf } from '@conclave/core';
 import { FlowShare } from '@conclave/formats';
-import { type Command, isEmergencyWrite, noConnection } from '@conclave/protocol';
+import { type Command, isEmergencyWrite, noConnection, savedBytesOf } from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
 import { decodeKnown } from '../decode-known.ts';
 import { chooseSuccessor } from '../replication/leader-transfers.ts';
@@ -107,7 +107,7 @@ export class SpaceGuard {
     if (!growsState(decoded)) return true;
     // The SDK sends emergency writes without a session. Those with one have no flow, and share one account.
     const payer = flow ?? { client: '', connection: noConnection };
-    const bytes = operation.length + writeOverheadBytes;
+    const bytes = operation.length + savedBytesOf(decoded) + writeOverheadBytes;
     if (!isEmergencyWrite(emergency, decoded) || !this.#reserve.hasRoom(payer, bytes)) return false;
     this.#reserve.take(payer, bytes);
     return true;

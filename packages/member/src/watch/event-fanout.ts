@@ -1,11 +1,9 @@
-import { encodeEvents, type Revision, type RevisionEvents, wireLimits } from '@conclave/protocol';
+import type { Revision, RevisionEvents } from '@conclave/protocol';
 import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
+import { EncodedEvents, type Payload, sendEvents, sentBytes } from './encoded-events.ts';
 import type { Watch, Watcher } from './watch.ts';
-import { keyOf, projectEvents, type WatchFilter } from './watch-filter.ts';
-
-/** Placeholder for events that are not encoded, because they are not sent in this turn. */
-export const deferredEvents: Uint8Array = new Uint8Array();
+import { keyOf, type WatchFilter } from './watch-filter.ts';
 
 /** Minimum cost of matching one selector against one event, in bytes that could be encoded in the same time. */
 const bytesPerMatch = 16;
@@ -16,9 +14,8 @@ const bytesPerWatch = 16;
 export class EventFanout {
   readonly #revision: RevisionEvents;
   readonly #meters: Pick<Meters, 'events'>;
-  readonly #encoded = new Map<string, Uint8Array>();
-  readonly #eventCounts = new Map<Uint8Array, number>();
-  readonly #batches = new Map<Watcher, Map<Uint8Array, number[]>>();
+  readonly #encoded = new Map<string, EncodedEvents>();
+  readonly #batches = new Map<Watcher, Map<Payload, number[]>>();
   /** Bytes for each client that gets a copy for each watch. */
   readonly #copiedBytes = new Map<Watcher, number>();
   /** Work so far for matching, encoding and sending, in bytes. */
@@ -59,62 +56,48 @@ export class EventFanout {
   }
 
   /** Returns the encoded events that pass the filter, or `null` if there are none. */
-  bytesFor(filter: WatchFilter): Uint8Array | null {
+  eventsFor(filter: WatchFilter): EncodedEvents | null {
     const { events } = this.#revision;
     this.#bytes += filter.selectors.length * this.#matchBytes;
     const positions: number[] = [];
     for (const [position, event] of events.entries()) if (filter.matches(event)) positions.push(position);
     if (positions.length === 0) return null;
     const cacheKey = `${filter.shape}:${positions.length === events.length ? 'all' : positions.join()}`;
-    let bytes = this.#encoded.get(cacheKey);
-    if (bytes === undefined) {
-      bytes = encodeEvents(projectEvents(this.#revision, positions, filter));
-      this.#bytes += bytes.length;
-      this.#encoded.set(cacheKey, bytes);
-      this.#eventCounts.set(bytes, positions.length);
+    let encoded = this.#encoded.get(cacheKey);
+    if (encoded === undefined) {
+      encoded = new EncodedEvents(this.#revision, positions, filter);
+      this.#bytes += encoded.workBytes;
+      this.#encoded.set(cacheKey, encoded);
     }
-    return bytes;
+    return encoded;
   }
 
-  /** Returns the number of events in a result of `bytesFor`. */
-  eventsIn(bytes: Uint8Array): number {
-    return this.#eventCounts.get(bytes) ?? 0;
-  }
-
-  add(watch: Watch, bytes: Uint8Array): void {
-    this.#bytes += bytesPerWatch;
+  /** Records the revision as sent to the watch, and returns the bytes that this takes on the wire. */
+  add(watch: Watch, events: EncodedEvents, nowMs: number): number {
+    const { workBytes } = events;
+    const payload = events.payloadFor(watch);
+    const bytes = sentBytes(payload);
+    this.#bytes += bytesPerWatch + events.workBytes - workBytes;
+    this.#meters.events += events.count;
+    watch.recordSent(events.bytes.length, this.revision + 1, nowMs);
     let batches = this.#batches.get(watch.client);
     if (batches === undefined) {
       batches = new Map();
       this.#batches.set(watch.client, batches);
     }
-    const group = batches.get(bytes);
-    if (group === undefined) batches.set(bytes, [watch.id]);
+    const group = batches.get(payload);
+    if (group === undefined) batches.set(payload, [watch.id]);
     else group.push(watch.id);
-    if (group === undefined || watch.client.transcodeEvents !== undefined) this.#bytes += bytes.length;
+    if (group === undefined || watch.client.transcodeEvents !== undefined) this.#bytes += bytes;
     if (watch.client.transcodeEvents !== undefined)
-      this.#copiedBytes.set(watch.client, (this.#copiedBytes.get(watch.client) ?? 0) + bytes.length);
+      this.#copiedBytes.set(watch.client, (this.#copiedBytes.get(watch.client) ?? 0) + bytes);
+    return bytes;
   }
 
   /** Sends one message per connection and set of events. */
   send(): void {
     for (const [client, batches] of this.#batches) {
-      for (const [bytes, watches] of batches) {
-        this.#meters.events += this.eventsIn(bytes) * watches.length;
-        sendEvents(client, watches, [bytes]);
-      }
-    }
-  }
-}
-
-/** Sends the encoded parts of one revision. */
-export function sendEvents(client: Watcher, watches: readonly number[], parts: readonly Uint8Array[]): void {
-  const maxBytes = client.transcodeEvents === undefined ? wireLimits.maxEventFragmentBytes : Number.POSITIVE_INFINITY;
-  for (const part of parts) {
-    for (let offset = 0; offset < part.length; offset += maxBytes) {
-      const bytes = part.length <= maxBytes ? part : part.subarray(offset, offset + maxBytes);
-      const more = part !== parts.at(-1) || offset + bytes.length < part.length;
-      client.send({ type: 'watchEvents', watches, more, bytes });
+      for (const [payload, watches] of batches) sendEvents(client, watches, [payload]);
     }
   }
 }

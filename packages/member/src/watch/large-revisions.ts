@@ -3,7 +3,8 @@ import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
 import type { Meters } from '../meters.ts';
-import { EventFanout, sendEvents } from './event-fanout.ts';
+import { sendEvents } from './encoded-events.ts';
+import { EventFanout } from './event-fanout.ts';
 import type { Watch, Watcher } from './watch.ts';
 
 export interface DeliveryListener {
@@ -89,10 +90,9 @@ export class LargeRevisions {
   *#encodeAndSend({ filter, next: revision }: Watch, isPeer: (watch: Watch) => boolean): Generator<undefined, void> {
     const eventCounts = new Map<Uint8Array, number>();
     const parts = yield* this.#machine.encodeRevisionInSteps(revision, filter, (part) => {
-      const fanout = new EventFanout(part, this.#meters);
-      const bytes = fanout.bytesFor(filter);
-      if (bytes !== null) eventCounts.set(bytes, fanout.eventsIn(bytes));
-      return bytes;
+      const encoded = new EventFanout(part, this.#meters).eventsFor(filter);
+      if (encoded !== null) eventCounts.set(encoded.bytes, encoded.count);
+      return encoded?.bytes ?? null;
     });
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
     const events = parts.reduce((sum, part) => sum + (eventCounts.get(part) ?? 0), 0);

@@ -6,7 +6,8 @@ import type { MemberContext } from '../component.ts';
 import { reportUnexpected, toRequestError } from '../errors.ts';
 import { bounds } from '../settings.ts';
 import { CatchUpIndex, type PageDemand } from './catch-up-index.ts';
-import { deferredEvents, EventFanout } from './event-fanout.ts';
+import type { EncodedEvents } from './encoded-events.ts';
+import { EventFanout } from './event-fanout.ts';
 import { LargeRevisions } from './large-revisions.ts';
 import type { Watch } from './watch.ts';
 import { keyOf, type WatchFilter } from './watch-filter.ts';
@@ -71,6 +72,7 @@ export class UnsyncedWatches {
   beginSnapshot(watch: Watch): void {
     const { revision } = this.#machine;
     watch.phase = 'snapshot';
+    watch.sentSince = 0;
     watch.snapshot = { revision, range: 0, after: null };
     this.#waiting.add(watch);
     this.wake();
@@ -179,9 +181,9 @@ export class UnsyncedWatches {
         checks += watches.length;
         // Once the budget is used up, the remaining watches get this revision in a later step.
         const isOverBudget = fanout.isFull || bytes >= bounds.maxDeliveredBytes;
-        let events: Uint8Array | null = null;
+        let events: EncodedEvents | 'deferred' | null = null;
         try {
-          events = isOverBudget ? deferredEvents : fanout.bytesFor(filter);
+          events = isOverBudget ? 'deferred' : fanout.eventsFor(filter);
         } catch (thrown) {
           // The other watches must still get the events that are already recorded as sent.
           const error = reportUnexpected(this.#context, thrown, 'not-applied');
@@ -190,15 +192,14 @@ export class UnsyncedWatches {
         if (events === null) continue;
         for (const watch of watches) {
           if (revision.revision < watch.next || stalled.has(watch)) continue;
-          if (!watch.client.hasRoomForEvents(events.length)) watch.blockedBytes = events.length;
-          if (isOverBudget || !fanout.accepts(watch) || !watch.canReceive) {
+          const length = events === 'deferred' ? 0 : events.bytes.length;
+          if (!watch.client.hasRoomForEvents(length)) watch.blockedBytes = length;
+          if (events === 'deferred' || !fanout.accepts(watch) || !watch.canReceive) {
             watch.next = revision.revision;
             stalled.add(watch);
             continue;
           }
-          fanout.add(watch, events);
-          watch.recordSent(events.length, revision.revision + 1, nowMs);
-          bytes += events.length;
+          bytes += fanout.add(watch, events, nowMs);
         }
       }
       fanout.send();

@@ -11,6 +11,8 @@ export class WatchFilter {
   readonly events: WatchedEvents;
   readonly keysOnly: boolean;
   readonly previous: boolean;
+  /** Whether the client accepts `watchPacked`. */
+  readonly isPacked: boolean;
 
   constructor(name: string, selectors: readonly KeyRange[], options: WatchCreate) {
     this.name = name;
@@ -18,11 +20,12 @@ export class WatchFilter {
     this.events = options.events;
     this.keysOnly = options.keysOnly;
     this.previous = options.previous;
+    this.isPacked = options.isPacked === true && !options.keysOnly;
   }
 
   /** Filters with the same shape encode an event identically. */
   get shape(): number {
-    return (this.keysOnly ? 1 : 0) + (this.previous ? 2 : 0);
+    return (this.keysOnly ? 1 : 0) + (this.previous ? 2 : 0) + (this.isPacked ? 4 : 0);
   }
 
   /** Returns what the filter needs of a put or deletion of a key that it selects. */
@@ -41,12 +44,13 @@ export function keyOf(event: KeyEvent): Uint8Array {
 }
 
 /** Returns a string that is equal for equal filters. `selectors` must be merged. */
-export function filterKey(selectors: readonly KeyRange[], { events, keysOnly, previous }: WatchCreate): string {
+export function filterKey(selectors: readonly KeyRange[], options: WatchCreate): string {
+  const { events, isPacked, keysOnly, previous } = options;
   const ranges = selectors.map(({ end, key }) => {
     const first = `${key.length}:${toLatin1(key)}`;
     return end === null ? first : `${first}-${end.length}:${toLatin1(end)}`;
   });
-  return [events, keysOnly, previous, ...ranges].join(' ');
+  return [events, keysOnly, previous, isPacked, ...ranges].join(' ');
 }
 
 /** Returns the events at `positions`, with only the fields that the filter requests. */

@@ -7,7 +7,8 @@ import { copyViews } from '../copy-views.ts';
 import type { Cancel, Clock } from '../environment.ts';
 import { reportUnexpected } from '../errors.ts';
 import { bounds } from '../settings.ts';
-import { deferredEvents, EventFanout } from './event-fanout.ts';
+import type { EncodedEvents } from './encoded-events.ts';
+import { EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';
 import { SharedFilter, Watch, type Watcher } from './watch.ts';
 import { filterKey } from './watch-filter.ts';
@@ -141,18 +142,15 @@ export class WatchHub implements Component {
     this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.
-      const bytes = isDeferred || fanout.isFull ? deferredEvents : this.#encode(fanout, filter);
-      if (bytes === null) continue;
+      const events = isDeferred || fanout.isFull ? 'deferred' : this.#encode(fanout, filter);
+      if (events === null) continue;
       for (const [client, watches] of filter.live) {
-        const isCongested = !client.hasRoomForEvents(bytes.length);
+        const mustWait = events === 'deferred' || !client.hasRoomForEvents(events.bytes.length);
         for (const watch of watches) {
           if (fanout.revision < watch.next) continue;
-          if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull || fanout.isFullFor(client)) {
+          if (mustWait || watch.credit <= 0 || fanout.isFull || fanout.isFullFor(client))
             this.#markUnsynced(watch, fanout.revision);
-            continue;
-          }
-          fanout.add(watch, bytes);
-          watch.recordSent(bytes.length, fanout.revision + 1, nowMs);
+          else fanout.add(watch, events, nowMs);
         }
       }
     }
@@ -161,9 +159,9 @@ export class WatchHub implements Component {
   }
 
   /** An exception ends only the filter's watches. If the member stopped, they would resume on the next one. */
-  #encode(fanout: EventFanout, filter: SharedFilter): Uint8Array | null {
+  #encode(fanout: EventFanout, filter: SharedFilter): EncodedEvents | null {
     try {
-      return fanout.bytesFor(filter);
+      return fanout.eventsFor(filter);
     } catch (thrown) {
       const error = reportUnexpected(this.#context, thrown, 'not-applied');
       for (const watches of filter.live.values()) for (const watch of watches) this.end(watch, error);

@@ -48,6 +48,8 @@ export class Watch {
   phase: WatchPhase = 'behind';
   /** All matching events before this revision have been sent. */
   next: Revision;
+  /** The watch has been sent each put from this revision on. After a snapshot it has all values, so this is 0. */
+  sentSince: Revision;
   /** Bytes that the client is willing to receive. */
   credit: number;
   /** Size of the next message if the outbox had no room for it, or 0. The watch reads nothing until it fits. */
@@ -65,6 +67,7 @@ export class Watch {
     this.progressMs = options.progressMs;
     this.onCompaction = options.onCompaction;
     this.next = options.from.at === 'revision' ? options.from.revision : revision + 1;
+    this.sentSince = this.next;
     this.credit = options.creditBytes;
     this.lastSentMs = nowMs;
   }

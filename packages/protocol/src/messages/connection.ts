@@ -55,7 +55,9 @@ export const Welcome = variant('welcome', 64, {
   access: Access,
   /** When this incarnation recorded its founding members, or `null` if this member does not know yet. */
   foundedAtMs: nullable(wallTimeMs),
-});
+  /** The cluster level that this member has applied. A member that speaks only version 3 omits the field. */
+  level: nullable(integer(1, limits.maxLevelNumber)),
+}).withAdded(1);
 
 /** Checks that the member is responsive. The response is `pong`. */
 export interface Ping extends Infer<typeof Ping> {}

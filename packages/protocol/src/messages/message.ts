@@ -62,6 +62,7 @@ export const MemberMessage = union(
     proofs.Proof,
     watches.WatchCreated,
     watches.WatchEvents,
+    watches.WatchPacked,
     watches.WatchSnapshot,
     watches.WatchSynced,
     watches.WatchProgress,

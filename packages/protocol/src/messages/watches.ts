@@ -44,7 +44,9 @@ export const WatchCreate = variant('watchCreate', 7, {
   onCompaction: choice({ error: 0, resync: 1 }),
   /** Initial flow-control credit. */
   creditBytes,
-});
+  /** Whether the client accepts `watchPacked`. Leave it out unless both sides speak version 4. */
+  isPacked: nullable(boolean),
+}).withAdded(1);
 
 export interface WatchCreated extends Infer<typeof WatchCreated> {}
 export const WatchCreated = variant('watchCreated', 71, {
@@ -60,6 +62,19 @@ export const WatchEvents = variant('watchEvents', 72, {
   /** Whether `bytes` continues in the next `watchEvents` for these watches. Concatenate before decoding. */
   more: boolean,
   /** A fragment of one or more encoded `RevisionEvents`, which together have the events of one revision. */
+  bytes: bytes(1, wireLimits.maxEventFragmentBytes),
+});
+
+/** Takes the place of the `watchEvents` of a revision that has a large value. Needs protocol version 4. */
+export interface WatchPacked extends Infer<typeof WatchPacked> {}
+export const WatchPacked = variant('watchPacked', 96, {
+  watches: watchIds,
+  revision: Revision,
+  /** The keys whose last values on these watches, concatenated, are the raw dictionary of `bytes`. */
+  bases: list(Key, wireLimits.maxPackedBases),
+  /** Size of the encoded `RevisionEvents`. It counts against the credit. */
+  length: integer(1, wireLimits.maxRevisionBytes),
+  /** One Zstandard frame with a checksum. */
   bytes: bytes(1, wireLimits.maxEventFragmentBytes),
 });
 
@@ -81,7 +96,7 @@ export const KeyEvent = union(
       key: Key,
       previous: nullable(KeyValue),
       cause: DeleteCause,
-      /** Set if the cause is `lease`, from level 3 on. A member that speaks only version 2 omits the field. */
+      /** Set if the cause is `lease`, from level 3 on. Otherwise the field may be absent. */
       leaseEnd: nullable(LeaseEnd),
     }).withAdded(1),
   ],

@@ -1,6 +1,7 @@
 // Reading and writing keys.
 
 import { compareBytes, electionByte, isReservedKey, reservedByte } from '@conclave/formats';
+import type { Compressed } from '../compression.ts';
 import { count, LeaseId, Revision, valueBytes } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
@@ -60,7 +61,10 @@ export const KeyValue = struct({
 }));
 
 /** Writes one key. */
-export interface Put extends Infer<typeof Put> {}
+export interface Put extends Infer<typeof Put> {
+  /** Set if the put was decoded from a packed operation. Reading `value` then unpacks this. */
+  readonly compressed?: Compressed;
+}
 export const Put = variant('put', 1, {
   key: refine(Key, 'not reserved', rejectReservedKey),
   value: valueBytes,

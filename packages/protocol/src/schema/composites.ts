@@ -129,7 +129,10 @@ export class Struct<T = unknown> implements Schema<T> {
     return new Struct(this.shape, check, this.#unrolled);
   }
 
-  /** Declares that a later version has added the last fields, which must be nullable. Absent ones read as `null`. */
+  /**
+   * Declares that a later version has added the last fields, which must be nullable. They are left out while they are
+   * `null`, so that a receiver of an earlier version accepts the rest.
+   */
   withAdded(count: number): Struct<T> {
     return new Struct({ ...this.shape, optional: count }, this.#check);
   }
@@ -151,11 +154,13 @@ export class Struct<T = unknown> implements Schema<T> {
     assertObject(value);
     const names = this.#names;
     const { reserved, tag } = this.shape;
-    writer.array(this.#length);
+    let absent = 0;
+    while (absent < this.#optional && value[names.at(-1 - absent)!] === null) absent++;
+    writer.array(this.#length - absent);
     if (tag !== null) writer.integer(tag.number);
     let i = 0;
     try {
-      for (; i < names.length; i++) this.#schemas[i]!.write(value[names[i]!], writer);
+      for (; i < names.length - absent; i++) this.#schemas[i]!.write(value[names[i]!], writer);
     } catch (error) {
       throw prependPath(error, names[i]!);
     }

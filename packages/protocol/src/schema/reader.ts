@@ -11,7 +11,7 @@ const maxShortTextBytes = 24;
  * Returns a plain `Uint8Array` view of a Node.js `Buffer`. `Buffer.slice` does not copy, so a caller that sliced a
  * decoded key to keep it would retain the whole frame.
  */
-function asPlainBytes(bytes: Uint8Array): Uint8Array {
+export function asPlainBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.constructor === Uint8Array) return bytes;
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

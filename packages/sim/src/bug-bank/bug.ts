@@ -26,6 +26,7 @@ export type Precondition =
   | 'shards'
   | 'state mutations'
   | 'full memory'
+  | 'large values'
   | 'upgrades'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';

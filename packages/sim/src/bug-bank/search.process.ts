@@ -39,6 +39,7 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
   'lost revocations': memberPrecondition(({ clients }) => clients.adminShare * clients.lostRevocationShare > 0),
   exits: memberPrecondition(({ clients }) => clients.exitShare > 0 && clients.killEveryMs < Number.POSITIVE_INFINITY),
   shards: memberPrecondition(({ clients }) => clients.shardCount > 0),
+  'large values': memberPrecondition(({ clients }) => clients.maxValueBytes > 16_384),
   'full memory': memberPrecondition(({ fullAtBytes }) => fullAtBytes !== null),
   'state mutations': memberPrecondition(({ mutatesState }) => mutatesState),
   upgrades: memberPrecondition(({ upgradeEveryMs }) => upgradeEveryMs < Number.POSITIVE_INFINITY),

@@ -15,6 +15,7 @@ import { type Accept, SimulatedSocket, type SocketWorld } from './client-socket.
 import type { Delays } from './delays.ts';
 import { isExpected } from './expected-codes.ts';
 import type { MemberHost } from './host.ts';
+import { checkDifferences } from './invariants/differences.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim, MemberObserver } from './observer.ts';
 import type { TargetedPauses } from './settings.ts';
@@ -85,7 +86,7 @@ export class ClientProcess {
   /** Number of lock, semaphore and election intents that are waiting or holding. */
   intents = 0;
   isClosed = false;
-  readonly counts = { connections: 0, sessions: 0, sessionsLost: 0 };
+  readonly counts = { connections: 0, sessions: 0, sessionsLost: 0, differences: 0 };
 
   constructor(name: string, ttlMs: number, clock: Clock, random: Random, world: ClientWorld) {
     this.name = name;
@@ -150,7 +151,7 @@ export class ClientProcess {
         this.#lateUntilMs = Math.max(this.#lateUntilMs, clock.now() + delayMs + 1);
       }),
       random: this.#random.source(),
-      openSocket: (url, events) => this.openSocket(url, events),
+      openSocket: checkDifferences((url, events) => this.openSocket(url, events), this.name, this.counts),
       onExit: (listener) => {
         this.#exitListeners.add(listener);
         return () => this.#exitListeners.delete(listener);

@@ -6,6 +6,7 @@ import { repeat } from '../repeat.ts';
 import type { AdapterSimulation } from './adapters/simulation.ts';
 import { type CallSpec, type Calls, expectedError, itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
+import { fillerOf } from './filler.ts';
 import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import type { LockAdmin } from './lock-admin.ts';
@@ -163,7 +164,7 @@ export class Workload implements MemberObserver {
 
   #uniqueValue(): string {
     const { calls, random, settings } = this.#world;
-    return `${calls.nextValue}.${'x'.repeat(random.integer(0, settings.maxValueBytes))}`;
+    return `${calls.nextValue}.${fillerOf(random.integer(0, settings.maxValueBytes))}`;
   }
 
   /** Makes a call that all three APIs have. `invoke` is its form in the SDK. */

@@ -56,7 +56,9 @@ export class LazyEvents implements AppliedEvents {
 
   get events(): readonly KeyEvent[] {
     const keys = this.#keys;
-    this.#events ??= this.#changes.map(({ value, version }) => keyEvent(keys, version, value, keys.replaced(version)));
+    this.#events ??= this.#changes.map(({ value, version }) =>
+      keyEvent(keys, version, 'frame' in value ? keys.value(version) : value, keys.replaced(version)),
+    );
     return this.#events;
   }
 }

@@ -11,6 +11,7 @@ import {
   type PutResult,
   type RangeResult,
   type Relation,
+  storedValueOf,
   type Txn,
   type TxnOperation,
   type TxnResult,
@@ -40,7 +41,7 @@ export function deleteKeys(state: State, context: ApplyContext, operation: Delet
 
 function runPut(state: State, context: ApplyContext, operation: Put, current: PlannedPut): PutResult {
   const previous = operation.returnPrevious && current !== null ? state.keys.entry(current) : null;
-  writeKey(state, context, operation.key, current, operation.value, operation.lease ?? 0, false);
+  writeKey(state, context, operation.key, current, storedValueOf(operation), operation.lease ?? 0, false);
   return { type: 'put', revision: context.revision, previous };
 }
 

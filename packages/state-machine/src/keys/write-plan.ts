@@ -11,6 +11,7 @@ import {
   overClusterQuota,
   ProtocolError,
   type Put,
+  storedValueOf,
 } from '@conclave/protocol';
 import { isHostAdmin } from '../access/host-admin.ts';
 import type { ApplyContext } from '../apply-context.ts';
@@ -62,7 +63,8 @@ export class WritePlan {
 
   put(operation: Put): PlannedPut {
     const { keys } = this.#state;
-    const { key, lease, returnPrevious, value } = operation;
+    const { key, lease, returnPrevious } = operation;
+    const value = storedValueOf(operation);
     const current = keys.get(key);
     this.#addEventBytes(overheadBytes + key.length + value.length);
     if (returnPrevious && current !== null) this.#addPrevious(key.length, keys.valueBytes(current));

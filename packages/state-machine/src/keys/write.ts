@@ -22,7 +22,7 @@ export function writeKey(
   context: ApplyContext,
   key: Uint8Array,
   current: Version | null,
-  value: Uint8Array,
+  value: VersionFields['value'],
   lease: LeaseId,
   recreate: boolean,
 ): void {

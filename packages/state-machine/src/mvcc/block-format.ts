@@ -3,6 +3,7 @@
 //     block     format u8 | origin | version | version | origin | version | ... | record checksum
 //     origin    0xff u8 | length u24 | revision | wall time | author | reason | emergency u8, if any
 //     version   slot u8 | length u24 | kind | create revision | put count | lease | key | value
+//     or        slot u8 | length u24 | 0x80 | create revision | put count | lease | key | value length | zstd frame
 //
 // An origin applies to the versions that follow it. A version keeps its slot when the block is rewritten. Its checksum
 // covers its origin and its fields, but not its slot, so it is the same on members that cut their blocks differently.
@@ -20,6 +21,9 @@ export const slotsPerBlock = 32;
 
 /** An emergency is stored as its position in this list. Never reorder. Only 1.0.0-rc.3 wrote the third. */
 const emergencies: readonly Emergency[] = ['rollback', 'forced', 'forced'];
+
+/** Takes the place of the kind in a put whose value is compressed. */
+const compressedPut = 0x80;
 
 const originTag = 0xff;
 const itemHeaderBytes = 4;
@@ -57,8 +61,11 @@ export class BlockWriter {
   add(slot: number, origin: Origin, { createRevision, key, kind, lease, putCount, value }: VersionFields): Hash64 {
     if (origin.revision !== this.#revision) this.#addOrigin(origin);
     const start = this.#beginItem();
-    this.#writer.u8(versionKinds.indexOf(kind)).varint(createRevision).varint(putCount).varint(lease);
-    this.#writer.varint(key.length).raw(key).raw(value);
+    const isCompressed = 'frame' in value;
+    this.#writer.u8(isCompressed ? compressedPut : versionKinds.indexOf(kind));
+    this.#writer.varint(createRevision).varint(putCount).varint(lease).varint(key.length).raw(key);
+    if (isCompressed) this.#writer.varint(value.length).raw(value.frame);
+    else this.#writer.raw(value);
     const checksum = { high: this.#originChecksum.high, low: this.#originChecksum.low };
     this.#finishItem(slot, start, checksum);
     combineInto(this.#checksum, slot, checksum);
@@ -186,11 +193,14 @@ export class BlockReader {
   /** The key and the value are views into the block. */
   fields(): VersionFields {
     const reader = this.#reader.seek(this.#start);
-    const kind = versionKinds[reader.u8()] ?? reader.fail('unknown kind of version');
+    const tag = reader.u8();
+    const kind = tag === compressedPut ? 'put' : (versionKinds[tag] ?? reader.fail('unknown kind of version'));
     const createRevision = reader.varint();
     const putCount = reader.varint();
     const lease = reader.varint();
     const key = reader.raw(reader.varint());
-    return { kind, key, value: reader.raw(this.#end - reader.offset), createRevision, putCount, lease };
+    const length = tag === compressedPut ? reader.varint() : null;
+    const rest = reader.raw(this.#end - reader.offset);
+    return { kind, key, value: length === null ? rest : { frame: rest, length }, createRevision, putCount, lease };
   }
 }

@@ -79,14 +79,14 @@ export class BlockStore {
     this.#source = source;
   }
 
-  /** Size of the versions that were appended since the last `takeChanges`. */
+  /** Stored size of the versions that were appended since the last `takeChanges`. */
   get appendedBytes(): number {
     return this.#appendedBytes;
   }
 
   append(origin: Origin, fields: VersionFields): Location {
     const bytes = sizeOf(fields);
-    this.#appendedBytes += bytes;
+    this.#appendedBytes += 'frame' in fields.value ? sizeOf({ ...fields, value: fields.value.frame }) : bytes;
     if (this.#nextSlot === slotsPerBlock || this.#blockWriter.length + bytes > maxBlockBytes) this.#close();
     const block = this.#open ?? this.#begin();
     const slot = this.#nextSlot++;

@@ -15,7 +15,7 @@
 // move: compaction frees the oldest rows of a key, and later writes reuse them.
 
 import { fromLatin1 } from '@conclave/formats';
-import type { KeyValue, LeaseId, Revision } from '@conclave/protocol';
+import { decompress, type KeyValue, type LeaseId, type Revision } from '@conclave/protocol';
 import type { RunningDigest } from '../encoding/digest.ts';
 import type { Span } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
@@ -203,9 +203,11 @@ export class VersionStore {
 
   #readValue(version: Version, bypassCache: boolean): Uint8Array {
     const location = this.#locate(version);
+    const stored = this.#blocks.read(location).fields().value;
     // A view would keep the whole block in memory, or see its memory reused.
-    const value = this.#blocks.read(location).fields().value.slice();
-    if (!bypassCache && !this.#blocks.isInMemory(location.block)) this.#cache?.add(version, value);
+    const value = 'frame' in stored ? decompress(stored) : stored.slice();
+    if (!bypassCache && ('frame' in stored || !this.#blocks.isInMemory(location.block)))
+      this.#cache?.add(version, value);
     return value;
   }
 
@@ -246,8 +248,9 @@ export class VersionStore {
    * Caches an updated value, which clients are likely to read soon. New keys and keys that change several times per
    * checkpoint are left out, so that neither an import nor a counter flushes the cache.
    */
-  #cacheUpdate(version: Version, replaced: Version, value: Uint8Array): void {
-    if (value.length > maxPackedBytes || this.#blocks.isInMemory(this.#block.get(replaced)!)) return;
+  #cacheUpdate(version: Version, replaced: Version, value: VersionFields['value']): void {
+    if ('frame' in value || value.length > maxPackedBytes || this.#blocks.isInMemory(this.#block.get(replaced)!))
+      return;
     this.#cache?.add(version, value);
   }
 

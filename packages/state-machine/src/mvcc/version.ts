@@ -1,4 +1,4 @@
-import type { DeleteCause, Emergency, LeaseEnd, LeaseId, Revision } from '@conclave/protocol';
+import type { Compressed, DeleteCause, Emergency, LeaseEnd, LeaseId, Revision } from '@conclave/protocol';
 
 /**
  * One put or deletion of a key, as a row number in the `VersionStore`. The number is local to this member, and it is
@@ -35,7 +35,8 @@ export interface Origin {
 export interface VersionFields {
   readonly kind: VersionKind;
   readonly key: Uint8Array;
-  readonly value: Uint8Array;
+  /** From level 3 on, a value is stored as its client has compressed it. `length` is the real size in both forms. */
+  readonly value: Uint8Array | Compressed;
   readonly createRevision: Revision;
   /** Number of puts since the key was created. Clients see it as `version`. */
   readonly putCount: number;

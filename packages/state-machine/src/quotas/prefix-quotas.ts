@@ -27,7 +27,7 @@ export function keyGrowth(
   store: VersionStore,
   key: string,
   current: Version | null,
-  value: Uint8Array | null,
+  value: { readonly length: number } | null,
 ): KeyGrowth {
   const keys = Number(value !== null) - Number(current !== null);
   const valueBytes = (value?.length ?? 0) - (current === null ? 0 : store.valueBytes(current));

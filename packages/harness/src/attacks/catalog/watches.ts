@@ -10,6 +10,7 @@ const allUserKeys = { key: new Uint8Array(), end: new Uint8Array() };
 export function buildWatch(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): WatchCreate {
   return {
     type: 'watchCreate',
+    isPacked: null,
     watch: id,
     keysOnly: false,
     previous: false,

@@ -5,7 +5,11 @@ import type { Call, Notice, Reply } from '../calls.ts';
 import type { RequestService } from '../request-service.ts';
 import type { ClientTransport, ServiceClient } from '../service-client.ts';
 
-export type WatchNotice = Extract<Notice, { readonly type: `watch${string}` }>;
+/** A watch in this process is never packed. */
+export type WatchNotice = Exclude<
+  Extract<Notice, { readonly type: `watch${string}` }>,
+  { readonly type: 'watchPacked' }
+>;
 
 /** The parts of a member that an adapter uses. */
 export interface ServingMember {

@@ -195,7 +195,7 @@ export class RequestScope {
       if (notice.type === 'watchEnded' ? watches.delete(watch) : watches.has(watch)) onNotice(notice);
     });
     watches.add(watch);
-    shared.submit({ ...watchDefaults, onCompaction: 'error', ...options, type: 'watchCreate', watch });
+    shared.submit({ ...watchDefaults, onCompaction: 'error', ...options, isPacked: null, type: 'watchCreate', watch });
     return {
       grant: (bytes) => shared.submit({ type: 'watchCredit', watch, bytes }),
       cancel: () => this.#cancel(watch),

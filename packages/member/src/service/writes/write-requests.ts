@@ -2,9 +2,12 @@ import {
   assertMutationEnabled,
   type ClientOperation,
   decodeClientOperation,
+  isPackedOperation,
   isReadOnly,
   type Mutate,
   ProtocolError,
+  packedLevel,
+  verifyValues,
 } from '@conclave/protocol';
 import { maxCachedResponseBytes } from '@conclave/state-machine';
 import type { Policy } from '../../access/policy.ts';
@@ -39,6 +42,12 @@ export class WriteRequests {
     if (decoded.type === 'rulesSet') this.#policy.assertModeAllowed(decoded);
     assertMutationEnabled(decoded.type, machine.level);
     if (identity.by === 'session') client.sessions.assertAttached(identity);
+    if (isPackedOperation(operation)) {
+      // The client has learned the level from another member, and this one lags behind.
+      if (machine.level < packedLevel)
+        throw new ProtocolError('UNAVAILABLE', `a packed operation needs level ${packedLevel}, not ${machine.level}`);
+      verifyValues(decoded);
+    }
     refusePlaintext(machine, decoded);
     // A session's commands count against the client that opened it.
     const write = { identity, reason, emergency, flow: identity.by === 'session' ? null : client.flow, operation };

@@ -160,6 +160,28 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'difference-from-unsent-value',
+    what: 'a watch gets the difference from a value that was written before it began',
+    seenIn: 'the rule that a watcher has the base of each difference',
+    onlyWith: 'large values',
+    edits: [{ file: 'member/src/watch/watch.ts', find: 'this.sentSince = this.next;', replace: 'this.sentSince = 0;' }],
+  },
+  {
+    name: 'wrong-base-unverified',
+    what: 'a client applies a difference to an older value, and nothing verifies the result',
+    seenIn: 'the rule that a watcher never builds a wrong value',
+    onlyWith: 'large values',
+    edits: [
+      {
+        file: 'client/src/watch/bases.ts',
+        find: '    const name = toLatin1(key);\n',
+        replace:
+          '    const name = toLatin1(key);\n    if (isLarge && (this.#values.get(name)?.length ?? 0) > value.length) return;\n',
+      },
+      { file: 'protocol/src/compression.ts', find: "checksumFlag']!]: 1", replace: "checksumFlag']!]: 0" },
+    ],
+  },
+  {
     name: 'fence-counted-per-lock',
     what: 'fences are counted per lock and restart when the lock is unused',
     seenIn: 'ZooKeeper recipes, sequence of a parent that was deleted',

@@ -117,6 +117,7 @@ export class Intruder {
     this.#watches.set(client, watches);
     client.send(() => ({
       type: 'watchCreate',
+      isPacked: null,
       watch,
       selectors: Array.from({ length: random.integer(1, 3) }, () => this.#readableRange()),
       from: random.pick([{ at: 'now' }, { at: 'snapshot' }] as const),
