@@ -481,12 +481,12 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -530,6 +530,9 @@ importers:
       ioredis:
         specifier: 'catalog:'
         version: 6.2.0
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
       redlock:
         specifier: 'catalog:'
         version: 5.0.0-beta.2
@@ -542,6 +545,9 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.4
+      zod:
+        specifier: 'catalog:'
+        version: 4.7.2
     devDependencies:
       '@conclave/core':
         specifier: workspace:*
@@ -549,6 +555,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 26.6.13
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
@@ -577,9 +586,6 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -595,6 +601,9 @@ importers:
       '@conclave/files':
         specifier: workspace:*
         version: link:../files
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -638,12 +647,12 @@ importers:
         specifier: 'catalog:'
         version: 8.23.4
     devDependencies:
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/files':
         specifier: workspace:*
         version: link:../files
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -659,18 +668,6 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      fast-check:
-        specifier: 'catalog:'
-        version: 5.0.1
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
-  packages/formats:
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 26.6.13
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
@@ -723,12 +720,12 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -787,12 +784,12 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -841,9 +838,6 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -853,6 +847,9 @@ importers:
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/harness':
         specifier: workspace:*
         version: link:../harness
@@ -999,20 +996,32 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/formats:
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/harness:
     devDependencies:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -1061,12 +1070,12 @@ importers:
 
   packages/member:
     dependencies:
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1095,9 +1104,6 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -1107,6 +1113,9 @@ importers:
       '@conclave/files':
         specifier: workspace:*
         version: link:../files
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -1139,15 +1148,15 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
       '@conclave/config-server':
         specifier: workspace:*
         version: link:../config-server
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1257,9 +1266,6 @@ importers:
 
   packages/server:
     dependencies:
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config-server':
         specifier: workspace:*
         version: link:../config-server
@@ -1269,6 +1275,9 @@ importers:
       '@conclave/files':
         specifier: workspace:*
         version: link:../files
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -1330,9 +1339,6 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
@@ -1345,6 +1351,9 @@ importers:
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -1428,12 +1437,12 @@ importers:
 
   packages/storage:
     dependencies:
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/files':
         specifier: workspace:*
         version: link:../files
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@node-rs/crc32':
         specifier: 'catalog:'
         version: 1.10.8
@@ -1462,15 +1471,15 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/formats':
-        specifier: workspace:*
-        version: link:../formats
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
       '@conclave/config-server':
         specifier: workspace:*
         version: link:../config-server
+      '@conclave/formats':
+        specifier: workspace:*
+        version: link:../formats
       '@conclave/member':
         specifier: workspace:*
         version: link:../member

@@ -18,6 +18,7 @@ import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
 import { formatSecurity, measureSecurity } from './benchmarks/security.ts';
 import { formatSoak, measureSoak } from './benchmarks/soak.ts';
 import { canSave, drawCharts, saveReport } from './charts.ts';
+import { formatLargeDocuments, measureLargeDocuments } from './documents/large-documents.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
 import { formatKubernetes, measureKubernetes } from './etcd/kubernetes.ts';
 import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
@@ -27,6 +28,7 @@ import { CannotRunError } from './harness/machine.ts';
 const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- comparison [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- documents [--only TEXT] [--clients N] [--release DIR] [--rounds N] [--etcd PATH] [--json]
        npm run bench -- features [--only TEXT] [--rounds N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--rounds N] [--directory DIR] [--json] [--save]
@@ -83,6 +85,12 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const clients = parseInteger('clients', values.clients ?? '50', 2, 1_000);
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
+  },
+  documents: async (values) => {
+    const clients = parseInteger('clients', values.clients ?? '1000', 1, 10_000);
+    const rounds = parseInteger('rounds', values.rounds ?? '5', 1, 100);
+    const options = { ...values, release: values.release, clients, progress, rounds };
+    return toOutcome(await measureLargeDocuments(options), formatLargeDocuments);
   },
   failover: async (values) => {
     const { directory, release } = values;

@@ -1,15 +1,15 @@
 // Kills the leader of a cluster that is short of CPU time or of bandwidth, and counts the locks that this costs.
 import { randomBytes } from 'node:crypto';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
-import { type Client, connect, type Lock } from '@conclave/client';
+import { type Client, type Lock } from '@conclave/client';
 import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { trackCpuPercent } from '../harness/process-usage.ts';
 import { startProductionCluster } from '../harness/production-cluster.ts';
 import { startProgram } from '../harness/programs.ts';
+import { loadSdk } from '../harness/release.ts';
 import { sum } from '../harness/statistics.ts';
 
 const parallelConnects = 8;
@@ -73,9 +73,7 @@ async function measureRound(options: FailoverOptions): Promise<Round> {
   await using cluster = await startProductionCluster(runDirectory.path, 'failover', {
     tls: true,
     ...(megabits !== null && { proxied: 'peers' }),
-    ...(release !== undefined && {
-      spawn: ([, ...args], child) => startProgram([join(release, 'packages/cli/bin/conclave.js'), ...args], child),
-    }),
+    release,
   });
   const opened: Client[] = [];
   await using closing = new AsyncDisposableStack();
@@ -114,12 +112,6 @@ async function measureRound(options: FailoverOptions): Promise<Round> {
   const lostAtKilled = lost.filter(({ member }) => member === leader).length;
   const losses = { lostAtKilled, lostAtLive: lost.length - lostAtKilled };
   return { steadyPercent, ...losses, leastRemainingMs, searches, lateSearches: searches - earlySearches };
-}
-
-async function loadSdk(release: string | undefined): Promise<{ readonly connect: typeof connect }> {
-  if (release === undefined) return { connect };
-  const bundle = pathToFileURL(resolve(release, 'packages/client/bundle/index.js'));
-  return (await import(bundle.href)) as { readonly connect: typeof connect };
 }
 
 /** Spreads the holders evenly over the members. */

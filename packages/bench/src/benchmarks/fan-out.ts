@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
@@ -137,7 +138,7 @@ class FanOut {
   }
 
   #parseChange({ events: [event], revision }: EventsBatch): Change {
-    const number = event?.type === 'put' ? Number.parseInt(event.entry.text(), 10) : Number.NaN;
+    const number = event?.type === 'put' ? new DataView(event.entry.value.buffer).getUint32(0) : Number.NaN;
     const change = this.#byNumber.get(number);
     if (change === undefined) throw new Error(`unexpected or duplicate event at revision ${revision}`);
     this.#byNumber.delete(number);
@@ -171,7 +172,10 @@ class FanOut {
     const reached = new Promise<void>((reachedAll) => {
       this.#byNumber.set(number, { writtenMs: performance.now(), pendingWatchers: watchers, reachedAll });
     });
-    await this.#writer.put(key, `${number} `.padEnd(valueBytes, 'x'));
+    // Random bytes have neither a small difference nor a compressed form.
+    const value = randomBytes(valueBytes);
+    value.writeUInt32BE(number);
+    await this.#writer.put(key, value);
     await reached;
   }
 }

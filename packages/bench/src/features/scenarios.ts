@@ -4,6 +4,8 @@ import { backups } from './scenarios/backups.ts';
 import { documents } from './scenarios/documents.ts';
 import { jobs } from './scenarios/jobs.ts';
 import { keys } from './scenarios/keys.ts';
+import { largeValues } from './scenarios/large-values.ts';
+import { leaders } from './scenarios/leaders.ts';
 import { locks } from './scenarios/locks.ts';
 import { namespaces } from './scenarios/namespaces.ts';
 import { releases } from './scenarios/releases.ts';
@@ -13,7 +15,9 @@ import { watches } from './scenarios/watches.ts';
 export const scenarios: readonly Scenario[] = [
   keys,
   watches,
+  largeValues,
   locks,
+  leaders,
   sessions,
   jobs,
   documents,

@@ -12,6 +12,8 @@ export interface ClusterOptions {
   readonly etcd?: boolean;
   /** Requires TLS and a token from every client. */
   readonly secure?: boolean;
+  /** A built clone whose members to run. */
+  readonly release?: string | undefined;
 }
 
 /** A cluster as a load generator sees it. */

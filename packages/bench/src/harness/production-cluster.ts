@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode, setQuota, setRole } from '@conclave/client/admin';
 import { type ClusterOptions, ProcessCluster } from '@conclave/harness/processes/process-cluster';
-import { conclaveBin, startProgram } from './programs.ts';
+import { startProgram } from './programs.ts';
+import { commandOf } from './release.ts';
 
 const timeoutMs = 120_000;
 /** Enough for the largest fleet and for all runs of the keepalives, which each use one principal. */
@@ -18,13 +19,15 @@ export interface Access {
 interface ProductionOptions extends Pick<ClusterOptions, 'etcd' | 'members' | 'proxied' | 'tls'> {
   /** Starts the Node.js process of a member. */
   readonly spawn?: typeof startProgram;
+  /** A built clone whose members to run. */
+  readonly release?: string | undefined;
 }
 
 /** Starts members with the timing and the environment of a deployment, and waits until each is ready. */
 export async function startProductionCluster(
   directory: string,
   name: string,
-  { spawn = startProgram, ...options }: ProductionOptions = {},
+  { release, spawn = startProgram, ...options }: ProductionOptions = {},
 ): Promise<ProcessCluster> {
   const cluster = await ProcessCluster.start({
     ...options,
@@ -32,7 +35,7 @@ export async function startProductionCluster(
     heartbeatMs: 100,
     electionMs: 1_000,
     directoryOf: (id) => join(directory, `${name}-${id}`),
-    launch: (args, child) => spawn([conclaveBin, ...args], child),
+    launch: (args, child) => spawn([commandOf(release), ...args], child),
   });
   for (const id of cluster.ids) await cluster.ready(id);
   return cluster;

@@ -85,6 +85,16 @@ const largeDocument: Scenario = {
     command('config diff routes', 10),
     command('config get routes', 10),
     {
+      name: 'cli config apply of YAML',
+      work: 10,
+      script: async (stage, measure) => {
+        const lines = listOf(stage.size * routesPerKb, (i) => `- path: /api/v1/r${i}\n  upstream: web-${i % 50}`);
+        mkdirSync(stage.path('yaml/documents'), { recursive: true });
+        writeFileSync(stage.path('yaml/documents/routes.yaml'), `routes:\n${lines.join('\n')}\n`);
+        await measure(async () => stage.cli('config', 'apply', 'yaml', '--namespace', `${stage.freshName()}/`));
+      },
+    },
+    {
       name: 'cli config schema --encrypt of a secret for every 2 KB',
       work: 10,
       script: async (stage, measure) => {

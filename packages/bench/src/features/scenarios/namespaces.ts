@@ -25,6 +25,7 @@ const emptyNamespaces: Scenario = {
     command('timeline', 1),
     command('role list', 10),
     command('token list', 1),
+    command('namespace create team0/', 1),
     {
       name: 'sdk create a namespace',
       work: 1,
