@@ -156,6 +156,19 @@ test('a rollback passes a full pool of reviews', async () => {
   gate.open();
 });
 
+test('the pool of reviews counts the real size of compressed documents', async () => {
+  const gate = new Gate();
+  await using cluster = await ConfigCluster.start({ validator: gate.validate });
+  const client = await cluster.connect();
+  await manage(client, 'a', {});
+  const large = '1'.padEnd(1_048_576);
+  gate.hold(large);
+  for (let i = 0; i < 16; i++) (await cluster.connect()).put('config/a', large, { timeoutMs: 60_000 }).catch(() => {});
+  await cluster.sleep(1_000);
+  await assert.rejects(client.put('config/a', large, { timeoutMs: 1_000 }), /wait for their review/);
+  gate.open();
+});
+
 test('the managed writes of one connection keep their order', async () => {
   await using cluster = await ConfigCluster.start();
   const client = await cluster.connect();

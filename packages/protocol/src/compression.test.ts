@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { zstdCompressSync } from 'node:zlib';
+import { constants, zstdCompressSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { pack } from 'msgpackr';
 import { decodeOperation, encodeOperation, isPackedOperation, packOperation } from './codec.ts';
@@ -38,8 +38,7 @@ function edit(base: Uint8Array, changes: readonly (readonly [number, number, Uin
 function tryDecompress(frame: Uint8Array, length: number, base?: Uint8Array): Uint8Array | null {
   try {
     return decompress({ frame, length }, base);
-  } catch (error) {
-    assert.equal((error as { code?: string }).code, 'INVALID_ARGUMENT');
+  } catch {
     return null;
   }
 }
@@ -87,11 +86,30 @@ test('a wrong base, a damaged frame or a wrong length never gives another value'
 });
 
 test('a frame that expands past its stated length is refused, and so is one that needs a larger window', () => {
-  assert.equal(tryDecompress(zstdCompressSync(Buffer.alloc(2 ** 28)), 20_000), null);
-  // A header that asks for a window of 128 MiB, and one block that repeats a byte 16,384 times.
-  const withWindow = (descriptor: string): Uint8Array => Uint8Array.fromHex(`28b52ffd00${descriptor}03000261`);
+  assert.equal(tryDecompress(compress(new Uint8Array(2 ** 26))!, 20_000), null);
+  // The frame has one block that repeats a byte. The descriptors ask for 16 KiB and for 128 MiB.
+  const checksum = compress(new Uint8Array(16_384).fill(0x61))!.subarray(-4).toHex();
+  const withWindow = (descriptor: string): Uint8Array =>
+    Uint8Array.fromHex(`28b52ffd04${descriptor}03000261${checksum}`);
   assert.equal(tryDecompress(withWindow('20'), 16_384)?.length, 16_384);
   assert.equal(tryDecompress(withWindow('88'), 16_384), null);
+});
+
+test('only one whole frame with a checksum is unpacked, because releases of Node.js differ on the rest', () => {
+  const value = text(1, 20_000);
+  const frame = compress(value)!;
+  const skippable = Uint8Array.fromHex('502a4d1800000000');
+  const halves = [value.subarray(0, 10_000), value.subarray(10_000)].map((half) => compress(half)!);
+  const withoutChecksum = zstdCompressSync(value, { params: { [constants.ZSTD_c_checksumFlag]: 0 } });
+  for (const parts of [
+    [frame, Uint8Array.of(1)],
+    [skippable, frame],
+    [frame, skippable],
+    halves,
+    [withoutChecksum],
+    [frame.subarray(0, -2)],
+  ])
+    assert.throws(() => decompress({ frame: Buffer.concat(parts), length: value.length }), /not one Zstandard frame/);
 });
 
 test('a base that starts like a trained dictionary is not used', () => {

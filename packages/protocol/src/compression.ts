@@ -1,8 +1,8 @@
 // Zstandard, for large values and their watch events (docs/decisions/compression.md). With the bytes of a `base`, which
 // both sides must have, the result holds only the difference from it.
 
-import { ProtocolError } from './error.ts';
 import { asPlainBytes } from './schema/reader.ts';
+import { isSingleFrame } from './zstd-frame.ts';
 
 /** The part of `node:zlib` that is used here. This package is compiled without the types of Node.js. */
 interface Zlib {
@@ -71,18 +71,16 @@ export function compress(bytes: Uint8Array, base?: Uint8Array): Uint8Array | nul
 
 /**
  * Returns exactly `length` bytes, and never produces more. The caller must have checked that number against its limit.
- * @throws INVALID_ARGUMENT if the frame is malformed, has another length, or was made with another base
+ * Throws if the frame is malformed, has another length, or was made with another base. That is no `ProtocolError`,
+ * because a state machine that turned it into a response could diverge.
  */
 export function decompress({ frame, length }: Compressed, base?: Uint8Array): Uint8Array {
-  try {
-    const { constants, zstdDecompressSync } = loadZlib();
-    const params = { [constants['ZSTD_d_windowLogMax']!]: windowLogFor(length, base) };
-    const bytes = zstdDecompressSync(frame, { params, dictionary: base, ...boundedBy(length) });
-    if (bytes.length !== length) throw new Error(`the result has ${bytes.length}`);
-    return asPlainBytes(bytes);
-  } catch (error) {
-    throw new ProtocolError('INVALID_ARGUMENT', `cannot decompress ${length} bytes: ${(error as Error).message}`);
-  }
+  if (!isSingleFrame(frame)) throw new Error('it is not one Zstandard frame with a checksum');
+  const { constants, zstdDecompressSync } = loadZlib();
+  const params = { [constants['ZSTD_d_windowLogMax']!]: windowLogFor(length, base) };
+  const bytes = zstdDecompressSync(frame, { params, dictionary: base, ...boundedBy(length) });
+  if (bytes.length !== length) throw new Error(`the result has ${bytes.length} bytes`);
+  return asPlainBytes(bytes);
 }
 
 /** The window covers the contents and their base, and bounds the decoder's memory. Zstandard's smallest is 1 KiB. */

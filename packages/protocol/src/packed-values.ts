@@ -73,5 +73,13 @@ export function restoreValues(operation: Operation, lengths: readonly number[]):
  * @throws INVALID_ARGUMENT
  */
 export function verifyValues(operation: Operation): void {
-  for (const put of putsOf(operation)) void put.value;
+  for (const compressed of putsOf(operation).flatMap((put) => put.compressed ?? [])) {
+    try {
+      // Reading `put.value` would keep the result for as long as the request waits.
+      decompress(compressed);
+    } catch (error) {
+      const message = `operation: cannot decompress ${compressed.length} bytes: ${(error as Error).message}`;
+      throw new ProtocolError('INVALID_ARGUMENT', message);
+    }
+  }
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClientMessage } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { largeText } from '../../testing/large-text.ts';
 import { getCore } from '../client-handle.ts';
 import { CallGroup } from './call-group.ts';
 
@@ -31,7 +32,9 @@ for (const [ifRevision, hadEffect] of [
     let results = 0;
     network.filters.toClient = (message) => message.type !== 'result' || ++results > 1;
     const calls = new CallGroup(client);
-    const put = assert.rejects(client.put('a', '1', { ifRevision, signal: calls.signal }), { code: 'CANCELLED' });
+    const put = assert.rejects(client.put('a', largeText('a'), { ifRevision, signal: calls.signal }), {
+      code: 'CANCELLED',
+    });
     await until(() => results === 1);
     assert.equal(await calls.withdraw(), hadEffect);
     await put;

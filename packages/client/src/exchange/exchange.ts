@@ -180,9 +180,9 @@ export class Exchange implements LinkListener {
       // Stop retrying well before the cluster forgets the key, or the mutation could apply twice.
       deadline = { ...deadline, atMs: Math.min(deadline.atMs, clock.nowMs() + limits.idempotencyTtlMs / 2) };
     }
-    // Every attempt must have the same bytes. A level never falls.
-    const operation =
-      compression && (this.#welcome?.level ?? 0) >= packedLevel ? compression.packOperation(bytes) : bytes;
+    // Every attempt must have the same bytes, so a caller that passes a key may be repeating one. A level never falls.
+    const mayPack = key === undefined && (this.#welcome?.level ?? 0) >= packedLevel;
+    const operation = mayPack && compression ? compression.packOperation(bytes) : bytes;
     return this.#submit(deadline, {
       label,
       queue: session?.queue ?? this.#defaultQueue,

@@ -73,7 +73,7 @@ export class WatchStream {
   #fragments: Uint8Array[] = [];
   /** Set while the member may send differences. */
   #bases: Bases | null = null;
-  /** Set after a failure to unpack. Otherwise a watch whose values exceed the budget would restart at every change. */
+  /** Set from a failure to unpack until the next connection. Without room for bases, every change would fail. */
   #needsWholeValues = false;
   #snapshotEntries: KeyValue[] = [];
   #snapshotBytes = 0;
@@ -116,6 +116,7 @@ export class WatchStream {
   connected({ incarnation, revision }: Pick<Welcome, 'incarnation' | 'revision'>): void {
     const restored = this.#incarnation !== 0 && this.#incarnation !== incarnation;
     this.#incarnation = incarnation;
+    this.#needsWholeValues = false;
     if (!restored || this.#position === null) return;
     if (this.options.onCompacted === 'throw' && this.options.start.at !== 'snapshot') {
       const message = 'watch: the cluster was restored from a backup';

@@ -1,6 +1,6 @@
 // Requests of the native protocol, derived from its schemas.
-import { zstdCompressSync } from 'node:zlib';
 import {
+  compress,
   decodeMemberFrame,
   decodeResult,
   isClientOperation,
@@ -104,7 +104,7 @@ function encodePacked(values: FuzzValues): Buffer {
   const { random } = values;
   const size = random.pick([16_383, 16_384, 20_000, 20_000, limits.maxValueBytes]);
   const plain = Buffer.alloc(size, values.text('value') || ' ');
-  const frame = values.corrupt('frame', zstdCompressSync(plain));
+  const frame = values.corrupt('frame', Buffer.from(compress(plain) ?? plain));
   if (random.chance(0.2)) frame[random.integer(0, frame.length - 1)] = random.integer(0, 255);
   const length = values.breaks('a wrong length') ? values.integer('length') : BigInt(size);
   const put = (): unknown => generate(values, Put, '', { value: () => frame });
@@ -158,7 +158,7 @@ export async function visitNative(visit: Visit): Promise<void> {
     id++;
     // An invalid message closes the connection, so it must be much rarer than an invalid operation.
     const bytes = encode(values, ClientMessage, message, presets, random.chance(0.002) ? 1 : 20);
-    const request = visit.record(`native ${nameOf(isCarried ? operation : message)}`);
+    const request = visit.record(`native ${nameOf(isCarried ? (isPacked ? PackedOperation : operation) : message)}`);
     if ('id' in message.shape.fields || nameOf(message) === 'watchCreate') pending.set(id, request);
     else visit.settle(request, true);
     return bytes;

@@ -26,7 +26,7 @@ export type Payload = Uint8Array | Packed;
 export class EncodedEvents {
   readonly bytes: Uint8Array;
   readonly count: number;
-  /** Bytes that were encoded or compressed so far. */
+  /** Bytes that were read, encoded or compressed so far. */
   workBytes: number;
   readonly #revision: Revision;
   readonly #hasLargeValue: boolean;
@@ -45,6 +45,7 @@ export class EncodedEvents {
     const large = events.filter((event) => event.type === 'put' && isLarge(event.entry));
     this.#hasLargeValue = large.length > 0;
     const replaced = large.slice(0, wireLimits.maxPackedBases).flatMap(({ previous }) => previous ?? []);
+    for (const { value } of replaced) this.workBytes += value?.length ?? 0;
     this.#bases = replaced.filter(isLarge);
     this.#oldestBase = Math.min(...this.#bases.map(({ modRevision }) => modRevision));
   }

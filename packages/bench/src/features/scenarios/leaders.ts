@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Client } from '@conclave/client';
 import { runAsLeader, runShards } from '@conclave/client/jobs';
-import { withFence } from '@conclave/client/postgres';
+import { createFences, withFence } from '@conclave/client/postgres';
 import { PostgresServer } from '@conclave/harness/processes/postgres-server';
 import { requires } from '@conclave/harness/processes/requires';
 import { Pool } from 'pg';
@@ -65,6 +65,7 @@ const fencedTransaction: Case = {
     await using server = await PostgresServer.start();
     await using stack = new AsyncDisposableStack();
     const pool = stack.adopt(new Pool({ connectionString: server.url }), async (opened) => opened.end());
+    await pool.query(createFences);
     await using lock = await client.lock('fenced');
     const transact = async (): Promise<unknown> => withFence(pool, lock, async (db) => db.query('select 1'));
     await transact();

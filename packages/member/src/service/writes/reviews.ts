@@ -4,6 +4,7 @@ import {
   noConnection,
   ProtocolError,
   type Review,
+  savedBytesOf,
   toErrorBody,
 } from '@conclave/protocol';
 import type { ReviewSubject } from '@conclave/state-machine';
@@ -67,17 +68,19 @@ export class Reviews {
     const { pools, scheduler } = this.#admission;
     const flow = { client, connection: noConnection };
     // This can read megabytes. Without a task, a queue of writes that are refused below would never yield.
-    const { isEmergency, subject } = await scheduler.inTurn(flow, bytes, () => {
+    const { isEmergency, savedBytes, subject } = await scheduler.inTurn(flow, bytes, () => {
       const operation = decodeOperation(intent.operation);
       return {
         isEmergency: isEmergencyWrite(intent.emergency, operation),
+        savedBytes: savedBytesOf(operation),
         subject: isWanted() ? machine.reviewSubject(operation) : null,
       };
     });
     if (subject === null) return null;
     if (review === undefined) throw new ProtocolError('INVALID_ARGUMENT', 'this cluster does not support policies');
     const account = pools[isEmergency ? 'emergencyReviews' : 'reviews'].open(flow);
-    const heldBytes = bytes + storedBytes(subject);
+    // The review unpacks compressed values.
+    const heldBytes = bytes + savedBytes + storedBytes(subject);
     if (!account.take(Math.max(admissionLimits.minReviewBytes, heldBytes)))
       throw new ProtocolError('OVERLOADED', 'too many configuration changes wait for their review');
     try {

@@ -179,6 +179,7 @@ const planted: readonly Bug[] = [
           '    const name = toLatin1(key);\n    if (isLarge && (this.#values.get(name)?.length ?? 0) > value.length) return;\n',
       },
       { file: 'protocol/src/compression.ts', find: "checksumFlag']!]: 1", replace: "checksumFlag']!]: 0" },
+      { file: 'protocol/src/compression.ts', find: '!isSingleFrame(frame)', replace: 'isSingleFrame(frame)' },
     ],
   },
   {
