@@ -131,12 +131,13 @@ export class Shards implements MemberObserver {
     const alive = this.#instances.filter(({ client }) => client.process.isAlive);
     this.#await(runUntil, healingMs, alive);
     const { instance: victim } = this.#world.random.pick(this.#trusted);
-    const peers = alive.filter((each) => each !== victim && each.count === victim.count);
-    if (peers.length > 0) {
+    // If a stalled link costs the victim's peers their sessions too, the instances with the other count take over.
+    const others = alive.filter((each) => each !== victim);
+    if (others.some(({ count }) => count === victim.count)) {
       victim.client.pause(Number.POSITIVE_INFINITY);
       // Some runs allow only one expiry for each heartbeat, so the victim's can wait for all others.
       const isThrottled = this.#world.settings.tuning.maxLeasesPerSecond < defaultTuning.maxLeasesPerSecond;
-      this.#await(runUntil, isThrottled ? healingMs : victim.client.ttlMs + takeoverMs, peers);
+      this.#await(runUntil, isThrottled ? healingMs : victim.client.ttlMs + takeoverMs, others);
       this.counts.shardTakeovers++;
       victim.client.process.resume();
     }
