@@ -155,7 +155,7 @@ export class Struct<T = unknown> implements Schema<T> {
     const names = this.#names;
     const { reserved, tag } = this.shape;
     let absent = 0;
-    while (absent < this.#optional && value[names.at(-1 - absent)!] === null) absent++;
+    while (absent < this.#optional && (value[names.at(-1 - absent)!] ?? null) === null) absent++;
     writer.array(this.#length - absent);
     if (tag !== null) writer.integer(tag.number);
     let i = 0;
