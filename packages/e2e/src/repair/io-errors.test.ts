@@ -1,5 +1,6 @@
 // A disk that returns errors instead of wrong bytes (docs/operations/repair.md#disk-errors).
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -64,7 +65,7 @@ test('a sole member with an unreadable file is told to start again, and that los
 test('a member that cannot write at its start exits, and keeps its ID', options, async () => {
   await using cluster = await startRepairable();
   await using client = await cluster.connect();
-  await client.put('key', 'x'.repeat(20_000));
+  await client.put('key', randomBytes(20_000));
   const leader = await cluster.leader();
   await cluster.kill(leader);
   const command = [process.execPath, ...conclaveArguments(cluster.commandOf(leader))];

@@ -1,6 +1,8 @@
 // The activities of a member, with failing calls. Members run in this process, where they start much faster.
 // For the arguments, see `sweep`.
+
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, connect } from '@conclave/client';
@@ -169,7 +171,7 @@ const writes: Trial = async (withFault) => {
     // The second value causes a checkpoint.
     for (const bytes of [1, 1_048_576, 2]) {
       const key = `${bytes} bytes`;
-      void errorOf(client.put(key, 'v'.repeat(bytes)).then(() => acknowledged.push(key)));
+      void errorOf(client.put(key, randomBytes(bytes)).then(() => acknowledged.push(key)));
       await server.until(() => acknowledged.includes(key) || server.hasFailed);
     }
   });

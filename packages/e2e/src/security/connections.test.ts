@@ -64,7 +64,7 @@ test('bytes-before-welcome: a large message ends the connection, but only before
   socket.send(Buffer.alloc(70_000), { fin: false });
   await once(socket, 'close');
   assert.match(cluster.log.join(), /sent too much before its welcome/);
-  await cluster.admin.put('large', Buffer.alloc(500_000));
+  await cluster.admin.put('large', randomBytes(500_000));
 });
 
 test('unfinished-messages: one principal cannot take the large message slots of others at its address', async () => {
@@ -83,7 +83,7 @@ test('unfinished-messages: one principal cannot take the large message slots of 
   );
   try {
     // The first put gives the member time to read the unfinished messages.
-    for (const key of ['first', 'second']) await cluster.admin.put(key, Buffer.alloc(500_000), { timeoutMs: 10_000 });
+    for (const key of ['first', 'second']) await cluster.admin.put(key, randomBytes(500_000), { timeoutMs: 10_000 });
   } finally {
     for (const socket of sockets) socket.terminate();
   }
