@@ -2,7 +2,7 @@
 // A backup runs at low priority and takes long on a busy machine, so most cases are next to the code instead.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -21,7 +21,8 @@ import { refuse, startObjectStore } from './object-store.ts';
 import { shellBlocks } from './shell-blocks.ts';
 
 const folder = 's3://acme/conclave';
-const value = 'confidential '.repeat(10_000);
+/** The SDK does not compress it, so a backup needs an upload in several parts. */
+const value = `confidential ${randomBytes(97_500).toString('base64')}`;
 /** Enough values for an upload in two parts. */
 const keys = 42;
 

@@ -297,7 +297,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/watch/watch-hub.ts',
-        find: '            this.#markUnsynced(watch, fanout.revision);\n            continue;\n',
+        find: '            this.#markUnsynced(watch, fanout.revision);\n',
         replace: '            continue;\n',
       },
     ],
