@@ -8,8 +8,8 @@ import type { Txn, TxnOperation } from './operations/txn.ts';
 
 /** Returns the puts of an operation, in both branches. */
 export function putsOf(operation: Operation): Put[] {
-  const steps = operation.type === 'txn' ? [...operation.then, ...operation.else] : [operation];
-  return steps.filter((step) => step.type === 'put');
+  if (operation.type !== 'txn') return operation.type === 'put' ? [operation] : [];
+  return [...operation.then, ...operation.else].filter((step) => step.type === 'put');
 }
 
 function mapPuts(operation: Put | Txn, map: (put: Put) => Put): Put | Txn {

@@ -14,7 +14,7 @@ import {
 } from '@conclave/protocol';
 import type { WrittenVersion } from '../apply-context.ts';
 import { maxWholeRevisionBytes, maxWholeRevisionReads, overheadBytes } from '../bounds.ts';
-import type { DeletionKind, Origin, Version } from '../mvcc/version.ts';
+import { type DeletionKind, isCompressed, type Origin, type Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 
 /** The events of an applied command. */
@@ -57,7 +57,7 @@ export class LazyEvents implements AppliedEvents {
   get events(): readonly KeyEvent[] {
     const keys = this.#keys;
     this.#events ??= this.#changes.map(({ value, version }) =>
-      keyEvent(keys, version, 'frame' in value ? keys.value(version) : value, keys.replaced(version)),
+      keyEvent(keys, version, isCompressed(value) ? keys.value(version) : value, keys.replaced(version)),
     );
     return this.#events;
   }

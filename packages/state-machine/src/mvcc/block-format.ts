@@ -14,7 +14,7 @@ import { BinaryReader, BinaryWriter, read32, withoutChecksum } from '../encoding
 import { combineInto, type Hash64, hashInto } from '../encoding/hash.ts';
 import { recordFormat, verifyRecord } from '../encoding/record.ts';
 import type { SlabPool } from '../encoding/slab-pool.ts';
-import { type Origin, type VersionFields, versionKinds } from './version.ts';
+import { isCompressed, type Origin, type VersionFields, versionKinds } from './version.ts';
 
 /** A set of slots fits in a 32-bit mask. */
 export const slotsPerBlock = 32;
@@ -61,10 +61,9 @@ export class BlockWriter {
   add(slot: number, origin: Origin, { createRevision, key, kind, lease, putCount, value }: VersionFields): Hash64 {
     if (origin.revision !== this.#revision) this.#addOrigin(origin);
     const start = this.#beginItem();
-    const isCompressed = 'frame' in value;
-    this.#writer.u8(isCompressed ? compressedPut : versionKinds.indexOf(kind));
+    this.#writer.u8(isCompressed(value) ? compressedPut : versionKinds.indexOf(kind));
     this.#writer.varint(createRevision).varint(putCount).varint(lease).varint(key.length).raw(key);
-    if (isCompressed) this.#writer.varint(value.length).raw(value.frame);
+    if (isCompressed(value)) this.#writer.varint(value.length).raw(value.frame);
     else this.#writer.raw(value);
     const checksum = { high: this.#originChecksum.high, low: this.#originChecksum.low };
     this.#finishItem(slot, start, checksum);

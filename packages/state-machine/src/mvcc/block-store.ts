@@ -17,7 +17,7 @@ import { BlockReader, BlockWriter, slotsPerBlock, verifyBlock } from './block-fo
 import { blockKey, historyTables } from './history-tables.ts';
 import { RemovedSlots } from './removed-slots.ts';
 import type { ValueCacheFactory } from './value-cache.ts';
-import type { Origin, VersionFields } from './version.ts';
+import { isCompressed, type Origin, type VersionFields } from './version.ts';
 
 /** Reading one value fetches its whole block. A larger version gets a block of its own. */
 const maxBlockBytes = 12_288;
@@ -86,7 +86,7 @@ export class BlockStore {
 
   append(origin: Origin, fields: VersionFields): Location {
     const bytes = sizeOf(fields);
-    this.#appendedBytes += 'frame' in fields.value ? sizeOf({ ...fields, value: fields.value.frame }) : bytes;
+    this.#appendedBytes += isCompressed(fields.value) ? sizeOf({ ...fields, value: fields.value.frame }) : bytes;
     if (this.#nextSlot === slotsPerBlock || this.#blockWriter.length + bytes > maxBlockBytes) this.#close();
     const block = this.#open ?? this.#begin();
     const slot = this.#nextSlot++;

@@ -29,7 +29,14 @@ import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys, type ScanOptions } from './ordered-keys.ts';
 import { Shortcuts } from './shortcuts.ts';
 import { maxPackedBytes, type ValueCache, type ValueCacheFactory } from './value-cache.ts';
-import { type Origin, type Version, type VersionFields, type VersionKind, versionKinds } from './version.ts';
+import {
+  isCompressed,
+  type Origin,
+  type Version,
+  type VersionFields,
+  type VersionKind,
+  versionKinds,
+} from './version.ts';
 import { VersionQueue } from './version-queue.ts';
 
 export class VersionStore {
@@ -205,8 +212,8 @@ export class VersionStore {
     const location = this.#locate(version);
     const stored = this.#blocks.read(location).fields().value;
     // A view would keep the whole block in memory, or see its memory reused.
-    const value = 'frame' in stored ? decompress(stored) : stored.slice();
-    if (!bypassCache && ('frame' in stored || !this.#blocks.isInMemory(location.block)))
+    const value = isCompressed(stored) ? decompress(stored) : stored.slice();
+    if (!bypassCache && (isCompressed(stored) || !this.#blocks.isInMemory(location.block)))
       this.#cache?.add(version, value);
     return value;
   }
@@ -249,7 +256,7 @@ export class VersionStore {
    * checkpoint are left out, so that neither an import nor a counter flushes the cache.
    */
   #cacheUpdate(version: Version, replaced: Version, value: VersionFields['value']): void {
-    if ('frame' in value || value.length > maxPackedBytes || this.#blocks.isInMemory(this.#block.get(replaced)!))
+    if (isCompressed(value) || value.length > maxPackedBytes || this.#blocks.isInMemory(this.#block.get(replaced)!))
       return;
     this.#cache?.add(version, value);
   }

@@ -43,3 +43,8 @@ export interface VersionFields {
   /** 0 if the key has no lease. */
   readonly lease: LeaseId;
 }
+
+/** The operator `in` is slow on a typed array, and every put passes here several times. */
+export function isCompressed(value: VersionFields['value']): value is Compressed {
+  return !ArrayBuffer.isView(value);
+}
