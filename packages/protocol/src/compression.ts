@@ -1,5 +1,5 @@
-// Zstandard, for large values and their watch events (docs/decisions/compression.md). With the bytes of a `base`, which
-// both sides must have, the result holds only the difference from it.
+// Compresses large values and their watch events with Zstandard (docs/decisions/compression.md). If both sides have a
+// `base`, the result holds only the difference from it.
 
 import { asPlainBytes } from './schema/reader.ts';
 import { isSingleFrame } from './zstd-frame.ts';

@@ -13,7 +13,7 @@ const timeoutMs = 120_000;
 const putsInFlight = 8;
 const putKeys = 200;
 
-/** What the benchmark needs of a client library. */
+/** A client of Conclave or etcd. */
 interface Connection {
   put(key: string, value: Buffer): Promise<unknown>;
   /** Resolves with a function that ends the watch. */

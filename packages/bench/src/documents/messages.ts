@@ -1,4 +1,4 @@
-// What the benchmark and its processes of clients tell each other.
+// The messages between the benchmark and its client processes.
 import type { Edit } from './documents.ts';
 
 export type Target = {

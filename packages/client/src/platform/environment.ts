@@ -29,7 +29,7 @@ export interface HostTimers {
   readonly setImmediate?: (run: () => void) => unknown;
 }
 
-/** What the client needs for large values. Browsers have no Zstandard, and send and get them whole. */
+/** Compresses and unpacks large values. Only Node.js has it, and other runtimes use whole values. */
 export interface Compression {
   readonly decompress: typeof decompress;
   readonly isWorthCompressing: typeof isWorthCompressing;

@@ -19,10 +19,10 @@ import type { Cancel, Compression, Environment, HostTimers, Timers } from './env
 
 export { onExit } from './exit.node.ts';
 
-const isImitation = 'bun' in process.versions || 'deno' in process.versions;
+const isBunOrDeno = 'bun' in process.versions || 'deno' in process.versions;
 
 /** Only Node.js compresses. The frames of Deno ask for a larger window than members allow. */
-export const compression: Compression | undefined = isImitation
+export const compression: Compression | undefined = isBunOrDeno
   ? undefined
   : { decompress, isWorthCompressing, packOperation };
 
@@ -38,7 +38,7 @@ function isFake(timer: { readonly name: string }): boolean {
 }
 
 /** Node.js runs an unreferenced immediate only when something else wakes the loop. Imitations of it may spin. */
-export const everyTurn: Timers['everyTurn'] = isImitation || isFake(setTimeout) ? undefined : repeatImmediate;
+export const everyTurn: Timers['everyTurn'] = isBunOrDeno || isFake(setTimeout) ? undefined : repeatImmediate;
 
 function repeatImmediate(run: () => void): Cancel {
   let isActive = true;

@@ -14,7 +14,7 @@ import { projectEvents, type WatchFilter } from './watch-filter.ts';
 
 type Packed = Omit<WatchPacked, 'type' | 'watches'>;
 
-/** What a watch is sent: the encoded events, or a compressed form of them. */
+/** The encoded events for one watch, either plain or compressed. */
 export type Payload = Uint8Array | Packed;
 
 /**
