@@ -1,8 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import type { MemberId } from '@conclave/core';
-import { temporaryPath } from '@conclave/files/output';
+import { createScratchFolder } from '@conclave/files/scratch';
 import { supportedLevels } from '@conclave/protocol';
 import {
   type Checkpoint,
@@ -25,7 +23,7 @@ export async function createScratch(
   { configuration, position }: Omit<Checkpoint, 'digest'>,
   writeInto: (state: StateStore) => Promise<void>,
 ): Promise<Scratch> {
-  const folder = temporaryPath(join(tmpdir(), `conclave-migration-${randomUUID()}`));
+  const folder = await createScratchFolder();
   const options = { directory: folder.path, clusterId, memberId: 1 as MemberId, reserveBytes: 0 };
   try {
     const restored = { position, level: supportedLevels.maxLevel, writeInto };
@@ -39,7 +37,7 @@ export async function createScratch(
   } catch (error) {
     await folder[Symbol.asyncDispose]();
     if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
-    throw new Error(`${dirname(folder.path)} is full: set TMPDIR to a folder with room for two copies of the data`, {
+    throw new Error(`${tmpdir()} is full: set TMPDIR to a folder with room for two copies of the data`, {
       cause: error,
     });
   }

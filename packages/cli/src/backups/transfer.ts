@@ -1,10 +1,10 @@
 // Moves a snapshot file into a store and back. Its SHA-256 is always that of the stored, possibly encrypted bytes.
-import { createHash, type Hash, randomUUID } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
-import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { openOutputFile, type TemporaryPath, temporaryPath } from '@conclave/files/output';
+import { openOutputFile } from '@conclave/files/output';
+import { createScratchFolder } from '@conclave/files/scratch';
 import { messageOf } from '@conclave/formats';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
@@ -19,13 +19,6 @@ import type { BackupStore } from './store.ts';
 const standardInput = '/dev/stdin';
 const listAdvice = 'Name one of the backups that `conclave snapshot list` prints';
 
-/** Creates a private directory for plaintext. It is removed on disposal, and if a signal ends the process. */
-export async function createScratch(): Promise<TemporaryPath> {
-  const scratch = temporaryPath(join(tmpdir(), `conclave-backup-${randomUUID()}`));
-  await mkdir(scratch.path, { mode: 0o700 });
-  return scratch;
-}
-
 /**
  * Lets `write` create `file`. A pipe gets its bytes afterward, from a temporary file, because a member aborts a backup
  * that is read slowly.
@@ -34,7 +27,7 @@ export async function withSpool<T>(file: string, write: (path: string) => Promis
   const stats = await stat(file).catch(() => null);
   if (stats === null || !(stats.isFIFO() || stats.isSocket())) return write(file);
   await using pipe = await openOutputFile(file);
-  await using scratch = await createScratch();
+  await using scratch = await createScratchFolder();
   const spool = join(scratch.path, 'snapshot');
   const written = await write(spool);
   for await (const chunk of createReadStream(spool) as AsyncIterable<Uint8Array>) await pipe.write(chunk);
@@ -114,7 +107,7 @@ export async function withBackup<T>(
   if (isFile && stats === undefined) throw new UsageError(`the file ${source} does not exist`);
   if (isFile && decrypt === null && sha256 === undefined) return useUnencrypted(source);
 
-  await using scratch = await createScratch();
+  await using scratch = await createScratchFolder();
   // Even a local file is copied, so that it cannot change after its hash was checked.
   const copy = join(scratch.path, 'stored');
   const actual = await hashTransfer(storeTimeoutMs, async (hash) =>

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveSnapshot } from '@conclave/client/admin';
 import { makeDirectory } from '@conclave/files/output';
+import { createScratchFolder } from '@conclave/files/scratch';
 import { formatDuration, messageOf } from '@conclave/formats';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
@@ -13,7 +14,7 @@ import { metricsName, writeMetrics, writeMetricsInto } from '../backups/metrics.
 import { backupName, ownerOf } from '../backups/names.ts';
 import { findExpired } from '../backups/retention.ts';
 import { retry } from '../backups/retry.ts';
-import { createScratch, storeBackup } from '../backups/transfer.ts';
+import { storeBackup } from '../backups/transfer.ts';
 import { type ClientFlags, clientFlags, findDataDirectory, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import {
@@ -130,7 +131,7 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
   try {
     // This loads the code for S3, whose file may be gone by the time that the cluster is up.
     using store = await openStore(location, { timeoutMs, sse, sseKmsKeyId });
-    await using scratch = await createScratch();
+    await using scratch = await createScratchFolder();
     const snapshot = join(scratch.path, 'snapshot');
     const { head } = await retry(timeoutMs, async () =>
       withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs }))),

@@ -6,6 +6,7 @@ import {
   closeSync,
   constants,
   existsSync,
+  globSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -178,6 +179,23 @@ test('a command whose terminal hangs up exits normally', { skip: requires('linux
   process.kill(terminal.pid, 'SIGKILL');
   await until(() => existsSync(path('status')) && statSync(path('status')).size > 0);
   assert.equal(readFileSync(path('status'), 'utf8'), '0\n');
+});
+
+test('the next backup removes the unencrypted copy that a killed one has left', linux, async () => {
+  const [backups, scratch] = [path('later-backups'), path('later-scratch')];
+  mkdirSync(scratch);
+  const args = ['snapshot', 'schedule', backups, '--once', ...endpoints];
+  const options = { env: { TMPDIR: scratch, TSX_DISABLE_CACHE: '1' } };
+  await using killed = conclave(args, options);
+  const findCopies = (): string[] => globSync('**/snapshot', { cwd: scratch });
+  await until(() => findCopies().length > 0);
+  killed.signal('SIGKILL');
+  await killed.waitForExit(waitTimeoutMs);
+  assert.equal(findCopies().length, 1);
+
+  await using next = conclave(args, options);
+  assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0, next.output());
+  assert.deepEqual(findCopies(), []);
 });
 
 test('an interrupted backup, test restore or export leaves no files behind', linux, async () => {

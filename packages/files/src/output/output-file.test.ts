@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import {
   chmod,
@@ -14,6 +15,7 @@ import {
   rm,
   stat,
   symlink,
+  utimes,
   writeFile,
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -36,6 +38,15 @@ async function write(path: string, ...parts: readonly string[]): Promise<boolean
   await file.commit();
   return file.isPlainFile;
 }
+
+test('a write removes the partial file of a killed process, once that is old', async (context) => {
+  const folder = await createDirectory(context);
+  const [old, recent] = [`.conclave-${randomUUID()}.partial`, `.conclave-${randomUUID()}.partial`];
+  for (const name of [old, recent, 'own.partial']) await writeFile(join(folder, name), 'secret');
+  for (const name of [old, 'own.partial']) await utimes(join(folder, name), 0, 0);
+  await write(join(folder, 'new'), 'a');
+  assert.deepEqual((await readdir(folder)).toSorted(), [recent, 'new', 'own.partial']);
+});
 
 test('a new file appears only on commit, with mode 0600', async (context) => {
   const folder = await createDirectory(context);

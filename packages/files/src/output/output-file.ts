@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { assertNotPlanted, type Destination, resolveDestination, systemError } from './destination.ts';
+import { removeLeftovers } from './leftovers.ts';
 import { moveOver, openReplacement } from './replacement.ts';
 import { temporaryPath } from './temporary-path.ts';
 
@@ -12,6 +13,9 @@ import { temporaryPath } from './temporary-path.ts';
 const fullPipeRetryMs = 5;
 /** How long an append waits for a reader that takes nothing from a full pipe. */
 const appendStallMs = 1_000;
+/** A partial file that nobody has written to for this long belongs to a process that was killed. */
+const abandonedAfterMs = 3_600_000;
+const partialPattern = /^\.conclave-[\da-f-]{36}\.partial$/;
 
 export interface OutputFile extends AsyncDisposable {
   /** Whether the content can be read back. `false` for pipes, devices and descriptors. */
@@ -72,6 +76,7 @@ async function openInPlace({ descriptor, directory, path }: Destination, flags: 
 async function replacingOutput({ path, stats }: Destination, mode: number): Promise<OutputFile> {
   // Check the permission explicitly, because a rename would replace even a read-only file.
   if (stats !== null) await access(path, constants.W_OK);
+  await removeLeftovers(dirname(path), partialPattern, (_, { mtimeMs }) => Date.now() - mtimeMs > abandonedAfterMs);
   const temporary = temporaryPath(join(dirname(path), `.conclave-${randomUUID()}.partial`));
   const replacement = await openReplacement(path, temporary.path).catch(async (error: unknown) => {
     await temporary[Symbol.asyncDispose]();

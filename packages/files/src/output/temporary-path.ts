@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 
-/** LevelDB's threads can create a file while its directory is being removed. */
+/** LevelDB's threads, or another process that tests a lock, can create a file while its directory is being removed. */
 const maxRemovalAttempts = 3;
 
 export interface TemporaryPath extends AsyncDisposable {
@@ -19,7 +19,7 @@ export function temporaryPath(path: string): TemporaryPath {
   return {
     path,
     [Symbol.asyncDispose]: async () => {
-      await rm(path, { recursive: true, force: true });
+      await rm(path, { recursive: true, force: true, maxRetries: maxRemovalAttempts });
       paths.delete(path);
       if (paths.size === 0) process.off('exit', removeTemporaryPaths);
     },

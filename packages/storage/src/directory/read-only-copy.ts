@@ -1,10 +1,8 @@
 // LevelDB cannot open a database without writing to it: it rewrites its logs as tables and starts a new MANIFEST. That
 // destroys evidence of corruption, so offline tools open a cheap copy of the data directory instead.
-import { randomUUID } from 'node:crypto';
 import { copyFile, link, mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { resolveDestination, temporaryPath } from '@conclave/files/output';
+import { createScratchFolder } from '@conclave/files/scratch';
 import { assertUnlocked } from '../leveldb/database.ts';
 import { isErrno, StorageError } from '../storage-error.ts';
 import { directoryMode, exists, lockDirectory } from './file-system.ts';
@@ -28,25 +26,20 @@ export interface ReadOnlyCopy extends AsyncDisposable {
  */
 export async function createReadOnlyCopy(directory: string): Promise<ReadOnlyCopy> {
   const original = resolve(directory);
-  const release = await lockDirectory(original);
-  const copy = temporaryPath(join(tmpdir(), `conclave-data-${randomUUID()}`));
-  const dispose = async (): Promise<void> => {
-    release();
-    await copy[Symbol.asyncDispose]();
-  };
+  await using steps = new AsyncDisposableStack();
+  steps.defer(await lockDirectory(original));
+  const copy = steps.use(await createScratchFolder());
   try {
-    await resolveDestination(copy.path);
-    await mkdir(copy.path, { mode: directoryMode });
     await assertNotRunning(original, copy.path);
     await copyDirectory(original, copy.path);
   } catch (error) {
-    await dispose();
     throw withOriginalPath(error, copy.path, original);
   }
+  const created = steps.move();
   return {
     directory: copy.path,
     explain: (error) => withOriginalPath(error, copy.path, original),
-    [Symbol.asyncDispose]: dispose,
+    [Symbol.asyncDispose]: async () => created.disposeAsync(),
   };
 }
 
