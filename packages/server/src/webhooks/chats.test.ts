@@ -84,6 +84,11 @@ for (const [name, { link, path, schema }] of Object.entries(chats)) {
     );
     assert.doesNotMatch(hostile.replace(link, ''), /@\w|&#|[<>]|\]\(/);
   });
+
+  test(`${name} is recognized if its path ends with a slash`, async () => {
+    const received = await receive(path.replace(/\?|$/, '/$&'), bodyOf('a'));
+    assert.equal(schema.parse(received), `[orders] a ${link}`);
+  });
 }
 
 test('Slack, a program, and any receiver with a secret get the whole event', async () => {

@@ -7,7 +7,7 @@ interface Link {
 }
 
 interface Chat {
-  /** Matches the path of the chat's webhook URLs. Hosts vary, and Mattermost runs on the user's own. */
+  /** Matches the path of the chat's webhook URLs, without a final slash. Hosts vary, and may be the user's own. */
   readonly path: RegExp;
   readonly formatLink: (link: Link) => string;
   readonly wrap: (text: string) => object;
@@ -46,7 +46,8 @@ const chats: Readonly<Record<string, Chat>> = {
 
 /** Translates the body of an event for the chat at `url`. Returns it unchanged for any other receiver. */
 export function translateForChat({ pathname }: URL, body: string): string {
-  const chat = Object.values(chats).find(({ path }) => path.test(pathname));
+  // Microsoft issues URLs with and without a final slash.
+  const chat = Object.values(chats).find(({ path }) => path.test(pathname.replace(/\/$/, '')));
   if (chat === undefined) return body;
   const { text } = JSON.parse(body) as { readonly text: string };
   const [summary = '', url = '', label = ''] = text.split(/ <([^|]+)\|(\w+)>$/).map(unescapeSlack);
