@@ -243,6 +243,9 @@ catalogs:
     '@opentelemetry/api':
       specifier: 1.10.0
       version: 1.10.0
+    '@opentelemetry/api-1.4':
+      specifier: npm:@opentelemetry/api@1.4.1
+      version: 1.4.1
     '@opentelemetry/sdk-trace-base':
       specifier: 2.12.2
       version: 2.12.2
@@ -895,6 +898,9 @@ importers:
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.10.0
+      '@opentelemetry/api-1.4':
+        specifier: 'catalog:'
+        version: '@opentelemetry/api@1.4.1'
       '@opentelemetry/sdk-trace-base':
         specifier: 'catalog:'
         version: 2.12.2(@opentelemetry/api@1.10.0)
@@ -2098,6 +2104,10 @@ packages:
 
   '@opentelemetry/api@1.10.0':
     resolution: {integrity: sha512-lMkyes8iHrG+mk6WH7X70MdCLI2RS0FwNBY1PyQ8UemaijE2m5mv5A0Niy3HtbYTFrgkUEQjFMXmSAk2hQDuPQ==}
+    engines: {node: '>=8.0.0'}
+
+  '@opentelemetry/api@1.4.1':
+    resolution: {integrity: sha512-O2yRJce1GOc6PAy3QxFM4NzFiWzvScDC1/5ihYBL6BUEVdq0XMWN01sppE+H6bBXbaFYipjwFLEWLg5PaSOThA==}
     engines: {node: '>=8.0.0'}
 
   '@opentelemetry/core@2.12.2':
@@ -4996,6 +5006,8 @@ snapshots:
       '@openfeature/core': 1.12.0
 
   '@opentelemetry/api@1.10.0': {}
+
+  '@opentelemetry/api@1.4.1': {}
 
   '@opentelemetry/core@2.12.2(@opentelemetry/api@1.10.0)':
     dependencies:

@@ -24,6 +24,7 @@ catalog:
   '@openfeature/server-sdk': 1.23.0
   '@openfeature/web-sdk': 1.10.0
   '@opentelemetry/api': 1.10.0
+  '@opentelemetry/api-1.4': npm:@opentelemetry/api@1.4.1
   '@opentelemetry/sdk-trace-base': 2.12.2
   '@peculiar/x509': 3.2.0
   '@preact/signals': 2.12.0

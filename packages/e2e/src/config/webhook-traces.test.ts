@@ -6,7 +6,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { post } from '@conclave/server/webhook';
-import { type Context, type ContextManager, context, ROOT_CONTEXT } from '@opentelemetry/api';
+import { type Context, type ContextManager, ROOT_CONTEXT } from '@opentelemetry/api';
+import * as older from '@opentelemetry/api-1.4';
 import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
 
 test('instrumentation of sockets and HTTP records nothing of a request to a webhook', async (testContext) => {
@@ -18,14 +19,15 @@ test('instrumentation of sockets and HTTP records nothing of a request to a webh
     enable: () => manager,
     disable: () => manager,
   };
-  context.setGlobalContextManager(manager);
-  testContext.after(() => context.disable());
+  // The member must respect the operator's setup even if that has an older API than its own.
+  older.context.setGlobalContextManager(manager);
+  testContext.after(() => older.context.disable());
   await using receiver = await WebhookReceiver.start();
 
   const tracer = new BasicTracerProvider().getTracer('test');
   const isRecorded: Record<string, boolean> = {};
   const startSpan = (_: unknown, channel: string | symbol): void => {
-    isRecorded[String(channel)] = tracer.startSpan('request').isRecording();
+    isRecorded[String(channel)] = tracer.startSpan('request', {}, manager.active()).isRecording();
   };
   for (const channel of ['net.client.socket', 'http.client.request.start']) {
     subscribe(channel, startSpan);

@@ -6,7 +6,8 @@ import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { startMember } from '@conclave/server';
-import { trace } from '@opentelemetry/api';
+// The operator's setup may have an older API than the member. This is the oldest that the SDK supports.
+import { trace } from '@opentelemetry/api-1.4';
 import {
   AlwaysOffSampler,
   BasicTracerProvider,

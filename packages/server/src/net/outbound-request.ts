@@ -8,8 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import { checkServerIdentity } from '@conclave/files/certificates';
-import { context, createContextKey } from '@opentelemetry/api';
+import { createContextKey } from '@opentelemetry/api';
 import { hostOf } from '../config/options.ts';
+import { registeredTelemetry } from '../telemetry/open-telemetry.ts';
 import { connectScreened } from '../tls/connect-screened.ts';
 
 /** Room for the handshakes, the headers and the framing. */
@@ -55,6 +56,8 @@ export async function sendRequest<T>(
   outbound: OutboundRequest,
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<T> {
+  const { context } = registeredTelemetry();
+  if (context === undefined) return send(outbound, read);
   return context.with(context.active().setValue(suppressTracing, true), async () => send(outbound, read));
 }
 

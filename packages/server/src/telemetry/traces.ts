@@ -1,6 +1,7 @@
 import type { MemberId, TracedRequest } from '@conclave/member';
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
 import type { Logger } from 'pino';
+import { registeredTelemetry } from './open-telemetry.ts';
 
 /** W3C Trace Context version 00 with the sampled flag set. */
 const traceparentPattern = /^00-(?<traceId>[\da-f]{32})-(?<spanId>[\da-f]{16})-01$/;
@@ -21,8 +22,8 @@ export function createSpanRecorder(member: MemberId, log: Logger): (request: Tra
 
 function record(member: MemberId, request: TracedRequest): void {
   const { spanId, traceId } = traceparentPattern.exec(request.traceparent)?.groups ?? {};
-  if (spanId === undefined || traceId === undefined) return;
-  const tracer = trace.getTracer('@conclave/server');
+  const tracer = registeredTelemetry().trace?.getTracer('@conclave/server');
+  if (tracer === undefined || spanId === undefined || traceId === undefined) return;
   // The member reports monotonic times, but spans need wall-clock times.
   const epochMs = Date.now() - performance.now();
   const { startedMs, code, endedMs, phases, type } = request;
