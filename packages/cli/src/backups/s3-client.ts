@@ -4,6 +4,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { Agent } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { trustOptions } from '@conclave/files/certificates';
 import { pemFile } from '@conclave/files/input';
@@ -27,9 +28,10 @@ export async function createClient(timeoutMs: number): Promise<S3Client> {
   // Some other stores reject the SDK's checksums.
   const usesMd5 = isOtherStore && !(env['AWS_REQUEST_CHECKSUM_CALCULATION'] || profile['request_checksum_calculation']);
   const requestHandler = configureConnections(profile, timeoutMs);
+  let region = env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || profile['region'] || (await guessRegion(isOtherStore));
   const config = {
     ...readAccessKey(),
-    region: env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || profile['region'] || (await guessRegion(isOtherStore)),
+    region: async () => region,
     followRegionRedirects: true,
     // Other stores rarely have a host name for each bucket.
     forcePathStyle: style === 'path' || (isOtherStore && style !== 'virtual'),
@@ -43,6 +45,8 @@ export async function createClient(timeoutMs: number): Promise<S3Client> {
   };
   const client = new S3Client(config);
   if (usesMd5) addContentMd5(client);
+  followNamedRegion(client, (named) => (region = named));
+  trimResponses(client);
   return client;
 }
 
@@ -109,5 +113,33 @@ function addContentMd5(client: S3Client): void {
       return next(args);
     },
     { step: 'build' },
+  );
+}
+
+/** MinIO and Scaleway name their region in this error. The SDK follows only a redirect. */
+function followNamedRegion(client: S3Client, setRegion: (region: string) => void): void {
+  client.middlewareStack.add(
+    (next) => async (args) =>
+      next(args).catch(async (error: Error & { readonly Region?: string }) => {
+        if (error.name !== 'AuthorizationHeaderMalformed' || !error.Region) throw error;
+        setRegion(error.Region);
+        return next(args);
+      }),
+    { step: 'initialize' },
+  );
+}
+
+/** A response with the status 200 can hold an error. The SDK finds it only if nothing follows its closing tag. */
+function trimResponses(client: S3Client): void {
+  client.middlewareStack.add(
+    (next, { commandName }) =>
+      async (args) => {
+        const result = await next(args);
+        if (commandName === 'GetObjectCommand') return result;
+        const response = result.response as { body: AsyncIterable<Uint8Array> | Uint8Array };
+        response.body = Buffer.from((await text(response.body as AsyncIterable<Uint8Array>)).trimEnd());
+        return result;
+      },
+    { step: 'deserialize', priority: 'low' },
   );
 }

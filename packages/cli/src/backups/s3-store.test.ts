@@ -15,6 +15,7 @@ import { after, beforeEach, mock, test } from 'node:test';
 import { createAuthority, issueCertificate } from '@conclave/server';
 import { backupName } from './names.ts';
 import { findExpired } from './retention.ts';
+import { TransientError } from './retry.ts';
 import { openBucket } from './s3-store.ts';
 import { storeBackup, withBackup } from './transfer.ts';
 
@@ -182,6 +183,33 @@ test('a pod signs in with its service account, and finds a bucket in another reg
   };
   const role = { AWS_WEB_IDENTITY_TOKEN_FILE: caFile, AWS_ROLE_ARN: 'arn:aws:iam::123456789012:role/backup' };
   assert.equal(await upload({ ...role, AWS_ENDPOINT_URL: url }), 'pod eu-west-1 localhost/acme/a md5');
+});
+
+test('a store that names its region in an error gets all later requests signed for that region', async () => {
+  let refusals = 0;
+  const error = '<Error><Code>AuthorizationHeaderMalformed</Code><Region>nl-ams</Region></Error>';
+  fault = ({ headers }, response) =>
+    !headers.authorization?.includes('/nl-ams/') && ++refusals && response.writeHead(400).end(error);
+  await backUp(1);
+  assert.deepEqual([String(objects.get('/acme/a')), refusals], ['backup', 1]);
+
+  fault = (_, response) => response.writeHead(400).end(error);
+  await assert.rejects(backUp(1), /AuthorizationHeaderMalformed, HTTP 400/);
+});
+
+test('an error in a response with the status 200 is noticed, and is transient', async () => {
+  using store = await openBucket('acme', '', { timeoutMs });
+  const started = '<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>';
+  for (const end of ['', '\n', '\r\n']) {
+    fault = ({ method, url: path = '' }, response) => {
+      if (path.includes('uploads')) return response.end(started);
+      if (method === 'PUT' || method === 'DELETE') return response.setHeader('etag', '"1"').end();
+      return response.end(`<Error><Code>InternalError</Code><Message>Injected</Message></Error>${end}`);
+    };
+    const isReported = (error: unknown): boolean => error instanceof TransientError && /Injected/.test(error.message);
+    await assert.rejects(store.write('a', Readable.from([Buffer.alloc(6_000_000)])), isReported);
+    await assert.rejects(store.list(), isReported);
+  }
 });
 
 test('a listing continues after a page without backups', async () => {
