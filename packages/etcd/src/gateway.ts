@@ -1,5 +1,5 @@
 // etcd's JSON gateway: each HTTP request is one call.
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { type Encoded, sizeOfEncoded } from './call.ts';
 import { etcdVersion } from './calls/cluster.ts';
 import type { EtcdConnection, Peer } from './connection.ts';
@@ -215,7 +215,7 @@ class JsonCall implements Wire {
   }
 }
 
-/** A stream's error has the fields of etcd 3.6 and those of 3.5, because Patroni 3 needs `grpc_code`. */
+/** A stream's error has the fields of etcd 3.6 and those of 3.5, which Patroni 3 and lua-resty-etcd read. */
 function sendError(response: ServerResponse, error: StatusError, isStream: boolean): void {
   const { code, message } = error;
   // Only a new connection can present a renewed certificate.
@@ -223,7 +223,8 @@ function sendError(response: ServerResponse, error: StatusError, isStream: boole
   const status = httpStatuses[code];
   if (!isStream) return sendWhole(response, status, { error: message, code, message });
   if (!response.headersSent) writeHead(response, status, null);
-  response.end(`${JSON.stringify({ error: { code, grpc_code: code, http_code: status, message } })}\n`);
+  const fields = { code, grpc_code: code, http_code: status, http_status: STATUS_CODES[status] ?? '', message };
+  response.end(`${JSON.stringify({ error: fields })}\n`);
 }
 
 function sendWhole(response: ServerResponse, status: number, body: object): void {

@@ -96,6 +96,7 @@ test('calls need a token, but /version and /health do not', async () => {
   assert.deepEqual(await statusOf('app/a', {}), [400, 'etcdserver: user name is empty']);
 
   // Patroni would take an error with the status 200 for an expired lease.
-  const error = { code: 16, grpc_code: 16, http_code: 401, message: 'etcdserver: invalid auth token' };
+  const message = 'etcdserver: invalid auth token';
+  const error = { code: 16, grpc_code: 16, http_code: 401, http_status: 'Unauthorized', message };
   assert.deepEqual(await send('/v3/lease/keepalive', { ID: 1 }, { authorization: 'wrong' }), [401, { error }]);
 });

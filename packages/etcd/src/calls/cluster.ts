@@ -5,7 +5,8 @@ import { codes, errors, StatusError } from '../status.ts';
 
 /**
  * Clients choose features by this version. Below 3.5.13, Kubernetes does not serve consistent lists from its cache.
- * Below 3.5.24, kubeadm refuses an external etcd (`MinExternalEtcdVersion`).
+ * Below 3.5.24, kubeadm refuses an external etcd (`MinExternalEtcdVersion`). It is not 3.6, because we
+ * lack what that added, such as downgrades and the storage version.
  */
 export const etcdVersion = '3.5.24';
 
