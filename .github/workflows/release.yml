@@ -164,12 +164,8 @@ jobs:
           package-manager-cache: false
       - name: Publish to npm
         env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
           NPM_CONFIG_PROVENANCE: 'true'
-        run: |
-          registry=$(npm config get registry)
-          [ -z "$NODE_AUTH_TOKEN" ] || echo "${registry#https:}:_authToken=\${NODE_AUTH_TOKEN}" >>~/.npmrc
-          node packages/tooling/bin/release.mjs packages "$RUNNER_TEMP/release"
+        run: node packages/tooling/bin/release.mjs packages "$RUNNER_TEMP/release"
 
   containers:
     needs: [build, tag]
