@@ -18,6 +18,7 @@ interface Manifest {
 
 const clientFolder = 'packages/client';
 const cliFolder = 'packages/cli';
+const installScript = 'packages/tooling/bin/check-name.mjs';
 
 /** Returns the root's manifest, with the current entry points, files and dependencies of the two packages. */
 export function deriveRootManifest(): object {
@@ -28,7 +29,7 @@ export function deriveRootManifest(): object {
     version: client.version,
     ...relocateFields(cli, cliFolder, ['bin']),
     ...relocateFields(client, clientFolder, ['main', 'types', 'exports']),
-    files: [...filesOf(client, clientFolder), ...filesOf(cli, cliFolder)],
+    files: [...filesOf(client, clientFolder), ...filesOf(cli, cliFolder), installScript],
     dependencies: resolveCatalog({ ...client.peerDependencies, ...client.dependencies, ...cli.dependencies }),
   };
 }
