@@ -4,5 +4,6 @@ description: Safe locks, unique leaders and live configuration, on a Raft cluste
 type: application
 version: 1.0.0-rc.5
 appVersion: 1.0.0-rc.5
-kubeVersion: '>=1.30.0-0'
+# Earlier versions ignore minReadySeconds for pods that start in parallel (kubernetes#119234).
+kubeVersion: '>=1.34.0-0'
 keywords: [lock, leader-election, configuration, raft]

@@ -3,7 +3,8 @@
 
 /** Variables that Node.js and glibc read before any of our code runs. */
 export const memberEnvironment: Readonly<Record<string, string>> = {
-  // With a smaller young generation, requests in flight are promoted to the old one, where they cost more to collect.
+  // Below 4 GiB of memory, V8 picks a smaller young generation. Requests in flight are then promoted to the old one,
+  // where they cost more to collect.
   NODE_OPTIONS: '--max-semi-space-size=32',
   // Without these two, glibc keeps the buffers of a past burst, and they count against the memory limit.
   MALLOC_ARENA_MAX: '2',
