@@ -69,6 +69,16 @@ const useAllPackages = `
     await cluster.close();
   });`;
 
+/** What `useAllPackages` needs besides our packages. */
+const libraries = '@openfeature/server-sdk@1 @types/react@19 @types/node@26';
+
+async function runAllPackages(user: NewUser, project: string): Promise<void> {
+  for (const file of ['all.mts', 'all.cts']) writeFileSync(join(project, file), useAllPackages);
+  const tsc = `npx --yes --package typescript@7 tsc --strict --target es2022 --lib es2023,esnext.disposable,dom`;
+  await user.run(`${tsc} --skipLibCheck --types node --module nodenext all.mts all.cts`, project);
+  for (const file of ['all.mjs', 'all.cjs']) assert.equal(await user.run(`node ${file}`, project), '1');
+}
+
 describe('a new user', { skip: requires('linux', 'git', 'setpriv', 'node26') }, () => {
   let user: NewUser;
   let gitProject: string;
@@ -78,29 +88,42 @@ describe('a new user', { skip: requires('linux', 'git', 'setpriv', 'node26') }, 
   });
   after(() => user?.[Symbol.dispose]());
 
-  test("installs the tarballs, starts a cluster and runs the README's first program", async (context) => {
-    const project = await user.createFolder('packed');
-    assert.match(await user.run('id -u; node --version', project), /^[1-9]\d*\nv26\./);
-    await install(context, user, `npm install ${user.tarballs.get('client')} ${user.tarballs.get('cli')}`, project);
+  test("runs the README's commands as they are printed, and then its first program", async (context) => {
+    const [clone, project] = [join(user.home, 'conclave'), join(user.home, 'shop')];
+    assert.match(await user.run('id -u; node --version', user.home), /^[1-9]\d*\nv26\./);
+    await user.run(`git clone ${user.repository} ${clone}`, user.home);
+    const [first = '', second = ''] = readme.match(/(?<=```sh\n)[^]*?(?=```)/g) ?? [];
+    assert.match(first, /^npm start +#.*\nnpm test +#.*\n$/);
+    await install(context, user, second, clone);
     await runFirstProgram(user, project);
+  });
+
+  test('installs all packages with pnpm, and installs them again from the lockfile', async (context) => {
+    const project = await user.createFolder('with-pnpm');
+    const pnpm = `npx --yes ${JSON.parse(read('package.json')).packageManager}`;
+    await user.run('npm init --yes; cp -r ../tarballs vendor', project);
+    await install(context, user, documented(guide, 'pnpm add', user).replace('pnpm', pnpm), project);
+    await user.run(`${pnpm} add ${libraries}; rm -r node_modules; ${pnpm} install --frozen-lockfile`, project);
+    await runFirstProgram(user, project);
+    await runAllPackages(user, project);
   });
 
   test("installs from Git, starts a cluster and runs the README's first program", async (context) => {
     gitProject = await user.createFolder('git');
-    await install(context, user, documented(readme, 'npm install @conclave/client@git+', user), gitProject);
+    await install(context, user, documented(guide, 'npm install @conclave/client@git+', user), gitProject);
     await runFirstProgram(user, gitProject);
   });
 
   test('adds the other packages, which share the SDK from Git in ES modules and CommonJS, with types', async () => {
     const others = publicPackages.filter((name) => name !== 'client' && name !== 'cli');
-    const libraries = '@openfeature/server-sdk@1 @types/react@19 @types/node@26';
     await user.run(`npm install ${others.map((name) => user.tarballs.get(name)).join(' ')} ${libraries}`, gitProject);
     assert.match(await user.run('npm ls @conclave/client', gitProject), /\(git\+file:\S+#[\da-f]{40}\)/);
+    await runAllPackages(user, gitProject);
+  });
 
-    for (const file of ['all.mts', 'all.cts']) writeFileSync(join(gitProject, file), useAllPackages);
-    const tsc = `npx --yes --package typescript@7 tsc --strict --target es2022 --lib es2023,esnext.disposable,dom`;
-    await user.run(`${tsc} --skipLibCheck --types node --module nodenext all.mts all.cts`, gitProject);
-    for (const file of ['all.mjs', 'all.cjs']) assert.equal(await user.run(`node ${file}`, gitProject), '1');
+  test('is refused the Git URL under the name of another package', async () => {
+    const line = `npm install @conclave/config@git+file://${user.repository}`;
+    await assert.rejects(user.run(line, await user.createFolder('misnamed')), /and not @conclave\/config\./);
   });
 
   test('installs the bare URL, which gives the command', async () => {

@@ -21,7 +21,7 @@ const withBases = (html) => html.replaceAll('href="/', `href="${withBase('/')}`)
         <Content class="vp-doc example" />
         <p class="small caption">
           <a :href="withBase('/docs/guides/fencing')">The guard</a> makes a late write harmless.
-          <a :href="withBase('/overview#install-run-and-test')">Run this in two commands</a>
+          <a :href="withBase('/overview#run-test-and-install')">Run this on your machine</a>
         </p>
       </div>
       <section aria-label="Playground">
