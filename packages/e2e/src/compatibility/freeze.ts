@@ -23,6 +23,7 @@ import {
 } from './frozen-contents.ts';
 import { type Credentials, type Expected, FrozenRelease } from './frozen-release.ts';
 import { level2Queries, storeLevel2Contents } from './level-2-contents.ts';
+import { storeLevel3Contents } from './level-3-contents.ts';
 import { LoneMember } from './lone-member.ts';
 import { listPublicNames } from './public-names.ts';
 
@@ -88,6 +89,7 @@ async function storeLastingData(directory: string, receiver: WebhookReceiver, re
   await storeDocuments(author, reviewer, recipient);
   await storeJobs(author);
   await storeLevel2Contents(member, credentials.admin);
+  await storeLevel3Contents(member, credentials.admin);
   return credentials;
 }
 
