@@ -2,7 +2,7 @@
 name: conclave
 
 x-member: &member
-  image: ghcr.io/OWNER/REPOSITORY:1.0.0-rc.5
+  image: ghcr.io/OWNER/REPOSITORY:1.0.0-rc.6
   restart: unless-stopped
   stop_grace_period: 30s
   mem_limit: 1g

@@ -164,7 +164,7 @@ spec:
               app.kubernetes.io/component: member
       containers:
         - name: conclave
-          image: "conclave:1.0.0-rc.5"
+          image: "conclave:1.0.0-rc.6"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
