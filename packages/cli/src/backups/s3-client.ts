@@ -119,11 +119,11 @@ function addContentMd5(client: S3Client): void {
 /** MinIO and Scaleway name their region in this error. The SDK follows only a redirect. */
 function followNamedRegion(client: S3Client, setRegion: (region: string) => void): void {
   client.middlewareStack.add(
-    (next) => async (args) =>
-      next(args).catch(async (error: Error & { readonly Region?: string }) => {
+    (send) => async (args) =>
+      send(args).catch(async (error: Error & { readonly Region?: string }) => {
         if (error.name !== 'AuthorizationHeaderMalformed' || !error.Region) throw error;
         setRegion(error.Region);
-        return next(args);
+        return send(args);
       }),
     { step: 'initialize' },
   );
