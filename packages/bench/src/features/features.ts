@@ -35,9 +35,16 @@ export interface FeaturesReport {
 }
 
 const growth = 10;
-const maxRounds = 3;
-/** A case starts no further round after this time. */
-const caseBudgetMs = 1_000;
+
+/** How long a case is measured. It starts no further round after `budgetMs`. */
+interface Effort {
+  readonly rounds: number;
+  readonly budgetMs: number;
+}
+
+const firstEffort: Effort = { rounds: 3, budgetMs: 1_000 };
+/** One garbage collection can double a sample, so a cost that looks steep gets more of them. */
+const secondEffort: Effort = { rounds: 11, budgetMs: 10_000 };
 
 export async function measureFeatures({ directory, only, progress, rounds }: FeaturesOptions): Promise<FeaturesReport> {
   const names = select(
@@ -58,9 +65,10 @@ export async function measureFeatures({ directory, only, progress, rounds }: Fea
     await using large = await Stage.start({ ...options, size: scenario.size * growth });
     await Promise.all([scenario.prepare?.(usual), scenario.prepare?.(large)]);
     for (const entry of cases) {
-      const measure = async (): Promise<Costs> => alternate(entry, [usual, large], browser, rounds);
-      const measurements = [await measure()];
-      if (findSteep(entry.work, measurements).length > 0) measurements.push(await measure());
+      const measure = async (effort: Effort): Promise<Costs> =>
+        alternate(entry, [usual, large], browser, rounds === null ? effort : { rounds, budgetMs: Infinity });
+      const measurements = [await measure(firstEffort)];
+      if (findSteep(entry.work, measurements).length > 0) measurements.push(await measure(secondEffort));
       const costs = measurements.at(-1)!;
       const steep = findSteep(entry.work, measurements);
       rows.push({ name: nameOf(scenario, entry), work: entry.work, usual: costs[0], large: costs[1], steep });
@@ -75,12 +83,12 @@ async function alternate(
   entry: Case,
   [usual, large]: readonly [Stage, Stage],
   browser: Browser,
-  rounds: number | null,
+  { budgetMs, rounds }: Effort,
 ): Promise<Costs> {
   const samples: Costs[] = [];
-  const deadlineMs = rounds === null ? performance.now() + caseBudgetMs : Number.POSITIVE_INFINITY;
+  const deadlineMs = performance.now() + budgetMs;
   do samples.push([await takeSample(entry, usual, browser), await takeSample(entry, large, browser)]);
-  while (samples.length < (rounds ?? maxRounds) && performance.now() < deadlineMs);
+  while (samples.length < rounds && performance.now() < deadlineMs);
   const medianAt = (side: 0 | 1): Cost => {
     const of = (field: keyof Cost): number => median(samples.map((costs) => costs[side][field]));
     return { membersMs: of('membersMs'), clientMs: of('clientMs'), requests: of('requests'), wallMs: of('wallMs') };

@@ -16,8 +16,8 @@ const timeoutMs = 120_000;
 const visitMs = 2_000;
 const grpcOptions = { 'grpc.max_receive_message_length': -1 };
 
-/** Runs a command, and prints the CPU time of the shell and then that of the command. */
-const timedCommand = '"$@" > /dev/null && times';
+/** Runs a command, and prints the CPU time of the shell and then that of the command. A failure shows its output. */
+const timedCommand = 'if "$@" > .output || [ $? = "$TOLERATED_CODE" ]; then times; else tail .output >&2; exit 1; fi';
 
 interface StageOptions {
   readonly size: number;
@@ -90,7 +90,9 @@ export class Stage implements AsyncDisposable {
   }
 
   async node(...args: readonly string[]): Promise<void> {
-    const env = { CONCLAVE_ENDPOINTS: this.#endpoint, CONCLAVE_TOKEN: this.#token, LC_ALL: 'C' };
+    // `check` exits with 1 for any alarm, and the load of a benchmark can make the disk slow.
+    const settings = { LC_ALL: 'C', TOLERATED_CODE: args[1] === 'check' ? '1' : '' };
+    const env = { CONCLAVE_ENDPOINTS: this.#endpoint, CONCLAVE_TOKEN: this.#token, ...settings };
     const options = { program: 'bash', cwd: this.#options.directory, env };
     const output = await runProgram(['-c', timedCommand, 'bash', process.execPath, ...args], options);
     const durations = [...output.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);

@@ -65,6 +65,8 @@ const fencedTransaction: Case = {
     await using server = await PostgresServer.start();
     await using stack = new AsyncDisposableStack();
     const pool = stack.adopt(new Pool({ connectionString: server.url }), async (opened) => opened.end());
+    // `end` resolves before the connections have closed, so they can still see the server stop.
+    pool.on('error', () => {});
     await pool.query(createFences);
     await using lock = await client.lock('fenced');
     const transact = async (): Promise<unknown> => withFence(pool, lock, async (db) => db.query('select 1'));
