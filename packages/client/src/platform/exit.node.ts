@@ -10,6 +10,8 @@ interface Report {
 }
 
 const listeners = new Set<ExitListener>();
+/** The exit listeners that `notify` has just moved behind. */
+const passed = new Set<unknown>();
 
 /** A worker thread can end while its process works on. Bun and Deno cannot list the children of a process. */
 export const onExit: Environment['onExit'] =
@@ -23,11 +25,16 @@ function listen(listener: ExitListener): () => void {
   };
 }
 
-/** The application's own exit listeners may still use its locks, or start a child. */
+/**
+ * The application's own exit listeners may still use its locks, or start a child. Another copy of the SDK wants to be
+ * last too. If it moves right back, it may stay there, or the two would block the event loop forever.
+ */
 function stayLast(event: string | symbol, listener: unknown): void {
-  if (event !== 'exit' || listener === notify) return;
+  if (event !== 'exit' || listener === notify || passed.has(listener)) return;
+  passed.add(listener);
   queueMicrotask(() => {
     if (listeners.size > 0) process.off('exit', notify).on('exit', notify);
+    process.nextTick(() => passed.delete(listener));
   });
 }
 
