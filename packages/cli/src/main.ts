@@ -1,5 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { messageOf } from '@conclave/formats';
+import { firstError, messageOf } from '@conclave/formats';
 import { suggestLocalCluster, toExitCode } from './client.ts';
 import { takesChild } from './command-line/command.ts';
 import { formatHelp, parse } from './command-line/parser.ts';
@@ -34,7 +34,7 @@ async function main(words: readonly string[]): Promise<number> {
     const { run } = parse(line);
     return (await run()) ?? exitCode.ok;
   } catch (error) {
-    const code = reportError(line.path[0], error);
+    const code = reportError(line.path[0], firstError(error));
     const advice = suggestLocalCluster(messageOf(error));
     if (advice !== null) printError(advice);
     return code;

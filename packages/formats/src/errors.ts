@@ -110,5 +110,12 @@ export function withUnknownOutcome(error: unknown): unknown {
 
 /** Anything can be thrown. */
 export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  const error = firstError(thrown);
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** If a disposal fails after an error, `using` throws a wrapper that says nothing. Returns the original error. */
+export function firstError(thrown: unknown): unknown {
+  const isWrapper = thrown instanceof Error && 'suppressed' in thrown;
+  return isWrapper ? firstError(thrown.suppressed) : thrown;
 }
