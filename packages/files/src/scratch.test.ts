@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import {
   chownSync,
@@ -15,13 +16,16 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, beforeEach, type TestContext, test } from 'node:test';
-import { createScratchFolder } from './scratch.ts';
+import { createScratchFolder, rethrowScratchError } from './scratch.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'conclave-test-'));
 after(() => rmSync(base, { recursive: true }));
+let parent: string;
 beforeEach(() => {
-  process.env['TMPDIR'] = mkdtempSync(join(base, 'tmp-'));
+  process.env['TMPDIR'] = parent = mkdtempSync(join(base, 'tmp-'));
 });
+
+const newFolder = (): string => join(parent, `conclave-scratch-${randomUUID()}`);
 
 /** Starts a process that keeps a file in a scratch folder. Returns the process and the file. */
 async function startOwner(context: TestContext): Promise<[ChildProcess, string]> {
@@ -47,7 +51,7 @@ test('a scratch folder is private and empty, and leaves nothing behind', async (
     await using scratch = await createScratchFolder();
     assert.deepEqual([readdirSync(scratch.path), statSync(dirname(scratch.path)).mode & 0o777], [[], 0o700]);
   }
-  assert.deepEqual(readdirSync(tmpdir()), []);
+  assert.deepEqual(readdirSync(parent), []);
 });
 
 test('the folder of a killed process is removed, and that of a running or stopped one stays', async (context) => {
@@ -63,21 +67,34 @@ test('the folder of a killed process is removed, and that of a running or stoppe
 });
 
 test('a folder whose removal was interrupted is removed', async () => {
-  mkdirSync(join(tmpdir(), `conclave-scratch-${'0'.repeat(16)}/data`), { recursive: true });
+  mkdirSync(join(newFolder(), 'data'), { recursive: true });
   await useScratch();
-  assert.deepEqual(readdirSync(tmpdir()), []);
+  assert.deepEqual(readdirSync(parent), []);
 });
 
 test("a link, another name and another user's folder stay as they are", async () => {
-  const [other, foreign] = [join(tmpdir(), 'conclave-scratch-mine'), `conclave-scratch-${'1'.repeat(16)}`];
+  const [other, foreign] = [join(parent, 'conclave-scratch-mine'), newFolder()];
   mkdirSync(join(other, 'data'), { recursive: true });
-  symlinkSync(other, join(tmpdir(), `conclave-scratch-${'0'.repeat(16)}`));
-  writeFileSync(join(tmpdir(), `conclave-scratch-${'2'.repeat(16)}`), '');
+  symlinkSync(other, newFolder());
+  writeFileSync(newFolder(), '');
   if (process.geteuid?.() === 0) {
-    mkdirSync(join(tmpdir(), foreign, 'data'), { recursive: true });
-    chownSync(join(tmpdir(), foreign), 65_534, 65_534);
+    mkdirSync(join(foreign, 'data'), { recursive: true });
+    chownSync(foreign, 65_534, 65_534);
   }
-  const before = readdirSync(tmpdir(), { recursive: true });
+  const before = readdirSync(parent, { recursive: true });
   await useScratch();
-  assert.deepEqual(readdirSync(tmpdir(), { recursive: true }), before);
+  assert.deepEqual(readdirSync(parent, { recursive: true }), before);
+});
+
+test('an error names the temporary directory, and the variable that sets it', async () => {
+  writeFileSync(join(parent, 'file'), '');
+  for (const name of ['missing', 'file']) {
+    process.env['TMPDIR'] = join(parent, name);
+    await assert.rejects(useScratch(), new RegExp(`/${name}: set TMPDIR to another folder \\(ENO`));
+  }
+  for (const code of ['ENOSPC', 'no-space']) {
+    const error = new Error('cannot write', { cause: Object.assign(new Error('full'), { code }) });
+    assert.throws(() => rethrowScratchError(error, 'two'), /\/file is full: set TMPDIR .* two copies/);
+  }
+  assert.throws(() => rethrowScratchError(new Error('other'), 'two'), { message: 'other' });
 });

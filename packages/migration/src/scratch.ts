@@ -1,6 +1,5 @@
-import { tmpdir } from 'node:os';
 import type { MemberId } from '@conclave/core';
-import { createScratchFolder } from '@conclave/files/scratch';
+import { createScratchFolder, rethrowScratchError } from '@conclave/files/scratch';
 import { supportedLevels } from '@conclave/protocol';
 import {
   type Checkpoint,
@@ -9,7 +8,6 @@ import {
   type StateRecord,
   type StateStore,
   type Storage,
-  StorageError,
 } from '@conclave/storage';
 
 /** A store in the system's temporary directory. Disposing it deletes it. */
@@ -36,10 +34,7 @@ export async function createScratch(
     return { storage, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await folder[Symbol.asyncDispose]();
-    if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
-    throw new Error(`${tmpdir()} is full: set TMPDIR to a folder with room for two copies of the data`, {
-      cause: error,
-    });
+    return rethrowScratchError(error, 'two');
   }
 }
 

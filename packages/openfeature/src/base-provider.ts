@@ -98,8 +98,8 @@ export abstract class BaseProvider {
 
   /** Opens the document again whenever that fails or its updates end. */
   async #follow(opening: Promise<Config<FlagdCore>>, signal: AbortSignal): Promise<void> {
-    // OpenFeature's SDKs of version 1 report the outcome of the first attempt. Specification 0.9 leaves that to a provider
-    // with a marker (appendix E), which they do not define yet. Without it, every handler would run twice.
+    // OpenFeature's SDKs of version 1 report the outcome of the first attempt. Specification 0.9 leaves that to a
+    // provider with a marker (appendix E), which they do not define yet. Without it, every handler would run twice.
     let lastCode: string | null = null;
     await opening
       .then(async (config) => this.#serve(config, signal, false))

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveSnapshot } from '@conclave/client/admin';
 import { makeDirectory } from '@conclave/files/output';
-import { createScratchFolder } from '@conclave/files/scratch';
+import { createScratchFolder, rethrowScratchError } from '@conclave/files/scratch';
 import { formatDuration, messageOf } from '@conclave/formats';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
@@ -133,10 +133,11 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
     using store = await openStore(location, { timeoutMs, sse, sseKmsKeyId });
     await using scratch = await createScratchFolder();
     const snapshot = join(scratch.path, 'snapshot');
+    const explain = (error: unknown): never => rethrowScratchError(error, 'three');
     const { head } = await retry(timeoutMs, async () =>
       withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs }))),
-    );
-    const { saved } = await testRestore(snapshot, scratch.path);
+    ).catch(explain);
+    const { saved } = await testRestore(snapshot, scratch.path).catch(explain);
     const { keys, revision } = saved.contents;
     const owner = ownerOf(saved);
     const name = backupName(startedAt, owner, encrypt !== null);
