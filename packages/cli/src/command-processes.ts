@@ -1,7 +1,7 @@
 // Finds and signals all processes of a command that runs under a lock.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { listProcesses, listProcessesScript, type ProcessInfo } from './process-table.ts';
+import { listProcesses, listProcessesScript, mayBeIncomplete, type ProcessInfo } from './process-table.ts';
 
 /** The result of kill(2): success, ESRCH or EPERM. */
 export type SignalResult = 'sent' | 'gone' | 'denied';
@@ -75,9 +75,11 @@ export class CommandProcesses {
     // A signal for a group also reaches a process that is just starting. Under --foreground, others share the group.
     const sharedGroups = new Set(all.filter((info) => !own.has(info)).map(({ group }) => group));
     const listed = new Set(all.flatMap(({ group, pid }) => [pid, -group]));
+    // On macOS, EPERM alone proves nothing, because a group that is just ending fails with it too.
+    const signsOfLife: readonly SignalResult[] = mayBeIncomplete(all) ? ['sent', 'denied'] : ['sent'];
     this.#setTargets([
       ...running.map(({ group, pid }) => (sharedGroups.has(group) ? pid : -group)),
-      ...known.filter((target) => !listed.has(target) && kill(target, 0) !== 'gone'),
+      ...known.filter((target) => !listed.has(target) && signsOfLife.includes(kill(target, 0))),
     ]);
     return running;
   }

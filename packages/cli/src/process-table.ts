@@ -29,6 +29,11 @@ export function listProcesses(marker: string): ProcessInfo[] {
   return hasProc ? readProc(marker) : runPs();
 }
 
+/** Returns whether a result of `listProcesses` may lack the processes of other users. `ps` shows them all. */
+export function mayBeIncomplete(processes: readonly ProcessInfo[]): boolean {
+  return hasProc || processes.length === 0;
+}
+
 /** Shell code that prints `PID:PARENT:GROUP:SESSION` for each process, and `PID:marked` for each with `$marker`. */
 export const listProcessesScript: string = hasProc
   ? `for file in /proc/[0-9]*/stat; do
