@@ -115,7 +115,8 @@ test('every alarm and every alert has a runbook that names it', () => {
   assert.equal(alerts.length > 10, true);
   for (const [name, page] of [...alerts, ...alarms]) {
     assert.equal(existsSync(join(root, page)), true, `${name}: there is no ${page}`);
-    assert.match(read(page), new RegExp(`^Alarms and alerts: .*\\b${name}\\b`, 'm'), page);
+    const list = /^Alarms and alerts: [^]*?\n\n/m.exec(read(page))?.[0] ?? '';
+    assert.match(list, new RegExp(`\\b${name}\\b`), page);
   }
 });
 
