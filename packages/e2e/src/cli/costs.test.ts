@@ -153,7 +153,6 @@ test('conclave get loads a few files, and no other command, server code or large
     assert.deepEqual(find(/\/((?:server|member|storage|core|state-machine|config|config-server)\/src\/.+)/), [
       'server/src/clients/admin-socket.ts',
       'server/src/config/json-input.ts',
-      'formats/src/units.ts',
       'server/src/telemetry/line-writer.ts',
     ]);
   }
