@@ -69,7 +69,7 @@ const useAllPackages = `
     await cluster.close();
   });`;
 
-/** What `useAllPackages` needs besides our packages. */
+/** The third-party packages that `useAllPackages` needs. */
 const libraries = '@openfeature/server-sdk@1 @types/react@19 @types/node@26';
 
 async function runAllPackages(user: NewUser, project: string): Promise<void> {

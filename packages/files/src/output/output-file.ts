@@ -13,7 +13,7 @@ import { temporaryPath } from './temporary-path.ts';
 const fullPipeRetryMs = 5;
 /** How long an append waits for a reader that takes nothing from a full pipe. */
 const appendStallMs = 1_000;
-/** A partial file that nobody has written to for this long belongs to a process that was killed. */
+/** A partial file counts as abandoned after this long without a write. */
 const abandonedAfterMs = 3_600_000;
 const partialPattern = /^\.conclave-[\da-f-]{36}\.partial$/;
 
