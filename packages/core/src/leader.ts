@@ -17,7 +17,7 @@ export function becomeLeader(raft: Raft): void {
   raft.lease.begin();
   // Entries from earlier terms commit only through an entry of this term (Raft §5.4.2), so append one right away.
   raft.termStart = appendAsLeader(raft, EntryKind.Noop, new Uint8Array(0));
-  raft.lastRoundAt = raft.now;
+  raft.roundsAt = [raft.now];
   raft.quorumContact = Number.NEGATIVE_INFINITY;
   raft.backlogBeforeWait = 0;
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
@@ -58,12 +58,15 @@ export function heartbeatTimeout(raft: Raft): void {
     changeRole(raft, 'follower', null);
     return;
   }
+  const since = raft.durability.waitingSince ?? raft.now;
+  const isNewWait = raft.roundsAt.every((at) => at <= since);
+  raft.roundsAt = raft.roundsAt.filter((at) => at >= since);
   if (isDiskStalled(raft)) {
     resign(raft);
     return;
   }
-  if ((raft.durability.waitingSince ?? raft.now) >= raft.lastRoundAt) raft.backlogBeforeWait = raft.log.unappliedBytes;
-  raft.lastRoundAt = raft.now;
+  if (isNewWait) raft.backlogBeforeWait = raft.log.unappliedBytes;
+  raft.roundsAt = [...raft.roundsAt, raft.now];
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
   resendTimeoutNow(raft);
@@ -76,12 +79,12 @@ export function heartbeatTimeout(raft: Raft): void {
  * A backlog extends the timeout, because a flood slows down a healthy disk, and would do the same to the next leader.
  * Only the backlog from when the write began counts, because a stalled disk causes a backlog itself.
  *
- * The write must have been overdue at the last round, so that a pause of this process is not blamed on the disk.
+ * Like CheckQuorum, it counts rounds and not time. A write takes several turns of the event loop, so a leader that is
+ * paused or short of CPU time would blame its disk.
  */
-function isDiskStalled(raft: Raft): boolean {
-  const since = raft.durability.waitingSince;
-  const timeouts = Math.min(1 + Math.floor(raft.backlogBeforeWait / backlogBytesPerTimeout), maxStallTimeouts);
-  return since !== null && raft.lastRoundAt - since >= timeouts * raft.options.electionMs;
+function isDiskStalled({ backlogBeforeWait, options, roundsAt }: Raft): boolean {
+  const timeouts = Math.min(1 + Math.floor(backlogBeforeWait / backlogBytesPerTimeout), maxStallTimeouts);
+  return (roundsAt.length - 1) * options.heartbeatMs >= timeouts * options.electionMs;
 }
 
 /**

@@ -68,8 +68,9 @@ export class Raft {
   /** Leader only: the replication progress of each peer. */
   readonly progress: Map<MemberId, Progress> = new Map();
   heartbeatDeadline: Millis = Number.POSITIVE_INFINITY;
-  /** Leader only: when it sent its last periodic heartbeats, and how many such rounds in a row a quorum has ignored. */
-  lastRoundAt: Millis = 0;
+  /** Leader only: when it sent periodic heartbeats since its oldest pending write was issued, and the last ones. */
+  roundsAt: readonly Millis[] = [];
+  /** Leader only: how many such rounds in a row a quorum has ignored. */
   unansweredRounds = 0;
   /** Leader only: when it had last heard from a quorum, as of the last round. */
   quorumContact: Millis = 0;

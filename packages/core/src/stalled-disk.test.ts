@@ -50,6 +50,22 @@ test('a leader with a slow disk stays leader while each write finishes within an
   assert.ok(member.node.status().diskBehindMs >= electionMs / 2);
 });
 
+test('a leader that is short of CPU time does not blame its disk, until a write has outlasted as many rounds', () => {
+  const member = new RaftMember();
+  member.becomeLeader();
+  member.propose(1);
+  const longTurn = (): void => {
+    for (const from of [2, 3])
+      member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0 });
+    member.now += electionMs;
+    member.step({ type: 'tick' });
+  };
+  for (let round = 0; round < electionMs / heartbeatMs; round++) longTurn();
+  assert.equal(member.role, 'leader');
+  longTurn();
+  assert.equal(member.role, 'follower');
+});
+
 test('a backlog gives the disk another election timeout for each 512 KiB, and five at most', () => {
   for (const [bytes, timeouts] of [
     [600_000, 2],

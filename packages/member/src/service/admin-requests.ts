@@ -91,8 +91,9 @@ export class AdminRequests {
     const { barrier, divergence } = this.#replication;
     const { diskBehindMs, role } = raft.status();
     // Every other member's barrier waits for the leader's, so leaving a slow leader would only make things worse.
-    const isLagging = role !== 'leader' && barrier.delayMs > bounds.maxBarrierDelayMs;
-    const isStuck = isLagging || diskBehindMs > settings.electionMs;
+    // One whose disk has stalled resigns.
+    const isBehind = barrier.delayMs > bounds.maxBarrierDelayMs || diskBehindMs > settings.electionMs;
+    const isStuck = role !== 'leader' && isBehind;
     return this.#hasLeader && !isStuck && divergence.dispute === null;
   }
 
