@@ -167,3 +167,40 @@ test('a busy client gets all the time that a light neighbor leaves', () => {
   }
   assert.ok(busy.doneMs > 0.99 * world.nowMs, `it got ${busy.doneMs} of ${world.nowMs} ms`);
 });
+
+test('a busy member leaves nearly all of its time to an election, and goes on as soon as that has ended', () => {
+  const world = new AdmissionWorld();
+  const work = flood(world, 'a', 'input', 1);
+  world.admission.scheduler.giveWay(true);
+  world.advance(900);
+  assert.equal(work.doneMs, 4 * turnMs);
+  world.admission.scheduler.giveWay(false);
+  world.advance(20);
+  assert.ok(work.doneMs >= 4 * turnMs + 20, `only ${work.doneMs} ms of work`);
+});
+
+test('an election delays no task of a member that has time for all of them', () => {
+  const world = new AdmissionWorld();
+  world.admission.scheduler.giveWay(true);
+  let done = 0;
+  const longStep = (): false => {
+    world.work(2 * turnMs);
+    done++;
+    return false;
+  };
+  for (let i = 0; i < 3; i++) {
+    world.admission.scheduler.task(world.flow(), 'input', longStep).wake();
+    world.settle();
+  }
+  assert.equal(done, 3);
+});
+
+test('an election does not hold back a peer that is connecting', () => {
+  const world = new AdmissionWorld();
+  flood(world, 'a');
+  const peer = new Work(world, world.flow('peer'), 'peerConnect', 3 * turnMs);
+  peer.task.wake();
+  world.admission.scheduler.giveWay(true);
+  world.advance(50);
+  assert.equal(peer.doneMs, 3 * turnMs);
+});
