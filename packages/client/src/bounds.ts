@@ -58,10 +58,14 @@ export const bounds = {
   /** The shortest wait for a new standby connection after a failure, and the interval of its checks. */
   standbyRetryMs: 5_000,
   standbyCheckMs: 60_000,
-  /** After a member has failed, a holder puts off probes and handshakes while its locks have more than the reserve. */
+  /**
+   * After a member has failed, a holder puts off probes and handshakes while its locks have more than a reserve left.
+   * That is at least `failoverReserveMs`, and grows to the whole TTL within `maxFailoverMs`.
+   */
+  failoverReserveMs: 3_000,
+  maxFailoverMs: 45_000,
+  /** A prompt renewal ends that, but not this early. */
   minFailoverMs: 10_000,
-  maxFailoverMs: 30_000,
-  failoverReserveMs: 7_000,
   /** The longest that it puts them off at a time. */
   maxSpareMs: 5_000,
   /** After this many handshakes in a row with its own member, a holder rests before each further one. */

@@ -316,7 +316,8 @@ export class ClientCore {
 
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   #silenceLimitMs(): number | null {
-    if (this.#spareMs > 0) return null;
+    // Once the member is silent, the client must notice when another one turns out to be faster.
+    if (this.#spareMs > 0 && this.link.isAnswering) return null;
     const responseMs = this.#capByTtl(bounds.responseSilenceMs);
     // A keepalive that is as late as the last one needs no probe, which would double a busy cluster's load.
     const { lateMs, shortestTtlMs } = this.sessions.keepalives;

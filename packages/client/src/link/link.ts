@@ -30,7 +30,7 @@ export interface LinkListener extends MoveListener {
   /** The link has switched to a new connection. The member has no state from the previous one. */
   connected?(welcome: Welcome, connection: Connection): void;
   disconnected?(): void;
-  /** An open connection has ended, whether or not it was in use. */
+  /** An open connection has ended, whether or not it was in use, or the client has begun to look for a better one. */
   lostMember?(): void;
   /** The connection stays, and requests that were held back may be sent on it. */
   stayed?(): void;
@@ -354,6 +354,7 @@ export class Link {
       const nowMs = this.#environment.clock.nowMs();
       this.#endpoints.lost(url, nowMs, end, nowMs - answeredMs);
       this.#standby.memberLost();
+      for (const listener of this.#listeners) listener.lostMember?.();
     }
     if (previous === 'member') for (const listener of this.#listeners) listener.stayed?.();
     else this.#dialer.search(this.#options.patienceMs());

@@ -1,7 +1,7 @@
 // A client changes members only if that helps, and keeps its lock meanwhile. Time is virtual.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Harness } from '../../testing/harness.ts';
+import { Harness, until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { createClient } from '../connect.ts';
 import { connectedMember, perform } from '../internal.ts';
@@ -142,8 +142,33 @@ test('a holder that has just lost a connection sends no probe while its lock has
   network.connections.find(({ isStandby }) => isStandby)?.cut();
   network.filters.delay = (_, { memberId }) => (memberId === member ? 60_000 : 0);
   network.framesSent.length = 0;
-  while (lock.remainingMs() > 7_500) await harness.sleep(100);
+  while (lock.remainingMs() > 4_500 && network.used.length === 1) await harness.sleep(100);
   assert.deepEqual(new Set(network.framesSent.flat().map(({ type }) => type)), new Set(['keepalive']));
+  await harness.sleep(30_000);
+  lock.assertHeld();
+});
+
+test('a holder whose standby connection is silent too makes no handshake while its lock has time left', async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  network.filters.delay = () => 5_500;
+  await harness.sleep(12_000);
+  lock.assertHeld();
+  assert.equal(network.connections.length, 2);
+});
+
+test('a holder that has left a slow member makes no handshake if the next one is slow too', async (context) => {
+  const { client, harness, lock, member, network } = await startHolder(context);
+  network.filters.delay = (_, { memberId }) => (memberId === member ? 4_000 : 0);
+  await until(() => connectedMember(client) !== member && client.state === 'ready');
+  network.filters.delay = () => 4_000;
+  await harness.sleep(12_000);
+  lock.assertHeld();
+  assert.equal(network.connections.length, 2);
+});
+
+test('a holder keeps its lock if its member and that of its standby connection freeze together', async (context) => {
+  const { harness, lock, network } = await startHolder(context);
+  for (const connection of network.connections) connection.silence();
   await harness.sleep(30_000);
   lock.assertHeld();
 });

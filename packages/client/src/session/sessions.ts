@@ -67,11 +67,12 @@ export class Sessions implements LinkListener {
 
   /** The time that all sessions can do without a renewal, if a member has failed lately. Otherwise 0. */
   get spareMs(): number {
-    const { maxFailoverMs, failoverReserveMs: reserveMs, maxSpareMs } = bounds;
-    if (this.#sessions.size === 0 || this.#environment.clock.nowMs() - this.#lostMemberMs > maxFailoverMs) return 0;
+    const { failoverReserveMs, maxFailoverMs, maxSpareMs } = bounds;
+    const reserveShare = (this.#environment.clock.nowMs() - this.#lostMemberMs) / maxFailoverMs;
+    if (this.#sessions.size === 0 || reserveShare >= 1) return 0;
     const sparesMs = Array.from(
       this.#sessions,
-      ({ liveness, ttlMs }) => liveness.remainingMs() - Math.max(reserveMs, ttlMs / 3),
+      ({ liveness, ttlMs }) => liveness.remainingMs() - Math.max(failoverReserveMs, reserveShare * ttlMs),
     );
     return Math.max(0, Math.min(maxSpareMs, ...sparesMs));
   }
