@@ -101,7 +101,10 @@ async function measureRound(options: FailoverOptions): Promise<Round> {
   const survivors = cluster.ids.filter((id) => id !== leader).map((id) => `${cluster.member(id).pid}`);
   if (cpuPercent !== null) {
     const cores = ((cpuPercent / 100) * (steadyPercent / 100)) / survivors.length;
-    closing.use(startProgram([join(import.meta.dirname, '../harness/cpu-limit.process.ts'), `${cores}`, ...survivors]));
+    const program = join(import.meta.dirname, '../harness/cpu-limit.process.ts');
+    const limiter = closing.use(startProgram([program, `${cores}`, ...survivors]));
+    // An election would be over before the program has started.
+    await limiter.line(/limiting/, observedMs);
   }
   await cluster.kill(leader);
 

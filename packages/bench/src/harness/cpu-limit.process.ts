@@ -23,4 +23,5 @@ async function limit(pid: number): Promise<void> {
   }
 }
 
+console.log('limiting');
 await Promise.all(pids.map(limit));
