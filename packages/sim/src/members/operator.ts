@@ -12,7 +12,7 @@ import type { MemberHost } from './host.ts';
 import { joinCrypto } from './join-crypto.ts';
 import type { Joiner } from './joiner.ts';
 import type { MemberObserver } from './observer.ts';
-import type { AppliedCommand } from './oracle.ts';
+import type { AppliedCommand, Oracle } from './oracle.ts';
 import type { OperatorSettings } from './settings.ts';
 
 interface World {
@@ -20,6 +20,7 @@ interface World {
   readonly electionMs: number;
   readonly scheduler: VirtualScheduler;
   readonly random: Random;
+  readonly oracle: Pick<Oracle, 'members'>;
   readonly hosts: readonly MemberHost[];
   readonly clients: readonly ClientProcess[];
   readonly start: (joiner: Joiner) => void;
@@ -57,6 +58,8 @@ export class MemberOperator implements MemberObserver {
   readonly #secrets = new Map<string, Uint8Array>();
   /** The members whose machine is gone for good. */
   readonly #destroyed = new Set<number>();
+  /** The members whose keys are in the token of each new member. */
+  readonly #listed = new Map<number, readonly number[]>();
   #leaseReads: boolean;
   #stopped = false;
 
@@ -95,6 +98,7 @@ export class MemberOperator implements MemberObserver {
     if (response?.type === 'memberRole' && operation.type === 'memberRole' && response.changed) {
       if (operation.role === 'removed') this.counts.removed++;
       else this.counts.roles++;
+      this.#giveUpStranded();
     }
     if (response?.type === 'clusterSet' && response.changed) this.counts.leases++;
     if (response?.type === 'memberAdd' && operation.type === 'memberAdd')
@@ -111,8 +115,28 @@ export class MemberOperator implements MemberObserver {
     this.counts.added++;
     scheduler.after(random.between(0, maxStartMs), () => {
       this.counts.joined++;
+      this.#listed.set(member, this.#enrolled);
       start({ id: member as MemberId, clientUrl, peerUrl, joinSecret });
     });
+  }
+
+  get #enrolled(): number[] {
+    return this.#world.oracle.members.flatMap(({ key, member, role }) =>
+      key === null || role === 'removed' ? [] : member,
+    );
+  }
+
+  /** A new member trusts only those in its token. Once all of them are gone, the docs say to replace it. */
+  #giveUpStranded(): void {
+    const enrolled = this.#enrolled;
+    for (const host of this.#world.hosts) {
+      const listed = this.#listed.get(host.id);
+      const isNew = this.#world.oracle.members.some(({ key, member }) => member === host.id && key === null);
+      if (listed === undefined || !isNew || !host.isPresent || listed.some((id) => enrolled.includes(id))) continue;
+      host.lose();
+      this.#destroyed.add(host.id);
+      this.removeIfDestroyed(host.id);
+    }
   }
 
   #every(meanMs: number, action: (sdk: Client) => Promise<unknown>): void {

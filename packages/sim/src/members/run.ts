@@ -159,6 +159,7 @@ export class MemberRun {
       electionMs: settings.electionMs,
       scheduler,
       random: random.fork('operator'),
+      oracle: this.#oracle,
       hosts: this.#hosts,
       clients,
       start: (joiner) => this.#join(joiner),
