@@ -94,7 +94,7 @@ test('an error names the temporary directory, and the variable that sets it', as
   }
   for (const code of ['ENOSPC', 'no-space']) {
     const error = new Error('cannot write', { cause: Object.assign(new Error('full'), { code }) });
-    assert.throws(() => rethrowScratchError(error, 'two'), /\/file is full: set TMPDIR .* two copies/);
+    assert.throws(() => rethrowScratchError(error, 'two copies'), /\/file is full: set TMPDIR .* two copies/);
   }
-  assert.throws(() => rethrowScratchError(new Error('other'), 'two'), { message: 'other' });
+  assert.throws(() => rethrowScratchError(new Error('other'), 'two copies'), { message: 'other' });
 });

@@ -37,9 +37,9 @@ export async function createScratchFolder(): Promise<TemporaryPath> {
 }
 
 /** Rethrows the error of a write to a scratch folder. If the disk is full, it says which one, and what it needs. */
-export function rethrowScratchError(error: unknown, copies: 'two' | 'three'): never {
+export function rethrowScratchError(error: unknown, room: 'one copy' | 'two copies' | 'three copies'): never {
   if (!isFull(error)) throw error;
-  const advice = `set TMPDIR to a folder with room for ${copies} copies of the data`;
+  const advice = `set TMPDIR to a folder with room for ${room} of the data`;
   throw new Error(`${resolve(tmpdir())} is full: ${advice}`, { cause: error });
 }
 

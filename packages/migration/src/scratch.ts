@@ -34,7 +34,7 @@ export async function createScratch(
     return { storage, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await folder[Symbol.asyncDispose]();
-    return rethrowScratchError(error, 'two');
+    return rethrowScratchError(error, 'two copies');
   }
 }
 

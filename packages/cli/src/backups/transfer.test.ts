@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { open as openFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -7,7 +9,7 @@ import { StorageError } from '@conclave/storage';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { encryptTo } from './encryption.ts';
 import { openDirectory } from './store.ts';
-import { storeBackup, withBackup } from './transfer.ts';
+import { storeBackup, withBackup, withSpool } from './transfer.ts';
 
 test('an encrypted backup opens only with its key, and a damaged or forged copy is refused', async () => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-transfer-'));
@@ -39,4 +41,16 @@ test('an encrypted backup opens only with its key, and a damaged or forged copy 
     throw new StorageError('bad-snapshot', `${copy} is not a valid snapshot`);
   });
   await assert.rejects(invalid, { found: `${path('backup')} is not a valid snapshot` });
+});
+
+test('a backup into a pipe names the temporary directory if that is full', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'conclave-transfer-'));
+  const pipe = join(directory.path, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  await using _reader = await openFile(pipe, 'r+');
+  const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  await assert.rejects(
+    withSpool(pipe, async () => Promise.reject(full)),
+    /is full: set TMPDIR to a folder with room for one copy of the data$/,
+  );
 });

@@ -4,7 +4,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { openOutputFile } from '@conclave/files/output';
-import { createScratchFolder } from '@conclave/files/scratch';
+import { createScratchFolder, rethrowScratchError } from '@conclave/files/scratch';
 import { messageOf } from '@conclave/formats';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
@@ -29,7 +29,7 @@ export async function withSpool<T>(file: string, write: (path: string) => Promis
   await using pipe = await openOutputFile(file);
   await using scratch = await createScratchFolder();
   const spool = join(scratch.path, 'snapshot');
-  const written = await write(spool);
+  const written = await write(spool).catch((error: unknown) => rethrowScratchError(error, 'one copy'));
   for await (const chunk of createReadStream(spool) as AsyncIterable<Uint8Array>) await pipe.write(chunk);
   await pipe.commit();
   return written;
@@ -108,11 +108,12 @@ export async function withBackup<T>(
   if (isFile && decrypt === null && sha256 === undefined) return useUnencrypted(source);
 
   await using scratch = await createScratchFolder();
+  const explain = (error: unknown): never => rethrowScratchError(error, 'two copies');
   // Even a local file is copied, so that it cannot change after its hash was checked.
   const copy = join(scratch.path, 'stored');
   const actual = await hashTransfer(storeTimeoutMs, async (hash) =>
     writeFile(copy, reporting(hashing(readSource(location), hash), 'fetching', onProgress)),
-  );
+  ).catch(explain);
   // SeaweedFS serves a folder as an empty object.
   if ((await stat(copy)).size === 0) throw new Error(`${source} is empty or a folder. ${listAdvice}`);
   if (sha256 !== undefined && actual !== sha256)
@@ -122,7 +123,7 @@ export async function withBackup<T>(
   if (!(await isEncrypted(copy)))
     throw new UsageError(`${source} is not encrypted with age: if you expect that, leave out --identity`);
   const decrypted = join(scratch.path, 'decrypted');
-  await writeFile(decrypted, reporting(decrypt(copy), 'decrypting', onProgress));
+  await writeFile(decrypted, reporting(decrypt(copy), 'decrypting', onProgress)).catch(explain);
   await rm(copy);
   return await useUnencrypted(decrypted);
 }

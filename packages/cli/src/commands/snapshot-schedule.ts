@@ -133,7 +133,7 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
     using store = await openStore(location, { timeoutMs, sse, sseKmsKeyId });
     await using scratch = await createScratchFolder();
     const snapshot = join(scratch.path, 'snapshot');
-    const explain = (error: unknown): never => rethrowScratchError(error, 'three');
+    const explain = (error: unknown): never => rethrowScratchError(error, 'three copies');
     const { head } = await retry(timeoutMs, async () =>
       withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs }))),
     ).catch(explain);
