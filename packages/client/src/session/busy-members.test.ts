@@ -106,6 +106,21 @@ test('a revoked holder that a new leader has reprieved stops before the next one
   assert.equal(lock.signal.aborted, true);
 });
 
+test('a client stays with a leader whose disk is behind with a large write', async (context) => {
+  const harness = await Harness.start(context);
+  const { cluster } = harness;
+  const { client } = await harness.client({ endpoints: [cluster.endpoints[cluster.leader! - 1]!] });
+  await client.put('small', '');
+  const states: string[] = [];
+  client.on('state', (state) => states.push(state));
+  const resumeDisk = cluster.stallDisk(cluster.leader!);
+  const written = client.put('large', cluster.virtualTime.random.source().bytes(1_500_000));
+  await harness.sleep(2_700);
+  resumeDisk();
+  await written;
+  assert.deepEqual(states, []);
+});
+
 test('a renewal waits for the end of an election, and is not refused and repeated', async (context) => {
   const { harness, lock, network } = await startHolder(context);
   const { cluster } = harness;
