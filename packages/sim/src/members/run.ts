@@ -154,14 +154,20 @@ export class MemberRun {
       replace: (client) => this.#replace(client),
     });
     this.#observers.push(this.#workload, this.#shards);
+    const cluster = {
+      hosts: this.#hosts,
+      network: this.#network,
+      delays: this.#delays,
+      sessions: history.sessions,
+      clients,
+    };
     this.#operator = new MemberOperator({
+      ...cluster,
       settings: settings.operator,
       electionMs: settings.electionMs,
       scheduler,
       random: random.fork('operator'),
       oracle: this.#oracle,
-      hosts: this.#hosts,
-      clients,
       start: (joiner) => this.#join(joiner),
     });
     this.#upgrades = new Upgrades({
@@ -172,13 +178,6 @@ export class MemberRun {
       finalize: (level) => this.#operator.finalizeUpgrade(level),
     });
     this.#observers.push(this.#operator, this.#upgrades, this.#reversibility);
-    const cluster = {
-      hosts: this.#hosts,
-      network: this.#network,
-      delays: this.#delays,
-      sessions: history.sessions,
-      clients,
-    };
     if (settings.access !== undefined) {
       const access = random.fork('access');
       const io = { scheduler, process: this.#createProcess(access), sockets: this.#socketWorld(access) };
