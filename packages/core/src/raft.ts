@@ -68,9 +68,9 @@ export class Raft {
   /** Leader only: the replication progress of each peer. */
   readonly progress: Map<MemberId, Progress> = new Map();
   heartbeatDeadline: Millis = Number.POSITIVE_INFINITY;
-  /** Leader only: when it sent periodic heartbeats since its oldest pending write was issued, and the last ones. */
+  /** Leader only: the times of the heartbeat rounds since its oldest pending write began. Always has the latest. */
   roundsAt: readonly Millis[] = [];
-  /** Leader only: how many such rounds in a row a quorum has ignored. */
+  /** Leader only: how many rounds in a row a quorum has ignored. */
   unansweredRounds = 0;
   /** Leader only: when it had last heard from a quorum, as of the last round. */
   quorumContact: Millis = 0;

@@ -186,7 +186,7 @@ export class Scheduler {
       next.servedMs += Math.min(tookMs, turnMs);
       if (maxShares[next.name] < 1) next.bucket.take(tookMs, maxShares[next.name], nowMs);
     }
-    // The election may need the peer that is connecting.
+    // There is no pause while a peer is connecting, because the election may need its vote.
     if (this.#isGivingWay && this.#classes.get('peerConnect')?.tasks.length === 0 && this.#hasWaiting) {
       this.#cancelRest = this.#timers.after(givingWayMs, () => this.#endRest());
       return;

@@ -91,7 +91,7 @@ export class AdminRequests {
     const { barrier, divergence } = this.#replication;
     const { diskBehindMs, role } = raft.status();
     // Every other member's barrier waits for the leader's, so leaving a slow leader would only make things worse.
-    // One whose disk has stalled resigns.
+    // A leader whose disk has stalled resigns instead.
     const isBehind = barrier.delayMs > bounds.maxBarrierDelayMs || diskBehindMs > settings.electionMs;
     const isStuck = role !== 'leader' && isBehind;
     return this.#hasLeader && !isStuck && divergence.dispute === null;

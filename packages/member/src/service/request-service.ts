@@ -332,7 +332,7 @@ export class RequestService implements Component {
   leadershipChanged(leadership: Leadership): void {
     this.cluster.leadership = leadership;
     for (const part of [this.writes, this.#sessions, this.#reads, this.#admin]) part.leadershipChanged(leadership);
-    // What it has held back needs the new leader.
+    // This comes last, because it releases the waiting renewals, which must go to the new leader.
     this.#election.leadershipChanged(leadership);
   }
 
