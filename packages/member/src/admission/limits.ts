@@ -16,8 +16,6 @@ export const admissionLimits = {
   retryMs: 10,
   /** The longest turn for interactive tasks, which get as much time as the rest of the event loop took. */
   maxOvertimeMs: 100,
-  /** The pause after a full turn during an election. It is longer than the period of a container's CPU limit. */
-  givingWayMs: 250,
 
   /** The welcome announces this window and `windowRequests`. The member enforces only the memory of both together. */
   windowBytes: 8_388_608,

@@ -1,9 +1,9 @@
 import { type Flow, noConnection } from '@conclave/protocol';
-import type { Cancel, Clock, Timers } from '../environment.ts';
+import type { Clock, Timers } from '../environment.ts';
 import { FairQueue } from './fair-queue.ts';
 import { admissionLimits } from './limits.ts';
 
-const { connectShare, givingWayMs, maxOvertimeMs, quantumMs, retryMs, smallBytes, turnMs } = admissionLimits;
+const { connectShare, maxOvertimeMs, quantumMs, retryMs, smallBytes, turnMs } = admissionLimits;
 
 export type TaskKind =
   /** Decrypting, parsing and submitting what a client has sent, and producing small responses. */
@@ -64,9 +64,6 @@ export class Scheduler {
   #isScheduled = false;
   #isRetryScheduled = false;
   #isPaused = false;
-  #isGivingWay = false;
-  /** Set during a pause that `giveWay` has caused. */
-  #cancelRest: Cancel | null = null;
 
   constructor(clock: Clock, timers: Timers) {
     this.#clock = clock;
@@ -109,26 +106,10 @@ export class Scheduler {
     });
   }
 
-  /** While this is on, a turn that leaves work undone is followed by a pause. Turning it off ends that pause. */
-  giveWay(isOn: boolean): void {
-    this.#isGivingWay = isOn;
-    if (!isOn && this.#cancelRest !== null) this.#endRest();
-  }
-
-  #endRest(): void {
-    this.#cancelRest?.();
-    this.#cancelRest = null;
-    this.#schedule();
-  }
-
-  get #mayRun(): boolean {
-    return !this.#isPaused && this.#cancelRest === null;
-  }
-
   /** @internal Runs the task if there is time. A task that another one starts runs as part of that one. */
   runInline(task: Task): boolean {
     if (this.#yieldAtMs !== null) task.runSteps(this.#hasTime);
-    else if (this.#usedMs < turnMs && this.#mayRun) this.#run(task, turnMs - this.#usedMs);
+    else if (this.#usedMs < turnMs && !this.#isPaused) this.#run(task, turnMs - this.#usedMs);
     else return false;
     return true;
   }
@@ -173,7 +154,7 @@ export class Scheduler {
     const startedMs = this.#clock.nowMs();
     const elsewhereMs = startedMs - (this.#exhaustedAtMs ?? startedMs);
     this.#exhaustedAtMs = null;
-    if (!this.#mayRun) return;
+    if (this.#isPaused) return;
     while (this.#usedMs < turnMs) {
       const nowMs = this.#clock.nowMs();
       const next = this.#nextClass(nowMs);
@@ -185,11 +166,6 @@ export class Scheduler {
       // The measured time can include a pause of this process, which must not starve the class.
       next.servedMs += Math.min(tookMs, turnMs);
       if (maxShares[next.name] < 1) next.bucket.take(tookMs, maxShares[next.name], nowMs);
-    }
-    // There is no pause while a peer is connecting, because the election may need its vote.
-    if (this.#isGivingWay && this.#classes.get('peerConnect')?.tasks.length === 0 && this.#hasWaiting) {
-      this.#cancelRest = this.#timers.after(givingWayMs, () => this.#endRest());
-      return;
     }
     this.#runOvertime(Math.min(elsewhereMs, maxOvertimeMs));
     this.#exhaustedAtMs = this.#clock.nowMs();
@@ -221,13 +197,9 @@ export class Scheduler {
     return next;
   }
 
-  get #hasWaiting(): boolean {
-    return this.#classes.values().some(({ tasks }) => tasks.length > 0);
-  }
-
   /** The tasks that are left wait for a token bucket. */
   #retryHeld(): void {
-    if (this.#isRetryScheduled || !this.#hasWaiting) return;
+    if (this.#isRetryScheduled || this.#classes.values().every(({ tasks }) => tasks.length === 0)) return;
     this.#isRetryScheduled = true;
     this.#timers.after(retryMs, () => {
       this.#isRetryScheduled = false;

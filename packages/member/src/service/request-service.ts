@@ -23,7 +23,6 @@ import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { Authorizer } from './authorizer.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
 import { ClusterView } from './cluster-view.ts';
-import { Election } from './election.ts';
 import type { Job } from './job.ts';
 import { ProofRequests } from './proof-requests.ts';
 import { ReadJob, type ReadServices } from './reads/read-job.ts';
@@ -81,7 +80,6 @@ export class RequestService implements Component {
   readonly #readServices: ReadServices;
   readonly #reads: ReadPipeline;
   readonly #writeRequests: WriteRequests;
-  readonly #election: Election;
   readonly #sessions: SessionRequests;
   readonly #exits: Exits;
   readonly #joined: JoinedSessions;
@@ -111,15 +109,7 @@ export class RequestService implements Component {
     this.#reads = new ReadPipeline(context, barrier);
     this.#writeRequests = new WriteRequests(context, this.writes.pending, this.access.policy);
     const hasQuorum = (): boolean => this.hasQuorum;
-    this.#election = new Election(context, admission.scheduler);
-    this.#sessions = new SessionRequests(
-      context,
-      this.#writeRequests,
-      peers.messenger,
-      replication.reports,
-      this.#election,
-      hasQuorum,
-    );
+    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication.reports, hasQuorum);
     this.#exits = new Exits(context, this.writes);
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
@@ -332,8 +322,6 @@ export class RequestService implements Component {
   leadershipChanged(leadership: Leadership): void {
     this.cluster.leadership = leadership;
     for (const part of [this.writes, this.#sessions, this.#reads, this.#admin]) part.leadershipChanged(leadership);
-    // This comes last, because it releases the waiting renewals, which must go to the new leader.
-    this.#election.leadershipChanged(leadership);
   }
 
   applied(entry: Entry, result: Applied, position: number): void {
@@ -372,7 +360,7 @@ export class RequestService implements Component {
   stop(reason: ProtocolError): void {
     // Fail pending requests before disconnecting, so that each client learns their exact outcome.
     this.#readServices.staleness.stop();
-    for (const part of [this.#admin, this.writes, this.#sessions, this.#election, this.#reads]) part.stop();
+    for (const part of [this.#admin, this.writes, this.#sessions, this.#reads]) part.stop();
     for (const client of this.#clients.all) {
       client.failWaiting(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
       client.end(reason, 0);

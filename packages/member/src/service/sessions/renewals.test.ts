@@ -7,7 +7,6 @@ import { Random } from '../../in-memory/random.ts';
 import { decodePeerFrame, encodePeerFrames } from '../../peers/codec.ts';
 import type { Packed, PeerMessage } from '../../peers/messages.ts';
 import { PeerMessenger } from '../../peers/messenger.ts';
-import { Election } from '../election.ts';
 import { Renewals } from './renewals.ts';
 
 const [leader, member] = [1 as MemberId, 2 as MemberId];
@@ -40,7 +39,7 @@ function startFollower(seed = 1): Follower {
     machine: { level: 1 },
   });
   const messenger = new PeerMessenger(context);
-  const renewals = new Renewals(context, messenger, new Election(context, { giveWay: () => {} }));
+  const renewals = new Renewals(context, messenger);
   const receive = (message: PeerMessage): void => {
     for (const frame of encodePeerFrames([message], 1)) messenger.receive(leader, frame);
   };

@@ -7,7 +7,6 @@ import type { Cancel, Channel, Timers } from '../../environment.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import type { Tuning } from '../../tuning.ts';
-import type { Election } from '../election.ts';
 
 /** Like `TtlCallback`. `lost` has the positions of the holds that have ended. `EarlyRenewals` explains a reprieve. */
 export type RenewalCallback = (
@@ -33,16 +32,16 @@ interface InFlight {
 export class Renewals {
   readonly #machine: Pick<StateMachine, 'isHeld' | 'revision'>;
   readonly #messenger: PeerMessenger;
-  readonly #election: Election;
   readonly #timers: Timers;
   readonly #tuning: Tuning;
   readonly #inFlight = new IdMap<InFlight>();
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
+  /** Set in the first seconds without a leader. Refusals and retries would take the time that the election needs. */
+  #election: { readonly waiting: (() => void)[]; readonly cancelTimeout: Cancel } | null = null;
   #isStopped = false;
 
-  constructor({ machine, timers, tuning }: MemberContext, messenger: PeerMessenger, election: Election) {
-    this.#election = election;
+  constructor({ machine, timers, tuning }: MemberContext, messenger: PeerMessenger) {
     this.#machine = machine;
     this.#messenger = messenger;
     this.#timers = timers;
@@ -55,7 +54,7 @@ export class Renewals {
 
   /** Whether there is a leader, or an election that has only just begun. */
   get expectsLeader(): boolean {
-    return this.#leaderId !== null || this.#election.isUnderWay;
+    return this.#leaderId !== null || this.#election !== null;
   }
 
   renew(leases: readonly LeaseId[], holds: readonly HoldRef[], done: RenewalCallback): void {
@@ -68,7 +67,7 @@ export class Renewals {
   }
 
   #send(renewal: Renewal, done: RenewalCallback): void {
-    if (this.#election.isUnderWay) return this.#election.afterward(() => this.#send(renewal, done));
+    if (this.#election !== null) return void this.#election.waiting.push(() => this.#send(renewal, done));
     if (this.#isStopped || this.#leaderId === null) return done(null, []);
     if (this.#localLeader !== null) return this.#callLessor(renewal, done);
     const request = this.#messenger.nextRequestId();
@@ -105,9 +104,21 @@ export class Renewals {
   }
 
   leadershipChanged({ leaderId, local }: Leadership): void {
+    if (leaderId === null && this.#leaderId !== null && !this.#isStopped) {
+      const cancelTimeout = this.#timers.after(this.#tuning.renewalTimeoutMs, () => this.#endElection());
+      this.#election = { waiting: [], cancelTimeout };
+    }
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#failInFlight();
+    if (leaderId !== null) this.#endElection();
+  }
+
+  #endElection(): void {
+    const election = this.#election;
+    this.#election = null;
+    election?.cancelTimeout();
+    for (const send of election?.waiting ?? []) send();
   }
 
   leaderDisconnected(channel: Channel): void {
@@ -121,6 +132,7 @@ export class Renewals {
   stop(): void {
     this.#isStopped = true;
     this.#failInFlight();
+    this.#endElection();
   }
 
   #settle(request: PeerRequestId, ...result: Parameters<RenewalCallback>): void {

@@ -16,7 +16,6 @@ import { bookkeepingSteps } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import type { MemberReports } from '../../replication/member-reports.ts';
-import type { Election } from '../election.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import type { MutationResult } from '../writes/mutation.ts';
@@ -43,14 +42,13 @@ export class SessionRequests {
     writes: WriteRequests,
     messenger: PeerMessenger,
     reports: MemberReports,
-    election: Election,
     hasQuorum: () => boolean,
   ) {
     this.#hasQuorum = hasQuorum;
     this.#context = context;
     this.#writes = writes;
     this.#reports = reports;
-    this.renewals = new Renewals(context, messenger, election);
+    this.renewals = new Renewals(context, messenger);
     this.#keepalives = new Keepalives(context, this.renewals);
   }
 
