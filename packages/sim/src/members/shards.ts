@@ -129,6 +129,11 @@ export class Shards implements MemberObserver {
     this.#lastFaultMs = Math.max(this.#lastFaultMs, stalledUntilMs);
     this.#isStopped = true;
     const alive = this.#instances.filter(({ client }) => client.process.isAlive);
+    // A takeover passes through the log, where the workload's last writes can wait for seconds on throttled members.
+    const { scheduler } = this.#world;
+    const hasCalls = (): boolean => alive.some(({ client }) => client.pending > 0);
+    for (const endMs = scheduler.now + healingMs; hasCalls() && scheduler.now < endMs;)
+      runUntil(scheduler.now + checkMs);
     this.#await(runUntil, healingMs, alive);
     const { instance: victim } = this.#world.random.pick(this.#trusted);
     // If a stalled link costs the victim's peers their sessions too, the instances with the other count take over.
