@@ -38,6 +38,8 @@ export interface FailoverOptions {
 interface Round {
   /** The CPU time of all members before the kill, in percent of a core. */
   readonly steadyPercent: number;
+  /** The `cpuPercent` that the busier survivor used in the last third. Under an ample limit, its steady load. */
+  readonly laterPercent: number;
   readonly lostAtKilled: number;
   readonly lostAtLive: number;
   /** The least time that any lock had left. */
@@ -98,23 +100,24 @@ async function measureRound(options: FailoverOptions): Promise<Round> {
   const readCpu = trackCpuPercent(cluster.ids.map((id) => cluster.member(id).pid));
   await sleep(steadyMs);
   const steadyPercent = sum(readCpu());
-  const survivors = cluster.ids.filter((id) => id !== leader).map((id) => `${cluster.member(id).pid}`);
+  const survivors = cluster.ids.filter((id) => id !== leader).map((id) => cluster.member(id).pid);
   if (cpuPercent !== null) {
     const cores = ((cpuPercent / 100) * (steadyPercent / 100)) / survivors.length;
     const program = join(import.meta.dirname, '../harness/cpu-limit.process.ts');
-    const limiter = closing.use(startProgram([program, `${cores}`, ...survivors]));
+    const limiter = closing.use(startProgram([program, `${cores}`, ...survivors.map(String)]));
     // An election would be over before the program has started.
     await limiter.line(/limiting/, observedMs);
   }
   await cluster.kill(leader);
 
   let leastRemainingMs = await watchLocks(holders, (2 * observedMs) / 3);
-  const earlySearches = searches;
+  const [earlySearches, readLaterCpu] = [searches, trackCpuPercent(survivors)];
   leastRemainingMs = Math.min(leastRemainingMs, await watchLocks(holders, observedMs / 3));
+  const laterPercent = (100 * survivors.length * Math.max(...readLaterCpu())) / steadyPercent;
   const lost = holders.filter(({ lock }) => lock.signal.aborted);
   const lostAtKilled = lost.filter(({ member }) => member === leader).length;
   const losses = { lostAtKilled, lostAtLive: lost.length - lostAtKilled };
-  return { steadyPercent, ...losses, leastRemainingMs, searches, lateSearches: searches - earlySearches };
+  return { steadyPercent, laterPercent, ...losses, leastRemainingMs, searches, lateSearches: searches - earlySearches };
 }
 
 /** Spreads the holders evenly over the members. */
@@ -160,15 +163,24 @@ async function watchLocks(holders: readonly Holder[], durationMs: number): Promi
 }
 
 export function formatFailover({ met, rounds }: FailoverReport): string {
-  const header = ['steady load, %', 'lost at the killed member', 'at others', 'least left, s', 'searches', 'late ones'];
-  const cells = rounds.map(({ lateSearches, leastRemainingMs, lostAtKilled, lostAtLive, searches, steadyPercent }) =>
+  const header = [
+    'steady load, %',
+    'later, % of that',
+    'lost at the killed member',
+    'at others',
+    'least left, s',
+    'searches',
+    'late ones',
+  ];
+  const cells = rounds.map((round) =>
     [
-      formatNumber(steadyPercent),
-      lostAtKilled,
-      lostAtLive,
-      formatNumber(leastRemainingMs / 1_000),
-      searches,
-      lateSearches,
+      formatNumber(round.steadyPercent),
+      formatNumber(round.laterPercent),
+      round.lostAtKilled,
+      round.lostAtLive,
+      formatNumber(round.leastRemainingMs / 1_000),
+      round.searches,
+      round.lateSearches,
     ].map(String),
   );
   return [formatTable(header, cells), '', `no client lost its lock: ${formatVerdict(met)}`].join('\n');
