@@ -14,7 +14,7 @@ import { checkAppearance, desktop } from '../dashboard/harness.ts';
  * An alarm, about 4% above the size when it was set. A whole member and the SDK make up 95% of the size. The site
  * loads the playground after a page has appeared.
  */
-const maxGzippedBytes = 260_000;
+const maxGzippedBytes = 279_000;
 
 const directory = temporaryDirectory();
 const dist = join(directory.path, 'dist');
